@@ -46,8 +46,10 @@ public final class TlsHandshakeException extends TransportException {
         String reason = String.valueOf(cause.getMessage()).replaceAll("(?:\\w+\\.)+\\w+Exception: ", "");
         return new Diagnosis(
                 "TLS with " + endpoint + " failed: " + reason,
-                "check --ca, --cert and --key, that the certificate matches this address, and that"
-                        + " the agent has TLS enabled");
+                reason.contains("unrecognized SSL message")
+                        ? "raftkvctl doctor   # the agent does not have TLS enabled, or another program is using its port"
+                        : "check --ca, --cert and --key, that the certificate matches this address, and that"
+                                + " the agent has TLS enabled");
     }
 
     /** @param failure a request's failure, or {@code null} */

@@ -53,6 +53,13 @@ public record ClusterStatus(
         this(name, clusterId, epoch, verdict, leader, term, voters, tolerates, nodes, findings, ContextDrift.NONE);
     }
 
+    /** Returns a node's disk reserve. A node that does not report it is assumed to have the leader's. */
+    public long diskReserveBytes(String id) {
+        return node(id).map(NodeStatus::diskReserveBytes)
+                .or(() -> node(leader).map(NodeStatus::diskReserveBytes))
+                .orElse(0L);
+    }
+
     public ClusterStatus withFindings(List<ClusterFinding> others) {
         return new ClusterStatus(
                 name, clusterId, epoch, verdict, leader, term, voters, tolerates, nodes, others, drift);

@@ -32,6 +32,8 @@ final class ClusterChecks {
         findings.addAll(SettingsChecks.of(
                 facts.nodes().stream().filter(node -> node.status().isMember()).toList()));
         SettingsChecks.checkPartlySecured(facts.nodes()).ifPresent(findings::add);
+        facts.nodes()
+                .forEach(node -> HostChecks.checkDiskSpace(node, facts.status()).ifPresent(findings::add));
         findings.addAll(HostChecks.checkClocks(facts.nodes()));
         TokenCheck.of(invocation).ifPresent(findings::add);
         TokenCheck.checkMembersAgree(invocation, facts.nodes()).ifPresent(findings::add);

@@ -72,6 +72,7 @@ record ClusterFacts(
             remarks.add(String.join(", ", overloaded)
                     + ": the host's CPUs are heavily overloaded, which slows down all of its processes");
         }
+        nodes.forEach(node -> remarks.addAll(node.remarks()));
         return remarks;
     }
 
@@ -81,6 +82,8 @@ record ClusterFacts(
      */
     static ClusterFacts of(Invocation invocation, Optional<String> only, Duration interval, boolean hosts) {
         ClusterStatus clusterStatus = invocation.clusterProbe().collectWithRetry();
+        // Without a leader, every check would wait for its whole timeout, and prolong the outage.
+        invocation.client().failFast(!clusterStatus.hasLeader());
         List<NodeStatus> nodes = clusterStatus.nodes().stream()
                 .filter(node -> only.isEmpty() || only.get().equals(node.id()))
                 .toList();

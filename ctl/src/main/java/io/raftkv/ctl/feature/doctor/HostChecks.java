@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.doctor;
 
+import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
@@ -186,6 +187,21 @@ final class HostChecks {
                             + "MiB --node " + id,
                     "InstanceRestarting"));
         }
+    }
+
+    /** Reports a full disk on a node that is down, because that would make a start or a rebuild fail. */
+    static Optional<DoctorFinding> checkDiskSpace(NodeFacts node, ClusterStatus cluster) {
+        return node.host()
+                .filter(host -> !node.status().isUp())
+                .flatMap(host -> host.number("free"))
+                .filter(free -> free < cluster.diskReserveBytes(node.id()))
+                .map(free -> DoctorFinding.failure(
+                        "DISK_RESERVE",
+                        node.id(),
+                        "the data disk has only " + HumanSize.format(free) + " free",
+                        "the node needs its disk reserve to accept writes or to be rebuilt",
+                        node.diskSpaceRemedy(),
+                        "DataDiskFillsIn4Hours"));
     }
 
     /** Reports clock skew between the probed hosts that exceeds the measurement error. */

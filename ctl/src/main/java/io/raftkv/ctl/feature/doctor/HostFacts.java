@@ -36,13 +36,22 @@ record HostFacts(
             uptime=$(cut -d . -f 1 /proc/uptime)
             echo "uptime=$uptime"
             awk -v processors="$(nproc)" '{ printf "load=%d\\nload15=%d\\n", $1 / processors, $3 / processors }' /proc/loadavg
-            systemctl show --property=User,LoadState,MemoryMax,NRestarts,ActiveEnterTimestampMonotonic "$unit" 2>/dev/null
+            systemctl show --property=Id,User,LoadState,UnitFileState,MemoryMax,NRestarts,ActiveEnterTimestampMonotonic "$unit" 2>/dev/null
             for port in "$@"; do
                 ss -Hltnp "sport = :$port" 2>/dev/null |
                     sed -n "s/.*users:((\\"\\([^\\"]*\\)\\",pid=\\([0-9]*\\).*/listener=$port \\2 \\1/p"
-            done | head -n 1
+            done | head -n 1 | while read -r port pid name; do
+                echo "$port $pid $name"
+                other=$(ps -o unit= -p "$pid" 2>/dev/null)
+                [ "$(systemctl show --property=MainPID --value "$other" 2>/dev/null)" != "$pid" ] || echo "listener_unit=$other"
+            done
             [ -e "$data" ] || exit 0
             df --output=ipcent,target "$data" | sed -n 's/^ *\\([0-9]*\\)% */inodes=\\1\\nmount=/p'
+            echo "free=$(df -B1 --output=avail "$data" | tr -dc 0-9)"
+            # du cannot find a deleted file that is still open. Report the largest, if it has a tenth of the used space.
+            find /proc/[0-9]*/fd -lname '* (deleted)' -exec stat -L -c '%d %b %n' {} + 2>/dev/null | sort -rnk 2 |
+                awk -F '[ /]' -v disk="$(stat -L -c %d "$data")" -v used="$(df -B512 --output=used "$data" | tr -dc 0-9)" '
+                    $1 == disk && $2 * 10 > used { print "deleted_blocks=" $2; print "deleted_by=" $5; exit }'
             # If the disk is filling up, list set-aside directories, oldest first, with age (s) and size (KiB).
             [ "$(df --output=pcent "$data" | tr -dc 0-9)" -lt 80 ] ||
                 for old in "$data".backup.* "$data".removed.* "$data".aborted-* \\

@@ -6,6 +6,12 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.host.ExitReason;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.HumanSize;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -28,6 +34,21 @@ record NodeFacts(
         return status.id();
     }
 
+    /** Returns observations that do not affect the node's current health, but may explain or cause an outage. */
+    List<String> remarks() {
+        List<String> remarks = new ArrayList<>();
+        host.filter(facts -> facts.fact("UnitFileState").equals(Optional.of("disabled")))
+                .ifPresent(facts -> remarks.add(id() + ": the service does not start at boot; to enable it: "
+                        + facts.byHand()
+                                .apply("systemctl enable " + facts.fact("Id").orElse("raftkv"))));
+        metrics.map(sample -> Instant.ofEpochSecond((long) sample.sum("raftkv_disk_failure_timestamp_seconds")))
+                .map(exit -> Duration.between(exit, Instant.now()))
+                .filter(age -> !age.isNegative() && age.toDays() == 0)
+                .ifPresent(age -> remarks.add(id() + ": the agent exited " + HumanDuration.format(age)
+                        + " ago because of a disk error: raftkvctl runbook show WalErrors"));
+        return remarks;
+    }
+
     /** Returns a remedy that helps to find the source of the disk load. */
     String diskLoadRemedy() {
         return host.map(hostFacts -> hostFacts.byHand().apply("iostat -x 1 10")
@@ -36,6 +57,14 @@ record NodeFacts(
     }
 
     String diskSpaceRemedy() {
+        Optional<Long> holder = host.flatMap(facts -> facts.number("deleted_by"));
+        if (holder.isPresent()) {
+            return "free "
+                    + HumanSize.format(512 * host.get().number("deleted_blocks").orElse(0L))
+                    + " of disk space by restarting process " + holder.get()
+                    + ", which holds a deleted file open; to identify it: "
+                    + host.get().byHand().apply("ps -o unit,args -p " + holder.get());
+        }
         return host.map(hostFacts -> hostFacts
                                 .byHand()
                                 .apply("du -axh " + hostFacts.fact("mount").orElse("/") + " | sort -h | tail")

@@ -2,10 +2,12 @@ package io.raftkv.ctl.feature.doctor;
 
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.ExitReason;
+import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.cli.Invocation;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,21 +19,32 @@ record ServiceCheck(Invocation invocation, NodeFacts node) {
     /** Matches an agent's configuration error, which begins with the offending file or variable. */
     private static final Pattern CONFIG_ERROR = Pattern.compile("(\\S+\\.ya?ml|\\S+:\\d+|RAFTKV_\\w+): .*");
 
+    private static final Pattern UNREADABLE = Pattern.compile("cannot read (/.+): permission denied");
+    private static final Pattern NAMES_FILE = Pattern.compile(" /\\w");
+
     /** Begins the remedy of an agent whose ID or address was edited. The node's data is intact. */
     private static final String REVERT = "revert the configuration";
 
     Optional<DoctorFinding> evaluate(ServiceStatus status) {
-        if (node.status().isUp() || !(status.isDown() || node.isRestarting())) {
+        if (node.status().isUp() || !(status.isDown() || node.isRestarting() || node.isStarting())) {
             return Optional.empty();
         }
         String id = node.id();
         Optional<Matcher> listener = node.host()
                 .flatMap(host -> host.fact("listener"))
                 .map(LISTENER::matcher)
-                .filter(Matcher::matches);
+                .filter(Matcher::matches)
+                // A starting agent may already have opened one of its ports.
+                .filter(process -> status.isDown()
+                        || status.isAwaitingRestart()
+                        || !process.group(3).equals("java"));
         if (listener.isPresent()) {
             Matcher other = listener.get();
-            String kill = node.host().orElseThrow().byHand().apply("kill " + other.group(2));
+            HostFacts host = node.host().orElseThrow();
+            String kill = host.byHand()
+                    .apply(host.fact("listener_unit")
+                            .map(unit -> "systemctl stop " + PosixQuoting.argument(unit))
+                            .orElse("kill " + other.group(2)));
             return Optional.of(DoctorFinding.failure(
                     "PORT_TAKEN",
                     id,
@@ -40,6 +53,9 @@ record ServiceCheck(Invocation invocation, NodeFacts node) {
                     "the agent cannot start",
                     "stop that program: " + kill + "; then: raftkvctl node start " + id,
                     "ServiceDown"));
+        }
+        if (node.isStarting()) {
+            return Optional.empty();
         }
         String evidence = describe(status)
                 + node.exitMessage()
@@ -110,7 +126,24 @@ record ServiceCheck(Invocation invocation, NodeFacts node) {
                         .filter(exitReason -> exitReason.remedy().isEmpty())
                         .map(exitReason -> CONFIG_ERROR.matcher(exitReason.cause()))
                         .filter(Matcher::matches)
-                        .map(match -> "correct " + match.group(1) + " on the node's host"));
+                        .map(this::configurationRemedy));
+    }
+
+    /** The agent reports a problem with a file at the setting that names the file, although that setting may be correct. */
+    private String configurationRemedy(Matcher error) {
+        Matcher unreadable = UNREADABLE.matcher(error.group());
+        Optional<String> user = node.host().flatMap(host -> host.fact("User"));
+        if (unreadable.find() && user.isPresent()) {
+            UnaryOperator<String> onHost = node.host().orElseThrow().byHand();
+            String file = PosixQuoting.argument(unreadable.group(1));
+            return onHost.apply("chgrp " + user.get() + " " + file) + "; then: " + onHost.apply("chmod g+r " + file);
+        }
+        if (error.group().contains(" expired at ")) {
+            return "install a renewed certificate (with the built-in CA: raftkvctl tls renew " + node.id() + ")";
+        }
+        return "correct " + error.group(1)
+                + (NAMES_FILE.matcher(error.group()).find() ? " or the file that it names," : "")
+                + " on the node's host";
     }
 
     /** Uses the cause instead of the remedy, because agents before 1.3 advise replacing the node. */

@@ -164,7 +164,7 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
                 .requireDiskSpace(
                         files.usableBytes(node.dataDirectory()),
                         files.exists(state) ? files.usedBytes(state) : 0,
-                        status.node(id).map(NodeStatus::diskReserveBytes).orElse(0L));
+                        status.diskReserveBytes(id));
     }
 
     private List<String> configurationProblems(ManagedNode node, NodeStartupConfig next) {

@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.api.cluster.BackupPositionStatus;
 import io.raftkv.api.history.HistoryEvent;
@@ -36,6 +37,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each check complains about its fault, and about nothing just below it. */
 final class DoctorChecksTest {
@@ -342,6 +345,81 @@ final class DoctorChecksTest {
                 "blk_update_request: I/O error, dev sda");
         assertThat(codes(HostChecks.of(null, node(true, HEALTHY, troubled, ServiceState.RUNNING))))
                 .containsExactly("OLD_DATA", "DISK_ERRORS", "INODES", "RESTARTS", "MEMORY_LIMIT");
+    }
+
+    @Test
+    void shouldNameTheServiceThatHasThePortOfAStartingNodeButNotTheAgentItself() {
+        Map<String, String> nginx = Map.of("listener", "8080 4711 nginx", "listener_unit", "nginx.service");
+
+        assertThat(HostChecks.of(null, node(false, HEALTHY, nginx, ServiceState.STARTING))
+                        .get(0)
+                        .remedy())
+                .contains("systemctl stop nginx.service");
+        assertThat(HostChecks.of(null, starting(Map.of("listener", "7000 7 java"), Optional.empty())))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "cannot read /tls/node.pem: permission denied | chgrp raftkv /tls/node.pem",
+                "/tls/node.pem expired at 2026-01-01T00:00:00Z | raftkvctl tls renew node1",
+                "/tls/node.pem is empty | or the file that it names"
+            })
+    void shouldRepairAnUnusableFileInsteadOfTheSettingThatNamesIt(
+            String problem, String remedy, @TempDir Path directory) throws IOException {
+        ExitReason exit = new ExitReason("/etc/raftkv/config.yaml:49: tls.key: " + problem, Optional.empty());
+        NodeFacts facts = starting(Map.of("User", "raftkv", "NRestarts", "1"), Optional.of(exit));
+
+        assertThat(HostChecks.of(invocation(directory), facts).get(0).remedy()).contains(remedy);
+    }
+
+    @Test
+    void shouldNameTheProcessWhoseDeletedFileFillsTheDiskOfAStoppedNode() {
+        NodeFacts facts = node(
+                false, HEALTHY, Map.of("free", "0", "deleted_blocks", "4096", "deleted_by", "77"), ServiceState.FAILED);
+
+        assertThat(HostChecks.checkDiskSpace(facts, cluster(List.of(facts.status())))
+                        .orElseThrow()
+                        .remedy())
+                .startsWith("free 2.0MiB of disk space by restarting process 77");
+    }
+
+    @Test
+    void shouldMentionADisabledServiceAndARecentExitForADiskError() {
+        String metrics =
+                "raftkv_disk_failure_timestamp_seconds " + (Instant.now().getEpochSecond() - 60) + "\n";
+
+        assertThat(node(true, metrics, Map.of("UnitFileState", "disabled"), ServiceState.RUNNING)
+                        .remarks()
+                        .toString())
+                .contains("systemctl enable raftkv", "because of a disk error");
+        assertThat(node(true, HEALTHY, Map.of("UnitFileState", "enabled"), ServiceState.RUNNING)
+                        .remarks())
+                .isEmpty();
+    }
+
+    @Test
+    void shouldPrintInterimFindingsOnlyForAFailingCluster() {
+        ClusterStatus healthy = cluster(List.of(status("node1", true)));
+        ClusterFinding down =
+                new ClusterFinding(FindingSeverity.FAILURE, "node1", new HealthProblem("NODE_DOWN", "timed out"));
+
+        assertThat(InterimFindings.describe(healthy)).isEmpty();
+        assertThat(InterimFindings.describe(healthy.withFindings(List.of(down))))
+                .startsWith("found so far: node1: timed out");
+    }
+
+    private static NodeFacts starting(Map<String, String> host, Optional<ExitReason> exit) {
+        return new NodeFacts(
+                status("node1", false),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(new ServiceStatus(ServiceState.STARTING, Optional.of(7L), "activating")),
+                exit,
+                Optional.of(look(host, 0, 0.01)));
     }
 
     @Test
