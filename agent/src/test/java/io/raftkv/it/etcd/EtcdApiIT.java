@@ -18,6 +18,7 @@ import static io.raftkv.it.etcd.SecuredEtcdCluster.WITHOUT_PORT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.ibm.etcd.api.AuthGrpc;
 import com.ibm.etcd.api.AuthenticateRequest;
 import com.ibm.etcd.api.DefragmentRequest;
@@ -237,6 +238,24 @@ final class EtcdApiIT {
                     Code.UNAUTHENTICATED,
                     "invalid auth token",
                     () -> anonymous.withToken("certificate:writer").put(prefix, "v"));
+        }
+
+        @Test
+        @Tag("release-agent")
+        void shouldAuditALoginWithARevokedTokenUnderItsName() {
+            String secret = CLUSTER.tokens.create("leaked", grant);
+            CLUSTER.tokens.change("DELETE /admin/tokens?name=leaked", null);
+
+            // Rejections are audited at a limited rate.
+            Await.that("the login is audited", Duration.ofMinutes(2), () -> {
+                assertCode(Code.INVALID_ARGUMENT, () -> logIn("leaked", secret));
+                return TokenAdministrator.send(CLUSTER.nodes.node(FOR_TOKENS), ADMIN, "GET /admin/audit", null)
+                        .json()
+                        .findParents("status")
+                        .stream()
+                        .map(JsonNode::toString)
+                        .anyMatch(entry -> entry.contains("Auth/Authenticate") && entry.contains("leaked"));
+            });
         }
 
         @Test

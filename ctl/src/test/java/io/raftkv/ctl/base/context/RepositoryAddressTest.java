@@ -60,6 +60,7 @@ class RepositoryAddressTest {
                         Map.entry("endpoint", "https://minio:9000"),
                         Map.entry("region", "b"),
                         Map.entry("as_of", "2h ago"));
+        assertThat(known.withDefaultsFrom(known).text()).isEqualTo(known.text());
     }
 
     @Test

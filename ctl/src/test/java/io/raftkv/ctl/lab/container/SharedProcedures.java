@@ -18,6 +18,7 @@ record SharedProcedures(ContainerHost host) {
         assertThat(host.require("ctl kv get orders/1")).isEqualTo("paid");
         assertThat(host.require("in_container tools stat --file-system --format %T /var/tmp"))
                 .isNotEqualTo("tmpfs");
+        assertThat(host.require("ctl audit list")).containsPattern("local +admin +kv undo");
     }
 
     void failUpdateAtTheSecondNode() throws Exception {
