@@ -65,15 +65,16 @@ public final class RecoverOperation implements OperationKind {
     @Override
     public Procedure rebuild(Operation operation) throws IOException {
         RecoveryParameters parameters = operation.parameters(RecoveryParameters.class);
-        boolean pastRollback =
-                operation.steps().get(RecoverySteps.START_SURVIVOR_STEP - 1).isBegun();
+        boolean pastRollback = operation.steps().stream()
+                .skip(RecoverySteps.START_SURVIVOR_STEP - 1)
+                .anyMatch(StepState::isBegun);
+        ReturnedMemberCheck returned = new ReturnedMemberCheck(invocation, parameters.lost());
         Procedure procedure = procedure(
                 parameters,
                 operation.id(),
-                new ReturnedMemberCheck(
-                        invocation,
-                        pastRollback ? List.of() : parameters.lost(),
-                        "raftkvctl op abort " + operation.id()));
+                pastRollback
+                        ? () -> returned.requireNoQuorum(operation.id())
+                        : () -> returned.requireAbsent("raftkvctl op abort " + operation.id()));
         if (operation.ended().isEmpty()) {
             new HostStateCheck(invocation, operation.id(), parameters.places()).requireRecoverable();
         }
@@ -96,7 +97,10 @@ public final class RecoverOperation implements OperationKind {
     }
 
     Procedure procedure(RecoveryParameters parameters, String id) {
-        return procedure(parameters, id, new ReturnedMemberCheck(invocation, parameters.lost(), "raftkvctl doctor"));
+        return procedure(
+                parameters,
+                id,
+                () -> new ReturnedMemberCheck(invocation, parameters.lost()).requireAbsent("raftkvctl doctor"));
     }
 
     private Procedure procedure(RecoveryParameters parameters, String id, RestoreSteps.Precondition beforeStart) {

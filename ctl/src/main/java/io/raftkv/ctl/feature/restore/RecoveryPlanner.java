@@ -122,9 +122,12 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
     /** Suggests a restore instead if a backup has newer data than the selected survivor. */
     private Optional<String> newerBackupHint(SurvivorProbeResult observed, Survivor chosen, RepositoryOption candidate)
             throws IOException {
-        Repository opened;
+        List<CatalogEntry> present;
+        BranchTree tree;
         try {
-            opened = candidate.open(invocation);
+            Repository opened = candidate.open(invocation);
+            present = opened.availableEntries();
+            tree = BranchTree.read(opened);
         } catch (CtlException | IOException e) {
             if (repository.isGiven()) {
                 throw e;
@@ -132,9 +135,9 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
             // An unavailable repository must not block the recovery.
             return Optional.of("UNKNOWN: whether a backup has newer data, because " + ErrorMessages.of(e));
         }
-        List<CatalogEntry> present = opened.availableEntries();
+
         BackupChainResolver chains = BackupChainResolver.of(present);
-        List<BackupHistory> candidates = BranchTree.read(opened).candidates(chosen.clusterId());
+        List<BackupHistory> candidates = tree.candidates(chosen.clusterId());
         // At a fork, a higher epoch may be a rehearsal or an aborted restore.
         List<BackupHistory> continuations = candidates.stream()
                 .filter(history -> candidates.size() == 1

@@ -9,10 +9,9 @@ import io.raftkv.ctl.cli.Invocation;
 import java.util.List;
 
 /** Stops a quorum recovery if a member that was declared lost is back, because it may have accepted writes since the plan. */
-record ReturnedMemberCheck(Invocation invocation, List<String> lost, String remedy)
-        implements RestoreSteps.Precondition {
-    @Override
-    public void check() {
+record ReturnedMemberCheck(Invocation invocation, List<String> lost) {
+    /** The check for a recovery that can still be rolled back. */
+    void requireAbsent(String remedy) {
         List<NodeEntry> entries = lost.stream()
                 .flatMap(id -> invocation.context().node(id).stream())
                 .toList();
@@ -29,6 +28,19 @@ record ReturnedMemberCheck(Invocation invocation, List<String> lost, String reme
                     String.join(", ", returned) + (returned.size() == 1 ? " is back with its" : " are back with their")
                             + " data, so this recovery could discard acknowledged writes",
                     remedy + "   # the cluster may regain quorum without a recovery");
+        }
+    }
+
+    /** The check after a failed start of the survivor, when both it and the returned members may have accepted writes. */
+    void requireNoQuorum(String operation) {
+        ClusterStatus status = invocation.clusterProbe().collect();
+        if (status.hasLeader() && lost.contains(status.leader())) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the lost members are back and serving clients, with " + status.leader()
+                            + " as their leader; this recovery would discard their writes",
+                    "stop the writers, and save those writes with raftkvctl backup create; then stop "
+                            + String.join(", ", lost) + "; then: raftkvctl op resume " + operation);
         }
     }
 

@@ -1,11 +1,14 @@
 package io.raftkv.ctl.feature.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.cli.GlobalOptions;
+import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.ctl.testing.FakeCluster;
@@ -16,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -209,6 +213,21 @@ final class RecoverCommandTest {
 
         assertThat(plan.code()).as(advice + plan.err()).isEqualTo(ExitCode.OK);
         assertThat(plan.out()).contains("NOT RESTORED: node2, node3");
+    }
+
+    @Test
+    void shouldNotResumeAfterAFailedStartWhileTheLostMembersAreServing() throws Exception {
+        survives(1, 4, 120, "");
+        cluster.leader("node2");
+        Path contexts = home.resolve("returned.yaml");
+        run("context", "add", "returned", "--config", contexts.toString(), "--endpoints", cluster.endpoints());
+
+        try (Invocation invocation =
+                new Invocation(null, new GlobalOptions(), Map.of("RAFTKVCTL_CONFIG", contexts.toString()), null)) {
+            assertThatThrownBy(() ->
+                            new ReturnedMemberCheck(invocation, List.of("node2", "node3")).requireNoQuorum("9f2c"))
+                    .hasMessageContaining("with node2 as their leader");
+        }
     }
 
     @Test
