@@ -14,6 +14,8 @@ import io.raftkv.ctl.service.credentials.LocalCaRotator;
 import io.raftkv.ctl.service.credentials.TlsDirectory;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.tls.CertificateChain;
+import io.raftkv.tls.CertificateGenerator;
+import io.raftkv.tls.CertificateNames;
 import io.raftkv.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -98,6 +100,13 @@ final class CaRotationPlanner {
             // Rejects a certificate that neither the old nor the new CA signed.
             tlsDirectory.certificateToReplace(authority);
         }
+        tlsDirectory.certificates(tlsDirectory.caFile()).stream()
+                .filter(CertificateGenerator::isGeneratedCa)
+                .filter(trusted -> !former.contains(trusted)
+                        && !trusted.equals(authority.own().certificate()))
+                .forEach(other -> invocation.warn(node.id() + " also trusts " + CertificateNames.issuer(other)
+                        + ", which this rotation keeps; if that CA is from an abandoned rotation, remove it from "
+                        + tlsDirectory.caFile().path()));
         Function<String, Optional<String>> settings =
                 node.isUp() ? activeSettings(tlsDirectory) : tlsDirectory.configuration()::value;
         Optional<String> certificateFile = Optional.of(tlsDirectory.nodeFile().path());

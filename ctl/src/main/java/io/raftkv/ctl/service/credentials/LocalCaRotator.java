@@ -66,7 +66,10 @@ public record LocalCaRotator(Path directory) {
             List<X509Certificate> others = certificates(CertificateAuthority.CERTIFICATE);
             install(
                     new IssuedCertificate(previous, PemFiles.privateKey(retired(previous))),
-                    others.subList(1, others.size()));
+                    others.stream()
+                            .skip(1)
+                            .filter(other -> !former.contains(other))
+                            .toList());
         }
         delete(FORMER);
     }
