@@ -141,6 +141,7 @@ public final class DoctorCommand extends CtlCommand {
                 diagnosis,
                 remarks,
                 ClusterNote.of(invocation.context(), invocation.hosts(), invocation::agentOf, facts.status())));
+        invocation.client().failFast(false);
         AutomaticRepair repair = new AutomaticRepair(invocation, findings);
         if (fix && !findings.isEmpty()) {
             repair.run(change);

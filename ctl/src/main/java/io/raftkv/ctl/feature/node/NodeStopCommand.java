@@ -107,7 +107,7 @@ final class NodeStopCommand extends CtlCommand {
 
     private Optional<String> refusal(ClusterStatus clusterStatus) {
         return clusterStatus.voters() == 0
-                ? Optional.of("no node returned the member list, so it is unknown whether the cluster"
+                ? Optional.of("no node returned the current member list, so it is unknown whether the cluster"
                         + " would keep running without " + node.id())
                 : QuorumSafetyCheck.rejectionReason(clusterStatus, node.id());
     }

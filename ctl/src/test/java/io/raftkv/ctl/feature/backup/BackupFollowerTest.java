@@ -11,7 +11,11 @@ import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Output;
+import io.raftkv.ctl.base.output.OutputFormat;
+import io.raftkv.ctl.base.output.Verbosity;
 import io.raftkv.ctl.service.backup.ChainWriter;
 import io.raftkv.ctl.service.backup.ContinuationRefusedException;
 import io.raftkv.ctl.service.repository.BackupChain;
@@ -29,6 +33,7 @@ import io.raftkv.ctl.service.repository.MergePolicy;
 import io.raftkv.ctl.service.repository.RecoveryRange;
 import io.raftkv.ctl.service.repository.RecoveryWindow;
 import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.ctl.service.repository.RepositoryLock;
 import io.raftkv.ctl.service.repository.RepositoryStorage;
 import io.raftkv.ctl.service.repository.StorageItem;
@@ -37,6 +42,7 @@ import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -390,6 +396,30 @@ final class BackupFollowerTest {
                 .extracting(CatalogEntry::id)
                 .containsAll(created.subList(0, 5))
                 .doesNotContain(created.get(5));
+    }
+
+    @Test
+    void shouldWriteMetricsAfterAFullBackup() throws IOException {
+        MetricsDirOption metrics = new MetricsDirOption();
+        metrics.directory = Files.createDirectory(home.resolve("metrics"));
+        Output output = new Output(
+                new Console(InputStream.nullInputStream(), System.out, System.err, false, false, false),
+                OutputFormat.TABLE,
+                Verbosity.QUIET,
+                false);
+        RepositoryIdentity owner = new RepositoryIdentity("main", new RepositoryAddress(directory.toString()), true);
+
+        new FollowReporter(
+                        output,
+                        () -> DirectoryStorage.of(directory),
+                        metrics,
+                        "prod",
+                        owner,
+                        failures::add,
+                        new FollowRecovery(() -> {}, failure -> Optional.empty()))
+                .stored(newestChain());
+
+        assertThat(metrics.directory).isDirectoryContaining("glob:**.prom");
     }
 
     @Test
