@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * Identifies the user who runs a command, and the machine that it runs on.
@@ -16,14 +17,14 @@ import java.util.Map;
 public record OperatorIdentity(String user, String sudoUser, String host, String from) {
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
-    /** The JVM's name for a UID that has no account, as in the container image. */
-    private static final String NO_ACCOUNT = "?";
+    /** Matches the names that the JVM and Podman give to a UID without an account, as in the container image. */
+    private static final Pattern NO_ACCOUNT = Pattern.compile("\\?|\\d+");
 
     public static OperatorIdentity of(Map<String, String> environment) {
         String connection = environment.getOrDefault("SSH_CONNECTION", "");
         String account = System.getProperty("user.name");
         return new OperatorIdentity(
-                account.equals(NO_ACCOUNT) ? environment.getOrDefault("USER", account) : account,
+                NO_ACCOUNT.matcher(account).matches() ? environment.getOrDefault("USER", account) : account,
                 environment.get("SUDO_USER"),
                 hostName(),
                 connection.isBlank() ? null : connection.split(" ")[0]);
