@@ -72,12 +72,20 @@ void note_error(const char *text, size_t length) {
     }
 }
 
+static void schedule_next(struct client *client) { client->due_nanos += settings.pace_nanos * (uint64_t)settings.clients; }
+
 void client_start(struct client *client) {
     if (client->waiting || client->connection->state != OPEN || client->connection->leaving) {
         return;
     }
-    if (settings.pace_nanos && now_nanos() < client->due_nanos) {
-        return;
+    if (settings.pace_nanos) {
+        // Drop the warmup's backlog, which would otherwise count as latency.
+        while (client->due_nanos < phase_started_nanos) {
+            schedule_next(client);
+        }
+        if (now_nanos() < client->due_nanos) {
+            return;
+        }
     }
     if (settings.operation == OPERATION_FILL) {
         if (!client->repeat && fill_next >= settings.keys) {
@@ -122,12 +130,12 @@ void client_finish(struct client *client, bool ok, bool found) {
     } else {
         client->waiting = false;
         fill_done += BATCH_PUTS;
-        if (phase == MEASURING) {
+        if (phase == MEASURING && (!settings.pace_nanos || client->due_nanos >= phase_started_nanos)) {
             // Measuring from the schedule avoids coordinated omission: a stall also delays the requests behind it.
             statistics_add(settings.pace_nanos ? client->due_nanos : client->started_nanos, now_nanos());
             statistics.misses += !client->is_put && !found;
         }
-        client->due_nanos += settings.pace_nanos * (uint64_t)settings.clients;
+        schedule_next(client);
     }
     client_start(client);
 }
