@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import javax.net.SocketFactory;
 
 /**
  * A single-connection HTTP client that sends JIT warm-up requests to a server in this process. It avoids Jetty's
@@ -24,8 +25,8 @@ public final class LoopbackClient implements AutoCloseable {
     private final String headers;
 
     /** @param token empty for none */
-    public LoopbackClient(int port, String token) throws IOException {
-        socket = new Socket(InetAddress.getByName(ADDRESS), port);
+    public LoopbackClient(SocketFactory sockets, int port, String token) throws IOException {
+        socket = sockets.createSocket(InetAddress.getByName(ADDRESS), port);
         socket.setSoTimeout(READ_TIMEOUT_MILLIS);
         input = new BufferedInputStream(socket.getInputStream());
         headers = "Host: " + ADDRESS + ":" + port + "\r\n"

@@ -2,6 +2,9 @@ package io.raftkv.main;
 
 import io.raftkv.api.Json;
 import io.raftkv.api.Role;
+import io.raftkv.api.access.CreateTokenRequest;
+import io.raftkv.api.access.Grant;
+import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.config.ConfigLoader;
 import io.raftkv.config.ConfigSources;
 import io.raftkv.config.InvalidConfigException;
@@ -10,6 +13,7 @@ import io.raftkv.history.HistoryRecorder;
 import io.raftkv.node.bootstrap.StartRefusedException;
 import io.raftkv.tls.CertificateGenerator;
 import io.raftkv.tls.IssuedCertificate;
+import io.raftkv.tls.KeyStores;
 import io.raftkv.tls.PemFiles;
 import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
@@ -18,6 +22,8 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,6 +40,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 
 /**
  * Runs a typical workload in one process on disposable data, so that the JVM can record the classes it loads and the
@@ -77,8 +86,9 @@ final class TrainingRun {
     /** @throws IOException if a request to an agent fails */
     void run(Agent singleNode, AgentTrainingScope agentTrainingScope)
             throws IOException, InterruptedException, InvalidConfigException, StartRefusedException {
-        sendEachRequestType(singleNode, "");
-        generateLoad(singleNode, "", agentTrainingScope.requests);
+        Target unsecured = new Target(singleNode, SocketFactory.getDefault(), "");
+        sendEachRequestType(unsecured);
+        generateLoad(unsecured, agentTrainingScope.requests);
         if (agentTrainingScope != AgentTrainingScope.NODE) {
             singleNode.stop("the warm-up run is in progress", Duration.ZERO);
             runCluster(agentTrainingScope.requests / 4 + 1);
@@ -87,7 +97,7 @@ final class TrainingRun {
 
     private void runCluster(int requests)
             throws IOException, InterruptedException, InvalidConfigException, StartRefusedException {
-        writeCredentials();
+        SocketFactory tls = trusting(writeCredentials());
         String secret = UUID.randomUUID().toString();
         List<Agent> members = new ArrayList<>();
         String token = "";
@@ -98,29 +108,40 @@ final class TrainingRun {
             HistoryRecorder historyRecorder =
                     new HistoryRecorder(config.config().storage().dataDir(), Optional.empty());
             members.add(Agent.start(config, false, build, historyRecorder, onFatalError));
-            sendUntilSuccess(members.get(number - 1), token, "GET /ready", "");
+            sendUntilSuccess(new Target(members.get(number - 1), tls, token), "GET /ready", "");
         }
-        Agent first = members.get(0);
-        sendEachRequestType(members.get(1), token);
-        generateLoad(first, token, requests);
-        sendUntilSuccess(first, token, "POST /cluster/transfer", "{\"node_id\":\"node2\"}");
-        generateLoad(first, token, requests / 2 + 1); // this node is now a follower and forwards requests
+        Target administrator = new Target(members.get(0), tls, token);
+        Target application = new Target(members.get(0), tls, createStoredToken(administrator));
+        sendEachRequestType(new Target(members.get(1), tls, token));
+        sendUntilSuccess(application, "PUT /keys/key", VALUE);
+        generateLoad(application, requests);
+        sendUntilSuccess(administrator, "POST /cluster/transfer", "{\"node_id\":\"node2\"}");
+        generateLoad(application, requests / 2 + 1); // this node is now a follower and forwards requests
+    }
+
+    /** Returns the secret of a new token that may write the workload's keys. */
+    private static String createStoredToken(Target administrator) throws IOException {
+        String secret = TokenSecretFormat.random();
+        CreateTokenRequest request = new CreateTokenRequest(
+                "training", TokenSecretFormat.hash(secret), List.of(new Grant(Role.WRITE, "key")), null);
+        sendUntilSuccess(administrator, "POST /admin/tokens", Json.mapper().writeValueAsString(request));
+        return secret;
     }
 
     /** Sends one request of each type that applications and monitors use. */
-    private static void sendEachRequestType(Agent agent, String token) throws IOException {
-        sendUntilSuccess(agent, token, "PUT /keys/key", VALUE);
-        sendUntilSuccess(agent, token, "GET /keys/key?wait=1s", "");
-        sendUntilSuccess(agent, token, "POST /batch", "{\"operations\":[{\"op\":\"delete\",\"key\":\"key\"}]}");
+    private static void sendEachRequestType(Target target) throws IOException {
+        sendUntilSuccess(target, "PUT /keys/key", VALUE);
+        sendUntilSuccess(target, "GET /keys/key?wait=1s", "");
+        sendUntilSuccess(target, "POST /batch", "{\"operations\":[{\"op\":\"delete\",\"key\":\"key\"}]}");
         String session = Json.mapper()
-                .readTree(sendUntilSuccess(agent, token, "POST /sessions?ttl=10m", ""))
+                .readTree(sendUntilSuccess(target, "POST /sessions?ttl=10m", ""))
                 .path("session")
                 .asText();
-        sendUntilSuccess(agent, token, "PUT /sessions?session=" + session, "");
-        sendUntilSuccess(agent, token, "DELETE /sessions?session=" + session, "");
-        sendUntilSuccess(agent, token, "POST /admin/snapshot", "");
+        sendUntilSuccess(target, "PUT /sessions?session=" + session, "");
+        sendUntilSuccess(target, "DELETE /sessions?session=" + session, "");
+        sendUntilSuccess(target, "POST /admin/snapshot", "");
         for (String path : GET_PATHS) {
-            sendUntilSuccess(agent, token, "GET " + path, "");
+            sendUntilSuccess(target, "GET " + path, "");
         }
     }
 
@@ -129,15 +150,18 @@ final class TrainingRun {
      *
      * @return the response body
      */
-    private static String sendUntilSuccess(Agent agent, String token, String request, String body) throws IOException {
+    private static String sendUntilSuccess(Target target, String request, String body) throws IOException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
-            try (LoopbackClient client = new LoopbackClient(agent.port(), token)) {
+            try (LoopbackClient client = target.connect()) {
                 LoopbackResponse response = client.send(request, body);
                 if (response.isSuccess()) {
                     return response.body();
                 }
-                if (response.status() / 100 == 4 && response.status() != 409 || System.nanoTime() - deadline > 0) {
+                // A new token is invalid until this node has applied it.
+                boolean temporary =
+                        response.status() / 100 != 4 || response.status() == 401 || response.status() == 409;
+                if (!temporary || System.nanoTime() - deadline > 0) {
                     throw new IOException(request + " returned " + response.status() + " " + response.body());
                 }
             }
@@ -145,9 +169,9 @@ final class TrainingRun {
         }
     }
 
-    private static void generateLoad(Agent agent, String token, int requests) throws IOException, InterruptedException {
+    private static void generateLoad(Target target, int requests) throws IOException, InterruptedException {
         Callable<Void> client = () -> {
-            try (LoopbackClient connection = new LoopbackClient(agent.port(), token)) {
+            try (LoopbackClient connection = target.connect()) {
                 for (int sent = 0; sent * CLIENTS < requests; sent++) {
                     String key = " /keys/key" + ThreadLocalRandom.current().nextInt(KEYS);
                     switch (sent % 16) {
@@ -171,7 +195,8 @@ final class TrainingRun {
         }
     }
 
-    private void writeCredentials() throws IOException {
+    /** Returns the CA's certificate. */
+    private X509Certificate writeCredentials() throws IOException {
         Files.createDirectory(
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         Instant now = Instant.now();
@@ -182,6 +207,17 @@ final class TrainingRun {
         Files.writeString(
                 directory.resolve("node.pem"),
                 maker.issueNode(authority, "node", List.of(LOOPBACK)).pem());
+        return authority.certificate();
+    }
+
+    private static SocketFactory trusting(X509Certificate authority) throws IOException {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {KeyStores.trustManager(List.of(authority))}, null);
+            return context.getSocketFactory();
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot set up TLS: " + e.getMessage(), e);
+        }
     }
 
     /**
@@ -204,7 +240,7 @@ final class TrainingRun {
                 agent -> settings.put("raft.join_addr", "https://" + LOOPBACK + ":" + agent.port()),
                 () -> settings.put("raft.bootstrap", "true"));
         settings.put("auth.enabled", "true");
-        settings.put("tls.plain", "accepted");
+
         for (String port : List.of("tls.", "raft.tls.")) {
             settings.put(port + "enabled", "true");
             settings.put(port + "ca", directory.resolve("ca.pem").toString());
@@ -217,6 +253,13 @@ final class TrainingRun {
     private static String freeAddress() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(LOOPBACK))) {
             return LOOPBACK + ":" + socket.getLocalPort();
+        }
+    }
+
+    /** An agent and the credentials with which a client connects to it. */
+    private record Target(Agent agent, SocketFactory sockets, String token) {
+        LoopbackClient connect() throws IOException {
+            return new LoopbackClient(sockets, agent.port(), token);
         }
     }
 }
