@@ -61,7 +61,7 @@ record ClusterSecurity(ClusterStatus status, List<MemberSecurity> members, List<
             throw new CtlException(
                     ExitCode.REFUSED,
                     node + " is unreachable, and would be cut off if the other nodes were changed without it",
-                    "raftkvctl node start " + node + "; if the node is permanently lost: raftkvctl remove " + node);
+                    "raftkvctl doctor; if the node is permanently lost: raftkvctl remove " + node);
         }
         for (MemberSecurity member : cluster.members) {
             if (member.config().value(SecurityMode.ANONYMOUS).isEmpty()) {
