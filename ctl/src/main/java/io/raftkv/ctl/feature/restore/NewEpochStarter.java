@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.cluster.NodeProgress;
 import io.raftkv.ctl.base.cluster.RunningNodeUnreachableException;
 import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
+import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.output.CtlException;
@@ -115,7 +116,8 @@ record NewEpochStarter(
         try {
             nodes.start(ids);
         } catch (CtlException e) {
-            if (bootstrapNode.service().status().isDown()) {
+            ServiceStatus status = bootstrapNode.service().status();
+            if (status.isDown() || status.isAwaitingRestart()) {
                 throw e;
             }
             listener.note(e.getMessage());
