@@ -53,7 +53,7 @@ public record KitStatus(KitState state, String description) {
         return members.equals(Set.copyOf(record.value().nodes()))
                 ? new KitStatus(
                         KitState.CURRENT,
-                        kit + " has the current members and credentials, but no later configuration changes")
+                        kit + " has the current members and credentials; its configuration files were not compared")
                 : new KitStatus(KitState.OUTDATED, kit + " is older than a membership change");
     }
 
