@@ -3,6 +3,7 @@ package io.raftkv.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Json;
+import io.raftkv.ctl.testing.InstalledJdks;
 import io.raftkv.ctl.testing.LiveFiles;
 import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
@@ -40,34 +41,6 @@ final class JdkCompatibilityIT {
     private Path java;
     private String options = "";
 
-    /** Those of this machine, and those that packaging/prerequisites has added. */
-    static List<Path> javas() throws IOException {
-        List<Path> found = new ArrayList<>();
-        Path added = Path.of(System.getProperty("user.home"), ".cache/raftkv/java");
-        for (Path directory : List.of(Path.of("/usr/lib/jvm"), added)) {
-            if (Files.isDirectory(directory)) {
-                try (Stream<Path> entries = Files.list(directory)) {
-                    entries.map(entry -> Files.exists(entry.resolve("lib/jvm")) ? entry.resolve("lib/jvm") : entry)
-                            .filter(candidate -> Files.isExecutable(candidate.resolve("bin/java")))
-                            .filter(candidate -> !Files.isSymbolicLink(candidate))
-                            .filter(candidate -> !isTooOld(candidate))
-                            .forEach(found::add);
-                }
-            }
-        }
-        System.out.println("every Java: " + found);
-        return found;
-    }
-
-    private static boolean isTooOld(Path java) {
-        Path release = java.resolve("release");
-        try {
-            return Files.exists(release) && Files.readString(release).matches("(?s).*JAVA_VERSION=\"(1\\.|9|1[0-6]).*");
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
-        }
-    }
-
     @BeforeEach
     void copyPrograms() throws IOException {
         // Links, but for the launchers, which look for their files beside themselves.
@@ -101,7 +74,7 @@ final class JdkCompatibilityIT {
     }
 
     @ParameterizedTest
-    @MethodSource("javas")
+    @MethodSource("io.raftkv.ctl.testing.InstalledJdks#all")
     void shouldPrintNoJvmMessages(Path found) throws Exception {
         java = found;
         requireQuietStart();
@@ -128,8 +101,8 @@ final class JdkCompatibilityIT {
     /** With the newest Java, which has an ahead-of-time cache from version 25 on. */
     @Test
     void shouldUseCdsArchiveOnlyWhenCompatible() throws Exception {
-        java = javas().stream()
-                .max(Comparator.comparing(JdkCompatibilityIT::version))
+        java = InstalledJdks.all().stream()
+                .max(Comparator.comparing(InstalledJdks::version))
                 .orElseThrow();
         Path lib = copyOf(CTL).resolve("lib");
         run(
@@ -162,8 +135,8 @@ final class JdkCompatibilityIT {
     /** The rehearsal must reach a hand-over in a closed cluster. */
     @Test
     void shouldBuildClassArchiveForAgentStartup() throws Exception {
-        java = javas().stream()
-                .max(Comparator.comparing(JdkCompatibilityIT::version))
+        java = InstalledJdks.all().stream()
+                .max(Comparator.comparing(InstalledJdks::version))
                 .orElseThrow();
         assertThat(AGENT.resolve("lib/raftkv-agent.classes"))
                 .as("what the build has recorded")
@@ -173,7 +146,7 @@ final class JdkCompatibilityIT {
         Files.delete(copyOf(AGENT).resolve("lib/raftkv-agent.classes"));
 
         assertThat(loadedAfterPreparing("node")).contains("io.raftkv.main.Main source: shared objects file");
-        if (version(java) >= 25) {
+        if (InstalledJdks.version(java) >= 25) {
             assertThat(loadedAfterPreparing("best"))
                     .as("a cache is loaded as a whole")
                     .contains("RpcRequests$TimeoutNowResponse source: shared objects file");
@@ -197,15 +170,6 @@ final class JdkCompatibilityIT {
                 extent);
         options = "-Xlog:class+load";
         return run(copyOf(AGENT).resolve("bin/raftkv-agent"), "--version");
-    }
-
-    private static int version(Path java) {
-        try {
-            String release = Files.readString(java.resolve("release"));
-            return Integer.parseInt(release.replaceFirst("(?s).*JAVA_VERSION=\"(\\d+).*", "$1"));
-        } catch (IOException unknown) {
-            return 0;
-        }
     }
 
     private void requireOnlyTheVersion() throws Exception {

@@ -3,6 +3,7 @@ package io.raftkv.ctl.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.ctl.testing.Await;
+import io.raftkv.ctl.testing.InstalledJdks;
 import io.raftkv.ctl.testing.RelabeledAgent;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -163,6 +164,28 @@ final class LabPackagesIT {
         assertThat(on("node3", "sudo tail -n 1 /etc/raftkv/config.yaml")).isEqualTo("# mine\n");
         on("node3", "sudo systemctl start raftkv");
         awaitWord("node3");
+    }
+
+    @Test
+    void shouldStartWithTheAotCacheAfterAnUpdateOnJava25(@TempDir Path directory) throws Exception {
+        Path java = directory.resolve("java25");
+        // A packaged JDK links to files elsewhere. Some of its links dangle, so the exit code says nothing.
+        new ProcessBuilder("cp", "-rL", InstalledJdks.ofVersion(25).toString(), java.toString())
+                .start()
+                .waitFor();
+        lab.require("push", "node2", java.toString(), "/opt");
+        on("node2", "echo JAVA_HOME=/opt/java25 | sudo tee -a /etc/raftkv/raftkv.env");
+        // A shorter training run keeps the result independent of this machine's speed.
+        on("node2", "echo JDK_JAVA_OPTIONS=-Draftkv.rehearsalRequests=500 | sudo tee -a /etc/raftkv/raftkv.env");
+        try {
+            on("node2", INSTALL + agentPackage + " --reinstall");
+
+            awaitWord("node2");
+            assertThat(on("node2", "sudo cat /proc/$(systemctl show --property=MainPID --value raftkv)/maps"))
+                    .containsPattern("raftkv-agent-\\d+\\.aot\n");
+        } finally {
+            on("node2", "sudo sed -i '/^JAVA_HOME=/d; /^JDK_JAVA_OPTIONS=/d' /etc/raftkv/raftkv.env");
+        }
     }
 
     /** As Ansible does it, or apt at night. */
