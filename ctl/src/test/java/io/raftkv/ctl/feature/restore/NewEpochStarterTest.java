@@ -44,6 +44,7 @@ final class NewEpochStarterTest {
     private final List<String> events = Collections.synchronizedList(new ArrayList<>());
     private int looksUntilReady;
     private boolean replays = true;
+    private boolean startFails;
 
     private final class Noted implements ManagedNode, HostService {
         private final String id;
@@ -105,6 +106,9 @@ final class NewEpochStarterTest {
         @Override
         public void start(Duration timeout) {
             events.add("start " + id);
+            if (startFails) {
+                throw new CtlException(ExitCode.FAILURE, "too many open files");
+            }
         }
 
         @Override
@@ -112,7 +116,9 @@ final class NewEpochStarterTest {
 
         @Override
         public ServiceStatus status() {
-            return new ServiceStatus(ServiceState.RUNNING, Optional.empty(), "running");
+            return startFails
+                    ? new ServiceStatus(ServiceState.STARTING, Optional.empty(), "activating (auto-restart)")
+                    : new ServiceStatus(ServiceState.RUNNING, Optional.empty(), "running");
         }
 
         @Override
@@ -195,5 +201,14 @@ final class NewEpochStarterTest {
         NewEpochStarter epoch = ofThree();
 
         assertThatThrownBy(() -> start(epoch, 1, ProgressListener.NONE)).hasMessageContaining("waiting for node1");
+    }
+
+    @Test
+    void shouldReportAFailedStartWhileSystemdWaitsToRetry() throws IOException {
+        NewEpochStarter epoch = ofThree();
+        startFails = true;
+
+        assertThatThrownBy(() -> start(epoch, NewEpochStarter.BOOTSTRAP_INDEX, ProgressListener.NONE))
+                .hasMessageContaining("too many open files");
     }
 }
