@@ -4,7 +4,7 @@ import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import org.junit.jupiter.api.Tag;
 
-/** Uses a follower of three nodes with the default limits. */
+/** Uses a follower of three nodes with the default limits on watches and connections. */
 @Tag("release-ctl")
 final class MisbehavingClientAtScaleIT extends MisbehavingClientContract {
     @Override

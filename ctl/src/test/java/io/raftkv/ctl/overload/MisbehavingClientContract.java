@@ -94,6 +94,8 @@ abstract class MisbehavingClientContract {
                 .equip(each -> each.running(
                                 Path.of("../agent/target/dist/bin/raftkv-agent").toAbsolutePath())
                         .set("limits.memory", "512MiB")
+                        // The offender completes a burst's writes one at a time, so the last one is open for long.
+                        .set("limits.request_timeout", "60s")
                         .set("auth.enabled", "true")
                         .set("etcd.addr", "127.0.0.1:" + etcdPorts.computeIfAbsent(each.id(), id -> FreePorts.next()))
                         .setEnvironment("JAVA_OPTS", TestNode.JAVA_OPTS.replaceFirst("-Xmx\\S+", ""))

@@ -7,10 +7,7 @@ import io.raftkv.it.cluster.TestNode;
 final class MisbehavingClientIT extends MisbehavingClientContract {
     @Override
     TestNode start(TestCluster nodes) {
-        // The longer timeout is for machines that run other tests at the same time.
-        nodes.equip(node -> node.set("watch.max_streams", "100")
-                .set("limits.max_connections", "100")
-                .set("limits.request_timeout", "60s"));
+        nodes.equip(node -> node.set("watch.max_streams", "100").set("limits.max_connections", "100"));
         return nodes.single();
     }
 
