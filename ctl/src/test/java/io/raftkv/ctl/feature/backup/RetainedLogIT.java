@@ -7,15 +7,10 @@ import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
-import io.raftkv.disk.LocalDisk;
-import io.raftkv.snapshot.FileHasher;
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -96,10 +91,15 @@ final class RetainedLogIT {
         ctl.succeed("backup", "create");
         ctl.succeed("kv", "put", "a", "2");
         ctl.succeed("backup", "create", "--incremental");
-        ageFullBackups();
+        // A backup's age comes from its ID, so it cannot be backdated. One minute is the shortest interval.
+        Instant due = Instant.now().plus(Duration.ofMinutes(1));
+        Await.that(
+                "a full backup is due",
+                Duration.ofMinutes(2),
+                () -> Instant.now().isAfter(due));
         ctl.succeed("kv", "put", "a", "3");
 
-        assertThat(ctl.succeed("backup", "create", "--incremental", "--full-every", "10m")
+        assertThat(ctl.succeed("backup", "create", "--incremental", "--full-every", "1m")
                         .err())
                 .contains("a full backup is due", "Saved the rest");
         assertThat(ctl.succeed("backup", "create", "--incremental").out()).contains("based on");
@@ -121,21 +121,5 @@ final class RetainedLogIT {
 
         ctl.succeed("backup", "release", "main", "--yes");
         assertThat(ctl.succeed("backup", "release").out()).contains("keep no log");
-    }
-
-    /** Backdates the catalog entries, so that the next full backup is due. */
-    private void ageFullBackups() throws IOException {
-        for (Path file : new LocalDisk().list(home.resolve("repo/catalogue"))) {
-            String json = Files.readAllLines(file)
-                    .get(0)
-                    .replaceFirst(
-                            "\"created_millis\":\\d+",
-                            "\"created_millis\":"
-                                    + Instant.now()
-                                            .minus(Duration.ofMinutes(15))
-                                            .toEpochMilli());
-            Files.writeString(
-                    file, json + "\nsha256 " + FileHasher.sha256(json.getBytes(StandardCharsets.UTF_8)) + "\n");
-        }
     }
 }
