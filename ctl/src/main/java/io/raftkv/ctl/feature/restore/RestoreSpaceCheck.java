@@ -9,6 +9,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.datadir.FileView;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,9 @@ final class RestoreSpaceCheck {
             if (place.node() == null) {
                 shortage(Host.THIS_MACHINE, NodeFileAccess.LOCAL.view(), directory, cost.unpackBytes())
                         .ifPresent(shortages::add);
+                if (!shortages.isEmpty()) {
+                    requireWritableMount(directory);
+                }
             } else {
                 FileView files = invocation
                         .cluster()
@@ -53,6 +57,16 @@ final class RestoreSpaceCheck {
         Optional<String> shortage = shortage(node, files, directory, bytes);
         if (shortage.isPresent()) {
             throw refusal(shortage.get());
+        }
+    }
+
+    /** A read-only file system is reported before a shortage, because no space can be freed on it. */
+    private static void requireWritableMount(Path directory) throws IOException {
+        if (Files.exists(directory) && Files.getFileStore(directory).isReadOnly()) {
+            throw new CtlException(
+                    ExitCode.NOT_WRITABLE,
+                    directory + " is on a read-only file system; nothing was changed",
+                    "mount the file system read-write, or choose another --data-dir");
         }
     }
 
