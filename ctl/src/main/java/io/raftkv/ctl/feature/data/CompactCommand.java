@@ -167,10 +167,7 @@ public final class CompactCommand extends CtlCommand {
 
     private static CompactResponse compact(Invocation invocation, NodeStatus node) {
         if (!node.isUp()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    node.id() + " " + node.describeOutage(),
-                    node.hasTimedOut() ? "raftkvctl doctor" : "raftkvctl node start " + node.id());
+            throw new CtlException(ExitCode.REFUSED, node.id() + " " + node.describeOutage(), "raftkvctl doctor");
         }
         node.requireResponsiveDisk();
         CompactResponse result;

@@ -34,9 +34,7 @@ final class EtcdSetupPlanner {
             NodeStatus node = status.require(id);
             if (!node.isUp()) {
                 throw new CtlException(
-                        ExitCode.REFUSED,
-                        id + " is down, so its etcd port cannot be configured",
-                        "raftkvctl node start " + id);
+                        ExitCode.REFUSED, id + " is down, so its etcd port cannot be configured", "raftkvctl doctor");
             }
             status.requireCurrentHost(id);
             configs.put(id, invocation.agentOf(status, node).config());
