@@ -260,7 +260,8 @@ final class BackupStatusCommand extends CtlCommand {
         catalog.entries().stream()
                 .filter(CatalogEntry::undoesRestore)
                 .forEach(entry -> report.line(
-                        "final backup    ", entry.id() + " may also cover moments in a gap, until it is pruned"));
+                        "final backup    ",
+                        entry.id() + " holds the data that a restore replaced, until it is pruned"));
         branches.addLinesTo(report);
         lost.forEach((id, reason) -> report.line(
                 "unrestorable    ",
