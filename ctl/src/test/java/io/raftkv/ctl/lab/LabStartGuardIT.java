@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A recovery is interrupted, its hosts are started and rebooted, and its bootstrap host is lost. */
+/** A host without data must not start an empty cluster, whether it awaits a recovery or was reinstalled. */
 @Tag("release-lab-recovery")
 final class LabStartGuardIT {
     /** Builds the packages of version 1.3.0, which knows nothing about start guards. */
@@ -45,6 +45,32 @@ final class LabStartGuardIT {
         recoverWith(agent);
     }
 
+    @Test
+    void shouldRefuseToStartAReinstalledMember() throws Exception {
+        try (Lab lab = Lab.upBareDebian13(3)) {
+            operator = LabOperator.account(lab, directory, "alice");
+            run("cluster create node1 node2 node3 --name prod --access secured --yes --package "
+                    + Lab.built("raftkv-agent_*_amd64.deb"));
+            run("kv put kept 1");
+            run("node stop node3 --yes");
+            lab.require(
+                    "exec",
+                    "node3",
+                    "find /var/lib/raftkv -mindepth 1 -delete && cp /usr/lib/raftkv-agent/etc/* /etc/raftkv/");
+
+            assertThat(operator.end(ExitCode.REFUSED, "node", "start", "node3"))
+                    .contains("default configuration", "raftkvctl doctor");
+            assertThat(operator.ctl("doctor").output())
+                    .containsSubsequence("NOT_CONFIGURED", "raftkvctl remove node3", "raftkvctl replace node3");
+            run("remove node3 --yes");
+            run("replace node3 --yes");
+
+            assertThat(operator.succeed("node", "start", "node3")).contains("service running  agent up");
+            assertThat(operator.keys()).containsExactly("kept");
+        }
+    }
+
+    /** Interrupts a recovery, starts and reboots its hosts, and loses its bootstrap host. */
     private void recoverWith(Path agent) throws Exception {
         Path backup = directory.resolve("backup.tar.gz");
         String options = " --name prod --access secured --yes --package " + agent;

@@ -32,6 +32,11 @@ public interface HostService {
     /** Enables or disables starting at boot, without affecting the running process. */
     default void setStartsAtBoot(boolean enabled) {}
 
+    /** Returns whether the host is known to have the package's default configuration and no Raft state. */
+    default boolean isFreshInstallation(Path dataDirectory) {
+        return false;
+    }
+
     /** Returns the guard that prevents the service from starting, even if the agent is not installed. */
     default Optional<StartGuard> startGuard() {
         return Optional.empty();

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.base.host;
 
 import io.raftkv.ctl.base.output.CtlException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,6 +13,16 @@ import java.util.regex.Pattern;
 
 /** Controls a node's systemd unit on its host. */
 public final class SystemdService implements HostService {
+    /** Defines a shell function that succeeds if the given unit would run with the package's default configuration. */
+    public static final String HAS_DEFAULT_CONFIG = """
+            has_default_config() {
+                systemctl show --property=FragmentPath --value "$1" 2>/dev/null | grep -q '/lib/systemd/system/raftkv.service$' &&
+                    cmp -s /etc/raftkv/config.yaml /usr/lib/raftkv-agent/etc/config.yaml &&
+                    ! grep -Eqs '^([^#]*RAFTKV_RAFT__|EnvironmentFile=|ExecStart=)' /etc/raftkv/raftkv.env \\
+                        /etc/systemd/system/raftkv.service.d/*
+            }
+            """;
+
     private static final int JOURNAL_TAIL_LINES = 10;
     /** systemctl(1), EXIT STATUS: the unit is not loaded. */
     private static final int NOT_LOADED_STATUS = 5;
@@ -118,6 +129,13 @@ public final class SystemdService implements HostService {
     @Override
     public void setStartsAtBoot(boolean enabled) {
         host.require(host.privileged("systemctl", enabled ? "enable" : "disable", "--quiet", "--", unit));
+    }
+
+    @Override
+    public boolean isFreshInstallation(Path dataDirectory) {
+        String script = HAS_DEFAULT_CONFIG + "[ ! -e \"$2/raft\" ] && has_default_config \"$1\"";
+        return host.run(host.privileged("sh", "-c", script, "inspect the installation", unit, dataDirectory.toString()))
+                .isSuccess();
     }
 
     @Override

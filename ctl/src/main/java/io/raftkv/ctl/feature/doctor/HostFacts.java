@@ -5,6 +5,7 @@ import io.raftkv.ctl.base.host.ClockOffset;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.host.HostConnector;
+import io.raftkv.ctl.base.host.SystemdService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,7 +31,7 @@ record HostFacts(
      * checked only for the agent's own files. I/O errors count only for the data directory's disk, because even an
      * empty floppy drive reports some.
      */
-    private static final String FACTS_SCRIPT = """
+    private static final String FACTS_SCRIPT = SystemdService.HAS_DEFAULT_CONFIG + """
             data=$1 unit=$2
             shift 2
             uptime=$(cut -d . -f 1 /proc/uptime)
@@ -45,11 +46,7 @@ record HostFacts(
                 other=$(ps -o unit= -p "$pid" 2>/dev/null)
                 [ "$(systemctl show --property=MainPID --value "$other" 2>/dev/null)" != "$pid" ] || echo "listener_unit=$other"
             done
-            case $(systemctl show --property=FragmentPath --value "$unit" 2>/dev/null) in */lib/systemd/system/raftkv.service)
-                cmp -s /etc/raftkv/config.yaml /usr/lib/raftkv-agent/etc/config.yaml &&
-                    ! grep -Eqs '^([^#]*RAFTKV_RAFT__|EnvironmentFile=|ExecStart=)' /etc/raftkv/raftkv.env \\
-                        /etc/systemd/system/raftkv.service.d/* && echo default_config=yes
-            esac
+            ! has_default_config "$unit" || echo default_config=yes
             [ -e "$data" ] || exit 0
             [ ! -x "$data" ] || [ -e "$data/raft" ] || echo "no_member_data=$data"
             df --output=ipcent,target "$data" | sed -n 's/^ *\\([0-9]*\\)% */inodes=\\1\\nmount=/p'

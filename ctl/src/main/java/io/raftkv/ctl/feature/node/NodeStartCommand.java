@@ -9,6 +9,7 @@ import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
@@ -49,6 +50,12 @@ final class NodeStartCommand extends CtlCommand {
         ServiceStatus before = service.status();
         if (before.state() == ServiceState.RUNNING) {
             invocation.info("the service of " + node.id() + " is already running" + unresponsiveHint(invocation));
+        } else if (service.isFreshInstallation(entry.dataDirectory()) && isMember(invocation)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node.id() + " was not started, because it has no data and only the package's default configuration."
+                            + " It would serve an empty, unsecured cluster on the member's address",
+                    "raftkvctl doctor");
         }
         if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan(invocation, entry, before))) {
             return ExitCode.OK;
@@ -67,6 +74,15 @@ final class NodeStartCommand extends CtlCommand {
             invocation.print(waiter.report(after, node.id(), service.status()));
         }
         return ExitCode.OK;
+    }
+
+    private boolean isMember(Invocation invocation) {
+        return invocation
+                .clusterProbe()
+                .collect()
+                .node(node.id())
+                .filter(NodeStatus::isMember)
+                .isPresent();
     }
 
     /**
