@@ -102,6 +102,7 @@ final class AgentProcess {
 
     /** Sends SIGTERM, and resumes the process so that it can handle the signal if it was paused. */
     void terminate() throws IOException {
+        directory.recordStopping();
         signal("TERM");
         signal("CONT");
     }
@@ -115,7 +116,7 @@ final class AgentProcess {
             }
             Thread.sleep(POLL_MILLIS);
         }
-        directory.deletePidFile();
+        directory.recordExit();
         return true;
     }
 

@@ -54,6 +54,10 @@ record NodeDirectory(Path path) {
         return path.resolve("agent.pid");
     }
 
+    private Path stopMarker() {
+        return path.resolve("agent.stopping");
+    }
+
     /** Creates the directory and writes the node's configuration. */
     void create(PlaygroundNode node, PlaygroundSpec plan) throws IOException {
         Files.createDirectories(path);
@@ -193,8 +197,18 @@ record NodeDirectory(Path path) {
         Files.writeString(pidFile(), identity.format());
     }
 
-    void deletePidFile() throws IOException {
+    /** Records a stop request, because the command that made it may be killed before the agent exits. */
+    void recordStopping() throws IOException {
+        Files.writeString(stopMarker(), "");
+    }
+
+    boolean isStopping() {
+        return Files.exists(stopMarker());
+    }
+
+    void recordExit() throws IOException {
         Files.deleteIfExists(pidFile());
+        Files.deleteIfExists(stopMarker());
     }
 
     /** @return the last lines of the node's log, for an error message */

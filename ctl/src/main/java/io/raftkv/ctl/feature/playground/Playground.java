@@ -114,10 +114,18 @@ final class Playground {
                 .orElse(PlaygroundNodeState.DOWN);
     }
 
-    /** Starts the node's process unless it is already running. */
+    /** Starts the node's process unless it is already running. Like systemd, it first completes a pending stop. */
     synchronized void start(PlaygroundNode node) throws IOException {
         if (closing) {
             throw new PlaygroundException("interrupted: " + node.id() + " was not started");
+        }
+        if (filesOf(node).isStopping()) {
+            try {
+                stop(List.of(node));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException("interrupted while " + node.id() + " was stopping", e);
+            }
         }
         if (stateOf(node) == PlaygroundNodeState.DOWN) {
             filesOf(node).startGuard().ifPresent(guard -> {

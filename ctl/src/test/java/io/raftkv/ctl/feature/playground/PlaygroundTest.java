@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.ctl.base.host.ProcessIdentity;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.io.IOException;
 import java.net.URI;
@@ -102,6 +103,35 @@ final class PlaygroundTest {
         playground.start(playground.node("node1"));
 
         assertThat(pid("node1")).isEqualTo(before);
+    }
+
+    @Test
+    void shouldCompleteAnInterruptedStopBeforeStarting() throws Exception {
+        // This agent is still running after the first SIGTERM, and exits at the second.
+        Files.writeString(temporary.resolve("agent"), """
+                #!/bin/sh
+                trap 'trap - TERM; touch signaled' TERM
+                touch started
+                while :; do sleep 0.1; done
+                """);
+        PlaygroundNode node = playground.node("node1");
+        NodeDirectory files = playground.filesOf(node);
+        playground.start(node);
+        Await.that(
+                "the agent starts",
+                Duration.ofSeconds(30),
+                () -> Files.exists(files.path().resolve("started")));
+        long before = pid("node1");
+        new AgentProcess(files).terminate();
+        Await.that(
+                "the agent is signaled",
+                Duration.ofSeconds(30),
+                () -> Files.exists(files.path().resolve("signaled")));
+
+        playground.start(node);
+
+        assertThat(pid("node1")).isNotEqualTo(before);
+        assertThat(files.isStopping()).isFalse();
     }
 
     @Test
