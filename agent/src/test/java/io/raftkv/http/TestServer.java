@@ -24,6 +24,7 @@ import io.raftkv.history.MetricsSampler;
 import io.raftkv.history.ProblemSampler;
 import io.raftkv.http.server.EndpointServices;
 import io.raftkv.http.server.HttpServer;
+import io.raftkv.it.cluster.DirectoryTree;
 import io.raftkv.limit.LimitLog;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.node.ConsulServices;
@@ -174,7 +175,7 @@ public final class TestServer implements AutoCloseable {
     private static Path freshDirectory() {
         try {
             Path directory = Files.createTempDirectory("raftkv-audit-test");
-            directory.toFile().deleteOnExit();
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> DirectoryTree.delete(directory)));
             return directory;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
