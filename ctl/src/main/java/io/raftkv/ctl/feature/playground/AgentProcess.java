@@ -102,7 +102,12 @@ final class AgentProcess {
 
     /** Sends SIGTERM, and resumes the process so that it can handle the signal if it was paused. */
     void terminate() throws IOException {
-        directory.recordStopping();
+        try {
+            directory.recordStopping();
+        } catch (IOException unwritable) {
+            // A node must stop even if its directory is full or gone. The marker matters only if this command is
+            // killed.
+        }
         signal("TERM");
         signal("CONT");
     }

@@ -7,6 +7,7 @@ import io.raftkv.ctl.base.host.ProcessIdentity;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.FakeCluster;
+import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -132,6 +133,21 @@ final class PlaygroundTest {
 
         assertThat(pid("node1")).isNotEqualTo(before);
         assertThat(files.isStopping()).isFalse();
+    }
+
+    @Test
+    void shouldStopANodeWhoseDirectoryWasDeleted() throws Exception {
+        Files.writeString(temporary.resolve("agent"), "#!/bin/sh\ntouch started\nwhile :; do sleep 0.1; done\n");
+        PlaygroundNode node = playground.node("node1");
+        Path directory = playground.filesOf(node).path();
+        playground.start(node);
+        Await.that("the agent starts", Duration.ofSeconds(30), () -> Files.exists(directory.resolve("started")));
+        ProcessIdentity agent = ProcessIdentity.of(pid("node1")).orElseThrow();
+        new LocalDisk().deleteTree(directory);
+
+        playground.stop(List.of(node));
+
+        assertThat(agent.state()).isEmpty();
     }
 
     @Test
