@@ -60,7 +60,17 @@ final class LabStartGuardIT {
 
             assertThat(operator.end(ExitCode.REFUSED, "node", "start", "node3"))
                     .contains("default configuration", "raftkvctl doctor");
-            assertThat(operator.ctl("doctor").output())
+            assertThat(operator.end(ExitCode.REFUSED, "node", "restart", "--all", "--yes"))
+                    .contains("node3 was not started");
+
+            lab.require("exec", "node1", "systemctl stop raftkv");
+            lab.require("exec", "node2", "systemctl stop raftkv");
+            assertThat(operator.end(ExitCode.REFUSED, "node", "start", "node3")).contains("default configuration");
+            run("node start node1");
+            run("node start node2");
+
+            assertThat(operator.ctl("doctor", "--fix", "--yes").output())
+                    .doesNotContain("start the service of node3")
                     .containsSubsequence("NOT_CONFIGURED", "raftkvctl remove node3", "raftkvctl replace node3");
             run("remove node3 --yes");
             run("replace node3 --yes");

@@ -133,9 +133,11 @@ public final class SystemdService implements HostService {
 
     @Override
     public boolean isFreshInstallation(Path dataDirectory) {
-        String script = HAS_DEFAULT_CONFIG + "[ ! -e \"$2/raft\" ] && has_default_config \"$1\"";
-        return host.run(host.privileged("sh", "-c", script, "inspect the installation", unit, dataDirectory.toString()))
-                .isSuccess();
+        String script =
+                HAS_DEFAULT_CONFIG + "if [ ! -e \"$2/raft\" ] && has_default_config \"$1\"; then echo fresh; fi";
+        HostCommand inspection =
+                host.privileged("sh", "-c", script, "inspect the installation", unit, dataDirectory.toString());
+        return host.require(inspection).lines().contains("fresh");
     }
 
     @Override

@@ -6,10 +6,10 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostService;
+import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.journal.Plan;
-import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
@@ -50,12 +50,8 @@ final class NodeStartCommand extends CtlCommand {
         ServiceStatus before = service.status();
         if (before.state() == ServiceState.RUNNING) {
             invocation.info("the service of " + node.id() + " is already running" + unresponsiveHint(invocation));
-        } else if (service.isFreshInstallation(entry.dataDirectory()) && isMember(invocation)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    node.id() + " was not started, because it has no data and only the package's default configuration."
-                            + " It would serve an empty, unsecured cluster on the member's address",
-                    "raftkvctl doctor");
+        } else if (service.isFreshInstallation(entry.dataDirectory()) && mayBeMember(invocation)) {
+            throw new ReinstalledMemberException(node.id());
         }
         if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan(invocation, entry, before))) {
             return ExitCode.OK;
@@ -76,13 +72,12 @@ final class NodeStartCommand extends CtlCommand {
         return ExitCode.OK;
     }
 
-    private boolean isMember(Invocation invocation) {
-        return invocation
-                .clusterProbe()
-                .collect()
-                .node(node.id())
-                .filter(NodeStatus::isMember)
-                .isPresent();
+    /** Returns whether the cluster lists the node. Without a leader, any node of a multi-node context counts. */
+    private boolean mayBeMember(Invocation invocation) {
+        ClusterStatus status = invocation.clusterProbe().collect();
+
+        return status.member(node.id()).isPresent()
+                || (!status.hasLeader() && invocation.context().nodes().size() > 1);
     }
 
     /**

@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.cluster.UnmetCondition;
 import io.raftkv.ctl.base.host.ExitReason;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
+import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.output.CtlException;
@@ -35,13 +36,19 @@ final class RestartTracker {
     /**
      * Marks an unresponsive node as hung if its service is running, for example with a closed port or in a crash loop.
      * Such a node must be stopped first.
+     *
+     * @throws ReinstalledMemberException if the node would not start as a member
      */
     static RollingUpdateTarget withServiceState(Cluster cluster, RollingUpdateTarget observed) {
         if (observed.bootId() != null) {
             return observed;
         }
         try {
-            boolean running = !cluster.node(observed.id()).service().status().isDown();
+            ManagedNode node = cluster.node(observed.id());
+            boolean running = !node.service().status().isDown();
+            if (!running && node.service().isFreshInstallation(node.dataDirectory())) {
+                throw new ReinstalledMemberException(node.id());
+            }
             return new RollingUpdateTarget(observed.id(), null, observed.voter(), observed.led(), running);
         } catch (HostException unreachable) {
             return observed; // the node's step reports the error; the plan can be shown without the host

@@ -1,0 +1,17 @@
+package io.raftkv.ctl.base.host;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+
+/** Refuses to start a cluster member whose host has a {@linkplain HostService#isFreshInstallation fresh installation}. */
+public final class ReinstalledMemberException extends CtlException {
+    private static final long serialVersionUID = 1L;
+
+    public ReinstalledMemberException(String node) {
+        super(
+                ExitCode.REFUSED,
+                node + " was not started, because it has no data and only the package's default configuration."
+                        + " It would serve an empty, unsecured store on the member's address",
+                "raftkvctl doctor");
+    }
+}
