@@ -57,8 +57,7 @@ record ReportEvent(Instant time, String node, ReportEventKind kind, String words
                 .toList();
         losses.forEach(
                 loss -> all.add(new ReportEvent(loss.since(), loss.node(), ReportEventKind.FAULT, loss.describe())));
-        ClusterRebuild.of(histories).stream()
-                .filter(rebuild -> losses.stream().noneMatch(rebuild::ends))
+        ClusterRebuild.notCoveredBy(losses, histories)
                 .forEach(rebuild ->
                         all.add(new ReportEvent(rebuild.time(), rebuild.node(), kindOf(rebuild), rebuild.describe())));
         all.addAll(outages(histories, all));

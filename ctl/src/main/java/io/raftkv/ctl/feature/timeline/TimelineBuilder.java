@@ -116,9 +116,7 @@ final class TimelineBuilder {
                 entries.add(entry(period));
             }
         }
-        ClusterRebuild.of(histories).stream()
-                .filter(rebuild -> leaderless.stream().noneMatch(rebuild::ends))
-                .forEach(rebuild -> entries.add(entry(rebuild)));
+        ClusterRebuild.notCoveredBy(leaderless, histories).forEach(rebuild -> entries.add(entry(rebuild)));
         entries.addAll(adminActionIndex.entries());
         return withFailuresAfterCauses(
                 Deduplicator.deduplicate(complete(entries, sources, timeRange, true), timeRange.length()));

@@ -4,6 +4,7 @@ import io.raftkv.api.event.EventLogGap;
 import io.raftkv.api.history.HistoryEvent;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -55,6 +56,18 @@ public record ClusterRebuild(
                 .toList();
     }
 
+    /** Returns the rebuilds, except for the one recovery that ended each quorum loss among the given periods. */
+    public static List<ClusterRebuild> notCoveredBy(List<LeaderlessPeriod> periods, List<NodeHistory> histories) {
+        List<ClusterRebuild> rebuilds = new ArrayList<>(of(histories));
+        for (LeaderlessPeriod period : periods) {
+            rebuilds.stream()
+                    .filter(rebuild -> rebuild.mayHaveEnded(period))
+                    .findFirst()
+                    .ifPresent(rebuilds::remove);
+        }
+        return rebuilds;
+    }
+
     /** A start in an earlier epoch is not enough, because a host that starts with no data bootstraps epoch 1. */
     private static boolean isRolledBack(NodeHistory history, HistoryEvent opening) {
         return history.eventsOfLatestCluster().stream()
@@ -85,8 +98,7 @@ public record ClusterRebuild(
                 : Optional.empty();
     }
 
-    /** Returns whether this is the recovery that ended a recorded quorum loss. */
-    public boolean ends(LeaderlessPeriod period) {
+    private boolean mayHaveEnded(LeaderlessPeriod period) {
         return !isRestore
                 && period.quorumLost()
                 && time.isAfter(period.since())

@@ -73,6 +73,28 @@ final class IncidentTimelineTest {
     }
 
     @Test
+    void shouldShowASecondRecoveryShortlyAfterAQuorumLoss() {
+        cluster.event("02:00:10", "node1", HistoryEvent.NO_LEADER, "silent", "node2,node3,");
+        for (String time : List.of("02:05", "02:08")) {
+            recover(time);
+            cluster.event(
+                    time + ":07",
+                    "node1",
+                    HistoryEvent.QUORUM_RECOVERED,
+                    "new_epoch",
+                    "" + at(time + ":03").getEpochSecond(),
+                    "state_ms",
+                    "" + at(time).toEpochMilli(),
+                    "members",
+                    "node1,node2,node3,");
+        }
+
+        assertThat(String.join("\n", cluster.reported()))
+                .contains("02:00:10-02:05:05 the cluster lost quorum", "02:08:07 the cluster's quorum was recovered")
+                .containsOnlyOnce("quorum was recovered");
+    }
+
+    @Test
     void shouldNotCallAPlannedShutdownAQuorumLoss() {
         cluster.event("02:00", "node2", HistoryEvent.STOPPED)
                 .event("02:00", "node3", HistoryEvent.STOPPED)
