@@ -22,6 +22,7 @@ import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostService;
+import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.config.JoinAddressEditor;
 import io.raftkv.util.DaemonThreads;
@@ -91,6 +92,9 @@ final class LiveCluster implements Cluster {
 
     @Override
     public void startAndJoin(ManagedNode node, List<String> members, Consumer<String> listener) {
+        if (node.isFreshInstallation()) {
+            throw ReinstalledMemberException.duringOperation(node.id());
+        }
         LiveNode live = (LiveNode) node;
         HostService service = live.service();
         boolean edited = new JoinAddressEditor(invocation.hosts(), live.entry()).pointAt(members);

@@ -53,10 +53,19 @@ final class LabStartGuardIT {
                     + Lab.built("raftkv-agent_*_amd64.deb"));
             run("kv put kept 1");
             run("node stop node3 --yes");
+            lab.require("exec", "node3", "systemctl mask raftkv");
+            assertThat(operator.ctl("node", "restart", "--all", "--yes").output())
+                    .contains("masked");
+            lab.require("exec", "node3", "systemctl unmask raftkv");
             lab.require(
                     "exec",
                     "node3",
                     "find /var/lib/raftkv -mindepth 1 -delete && cp /usr/lib/raftkv-agent/etc/* /etc/raftkv/");
+
+            String restart = operator.unfinished();
+            assertThat(operator.end(ExitCode.REFUSED, "op", "resume", restart))
+                    .contains("node3 was not started", "op abort --as-it-stands");
+            run("op abort --yes --as-it-stands " + restart);
 
             assertThat(operator.end(ExitCode.REFUSED, "node", "start", "node3"))
                     .contains("default configuration", "raftkvctl doctor");

@@ -47,6 +47,7 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
     private String program;
     private final List<String> logLines = new ArrayList<>();
     private boolean startsAtBoot;
+    private boolean reinstalled;
 
     private ServiceState state = ServiceState.STOPPED;
     private int stepsLeft;
@@ -109,7 +110,18 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
         state = ServiceState.STOPPED;
     }
 
-    /** Somebody has stopped it a moment ago. */
+    /** Leaves the node stopped, with a fresh installation. */
+    public void reinstall() {
+        down();
+        reinstalled = true;
+    }
+
+    @Override
+    public boolean isFreshInstallation(Path dataDirectory) {
+        return reinstalled;
+    }
+
+    /** Begins a stop that has not completed yet. */
     public void stops() {
         state = ServiceState.STOPPING;
         stepsLeft = STOP_CALLS;

@@ -670,6 +670,9 @@ record MemberChangeSteps(
 
         @Override
         public UndoResult undo(ProgressListener listener) {
+            if (node.isFreshInstallation()) {
+                return UndoResult.undone(node.id() + " was reinstalled, so its service was not enabled or started");
+            }
             node.service().setStartsAtBoot(true);
             if (starts) {
                 node.service().start(cluster.timeouts().start());

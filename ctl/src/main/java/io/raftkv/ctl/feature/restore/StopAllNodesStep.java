@@ -83,6 +83,9 @@ record StopAllNodesStep(
 
     /** Returns the node's ID if its start guard remains. */
     private Optional<String> restart(ManagedNode node) {
+        if (ran.contains(node.id()) && node.isFreshInstallation()) {
+            node.service().setStartGuard(guard); // the host was reinstalled during the operation
+        }
         try {
             if (!node.liftStartGuardIfDataIsBack()) {
                 return Optional.of(node.id());

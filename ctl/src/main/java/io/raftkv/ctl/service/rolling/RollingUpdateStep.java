@@ -7,6 +7,7 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
 import io.raftkv.ctl.base.host.LogQuery;
+import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
@@ -70,6 +71,10 @@ record RollingUpdateStep(
 
     @Override
     public void execute(ProgressListener listener) {
+        // This check precedes the change, because an edited configuration no longer equals the default.
+        if (tracker.wasReinstalled()) {
+            throw ReinstalledMemberException.duringOperation(id());
+        }
         try {
             if (!edit.isApplied(id()) || tracker.stage() == RestartStage.BEFORE) {
                 edit.prepare(id());
@@ -191,6 +196,9 @@ record RollingUpdateStep(
     public UndoResult undo(ProgressListener listener) {
         if (tracker.wasRemoved()) {
             return UndoResult.undone(id() + " is no longer a member, so its host was not changed");
+        }
+        if (tracker.wasReinstalled()) {
+            return UndoResult.undone(id() + " was reinstalled, so it was not started; see raftkvctl doctor");
         }
         restore(listener);
         return UndoResult.UNDONE;

@@ -218,4 +218,17 @@ final class InterruptedMembershipTest {
             assertThat(node.isUp() && node.isVoter()).isTrue();
         });
     }
+
+    @Test
+    void shouldNotStartAReinstalledHostWhenItsRemovalIsAborted() {
+        SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
+        SimulatedNode node = cluster.node("node2");
+        node.reinstall();
+        node.setStartsAtBoot(false);
+
+        new MemberChangeSteps.DisableServiceStep("disable", cluster, node, true).undo(ProgressListener.NONE);
+
+        assertThat(node.isUp()).isFalse();
+        assertThat(node.startsAtBoot()).isFalse();
+    }
 }

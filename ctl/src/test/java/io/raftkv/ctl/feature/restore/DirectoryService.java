@@ -25,6 +25,7 @@ final class DirectoryService implements HostService {
     private volatile boolean running;
     private volatile StartGuard guard;
     private boolean enabled;
+    private volatile boolean reinstalled;
 
     DirectoryService(Path data) {
         this.data = data;
@@ -35,6 +36,19 @@ final class DirectoryService implements HostService {
         writeIdentity(1);
         Files.writeString(data.resolve("old"), "old data");
         running = true;
+    }
+
+    /** Deletes the node's Raft state and start guard, and resets its configuration. */
+    void reinstall() throws IOException {
+        Files.deleteIfExists(data.resolve("raft/identity"));
+        Files.deleteIfExists(data.resolve("raft"));
+        guard = null;
+        reinstalled = true;
+    }
+
+    @Override
+    public boolean isFreshInstallation(Path dataDirectory) {
+        return reinstalled;
     }
 
     private void writeIdentity(long epoch) throws IOException {

@@ -174,6 +174,35 @@ final class RestoreAdoptionTest {
     }
 
     @Test
+    void shouldNotStartAReinstalledHostWhenARestoreIsAborted() throws IOException {
+        try (TwoAdministrators team = team(RestoreOperation::new, true)) {
+            interrupt(team, restore(FIRST), new Loss(2, true));
+            DirectoryService reinstalled = services.get("node2");
+            reinstalled.reinstall();
+
+            team.as(SECOND, invocation -> takeover(invocation).abort(recorded(invocation)));
+
+            assertThat(services.values())
+                    .filteredOn(service -> service.status().isDown())
+                    .containsExactly(reinstalled);
+            assertThat(reinstalled.startGuard()).isPresent();
+        }
+    }
+
+    @Test
+    void shouldNotStartAReinstalledHostWhenARestoreIsResumed() throws IOException {
+        try (TwoAdministrators team = team(RestoreOperation::new, true)) {
+            places.remove(2);
+            interrupt(team, restore(FIRST), new Loss(5, true));
+            DirectoryService reinstalled = services.get("node2");
+            reinstalled.reinstall();
+
+            assertThatThrownBy(team::resumeAsSecond).hasMessageContaining("node2 was not started");
+            assertThat(reinstalled.status().isDown()).isTrue();
+        }
+    }
+
+    @Test
     void shouldOnlyWarnIfTheFinalBackupHangs() throws IOException {
         try (TwoAdministrators team = team(RestoreOperation::new, true)) {
             team.run(FIRST, restore(FIRST), ID);

@@ -286,6 +286,19 @@ final class RollingUpdatePlanTest {
         assertThat(first.isComplete()).isTrue();
     }
 
+    @Test
+    void shouldNotChangeOrStartANodeThatWasReinstalledAfterPlanning() throws IOException {
+        SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
+        Step step = all(cluster).steps(cluster, new Programs(cluster)).get(0);
+        SimulatedNode node = cluster.node("node2");
+        node.reinstall();
+
+        assertThatThrownBy(() -> step.execute(ProgressListener.NONE)).hasMessageContaining("node2 was not started");
+        assertThat(step.undo(ProgressListener.NONE).remark().orElseThrow()).contains("node2 was reinstalled");
+        assertThat(node.isUp()).isFalse();
+        assertThat(node.installed()).contains("1");
+    }
+
     /** A hung process cannot be drained, but may still vote. */
     @Test
     void shouldStopAHungProcessBeforeItStartsAnother() throws Exception {
