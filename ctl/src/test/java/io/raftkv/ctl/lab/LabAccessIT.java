@@ -7,9 +7,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code access.md}, {@code certificates.md} and {@code secret.md} on real hosts, as a user with sudo. */
@@ -20,7 +22,9 @@ final class LabAccessIT {
     @TempDir
     private Path directory;
 
+    /** Needs a longer timeout, because each procedure runs several rolling restarts while the writer occupies a CPU. */
     @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void shouldSecureRotateCredentialsAndUnsecureWhileClientWrites() throws Exception {
         try (Lab lab = Lab.upBare(4)) {
             LabOperator operator = new LabOperator(lab, directory, lab.sshConfiguration());
@@ -76,7 +80,7 @@ final class LabAccessIT {
         }
     }
 
-    /** With the operator's context, so it has whatever that has at the time. */
+    /** Writes with the operator's context, so that each write uses the current credentials. */
     private static List<String> write(LabOperator operator, AtomicBoolean over) throws Exception {
         List<String> keys = new ArrayList<>();
         while (!over.get()) {
