@@ -92,8 +92,8 @@ final class LiveCluster implements Cluster {
 
     @Override
     public void startAndJoin(ManagedNode node, List<String> members, Consumer<String> listener) {
-        if (node.isFreshInstallation()) {
-            throw ReinstalledMemberException.duringOperation(node.id());
+        if (node.service().isFreshInstallation()) {
+            throw new ReinstalledMemberException(node.id());
         }
         LiveNode live = (LiveNode) node;
         HostService service = live.service();

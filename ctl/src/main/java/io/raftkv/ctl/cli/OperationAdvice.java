@@ -7,6 +7,7 @@ import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.host.HostException;
+import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
@@ -106,7 +107,10 @@ public record OperationAdvice(Invocation invocation) {
                                         : "")));
     }
 
-    /** Returns a failure with another remedy if the operation needs an unreachable host, because a retry must then fail too. */
+    /**
+     * Returns a failure with another remedy if the operation needs a host that is unreachable or was reinstalled, because a
+     * retry must then fail too.
+     */
     Optional<CtlException> explainLostHost(Operation operation, Exception failure) {
         if (operation.ended().isPresent()
                 || !(failure instanceof CtlException known)
@@ -115,7 +119,20 @@ public record OperationAdvice(Invocation invocation) {
             return Optional.empty();
         }
         KnownOperation own = new KnownOperation(operation, operation.state(false), true);
-        return withoutHosts(own, unreachableHosts(own)).map(remedy -> new LostHostException(known, remedy));
+        Optional<String> remedy = known instanceof ReinstalledMemberException reinstalled
+                ? Optional.of(afterReinstallation(own, reinstalled.node()))
+                : withoutHosts(own, unreachableHosts(own));
+        return remedy.map(advice -> new LostHostException(known, advice));
+    }
+
+    /** Treats a reinstalled host as permanently lost, because the operation does not configure it again. */
+    private String afterReinstallation(KnownOperation known, String node) {
+        String abandon = "raftkvctl op abort --as-it-stands " + known.id() + ", then ";
+        if (invocation.context().nodes().stream().allMatch(entry -> entry.id().equals(node))) {
+            return abandon + ReinstalledMemberException.SOLE_NODE_REMEDY;
+        }
+        return askKind(known, kind -> kind.remedyWithout(known.operation(), List.of(node)))
+                .orElse(abandon + "raftkvctl doctor");
     }
 
     private List<String> unreachableHosts(KnownOperation known) {

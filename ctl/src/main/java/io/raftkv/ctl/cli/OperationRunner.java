@@ -285,7 +285,7 @@ public final class OperationRunner {
     /**
      * Publishes a failure and explains how to continue.
      *
-     * @throws CtlException the failure with another remedy, if the operation needs a host that is unreachable
+     * @throws CtlException the failure with another remedy, if the operation needs a host that is unreachable or was reinstalled
      */
     private void reportFailure(Operation operation, boolean aborting, OperationPublisher publisher, Exception cause) {
         if (operation.ended().isPresent() || CtlException.exitCodeOf(cause) != ExitCode.LOCKED) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A host without data must not start an empty cluster, whether it awaits a recovery or was reinstalled. */
-@Tag("release-lab-recovery")
+@Tag("release-lab-start-guard")
 final class LabStartGuardIT {
     /** Builds the packages of version 1.3.0, which knows nothing about start guards. */
     private static final String BUILD_RELEASE = """
@@ -57,14 +57,11 @@ final class LabStartGuardIT {
             assertThat(operator.ctl("node", "restart", "--all", "--yes").output())
                     .contains("masked");
             lab.require("exec", "node3", "systemctl unmask raftkv");
-            lab.require(
-                    "exec",
-                    "node3",
-                    "find /var/lib/raftkv -mindepth 1 -delete && cp /usr/lib/raftkv-agent/etc/* /etc/raftkv/");
+            reinstall(lab, "node3");
 
             String restart = operator.unfinished();
             assertThat(operator.end(ExitCode.REFUSED, "op", "resume", restart))
-                    .contains("node3 was not started", "op abort --as-it-stands");
+                    .contains("node3 was not started", "op abort --as-it-stands " + restart);
             run("op abort --yes --as-it-stands " + restart);
 
             assertThat(operator.end(ExitCode.REFUSED, "node", "start", "node3"))
@@ -87,6 +84,96 @@ final class LabStartGuardIT {
             assertThat(operator.succeed("node", "start", "node3")).contains("service running  agent up");
             assertThat(operator.keys()).containsExactly("kept");
         }
+    }
+
+    @Test
+    void shouldRecoverASoleNodeThatWasReinstalledDuringARestart() throws Exception {
+        Path backup = directory.resolve("backup.tar.gz");
+        String options = " --name prod --access secured --yes --package " + Lab.built("raftkv-agent_*_amd64.deb");
+        try (Lab lab = Lab.upBareDebian13(1)) {
+            operator = LabOperator.account(lab, directory, "alice");
+            run("cluster create node1" + options);
+            run("kv put kept 1");
+            run("backup create " + backup);
+            String restart = interruptRestart(lab, "prod");
+            reinstall(lab, "node1");
+
+            assertThat(operator.end(ExitCode.REFUSED, "op", "resume", restart))
+                    .contains("node1 was not started", "--as-it-stands " + restart, "runbook show total-loss");
+            assertThat(operator.succeed("op", "abort", "--yes", restart)).contains("runbook show total-loss");
+            assertThat(lab.run("exec", "node1", "systemctl is-active raftkv").output())
+                    .contains("inactive");
+
+            run("recover cluster node1" + options + " --backup " + backup);
+            assertThat(operator.keys()).containsExactly("kept");
+        }
+    }
+
+    @Test
+    void shouldResumeTheRestartOfAStandaloneNodeWithTheDefaultConfiguration() throws Exception {
+        try (Lab lab = Lab.upBareDebian13(1)) {
+            operator = LabOperator.account(lab, directory, "alice");
+            reinstall(lab, "node1");
+            run("context add solo --node id=node1,http=http://node1:8080,ssh=node1,sudo=true");
+            run("node start node1");
+            run("kv put kept 1");
+
+            run("op resume " + interruptRestart(lab, "solo"));
+
+            lab.require("exec", "node1", """
+                    systemctl stop raftkv && mv /var/lib/raftkv /var/lib/moved && install -d -o raftkv -g raftkv /var/lib/raftkv &&
+                        mv /var/lib/moved /var/lib/raftkv && echo RAFTKV_STORAGE__DATA_DIR=/var/lib/raftkv/moved >>/etc/raftkv/raftkv.env
+                    """);
+            run("node start node1");
+            run("op resume " + interruptRestart(lab, "solo"));
+            assertThat(operator.keys()).containsExactly("kept");
+        }
+    }
+
+    @Test
+    void shouldRepeatARestoreWhoseBootstrapNodeWasReinstalled() throws Exception {
+        Path backup = directory.resolve("backup.tar.gz");
+        try (Lab lab = Lab.upBareDebian13(3)) {
+            operator = LabOperator.account(lab, directory, "alice");
+            run("cluster create node1 node2 node3 --name prod --access secured --yes --package "
+                    + Lab.built("raftkv-agent_*_amd64.deb"));
+            run("kv put kept 1");
+            run("backup create " + backup);
+            operator.killBehind("node2: set its data aside", "restore", "run", "--yes", backup.toString());
+            reinstall(lab, "node1");
+
+            String restore = operator.unfinished();
+            assertThat(operator.end(ExitCode.REFUSED, "op", "resume", restore))
+                    .containsSubsequence("node1 was not started", "--as-it-stands " + restore, "--without node1");
+            run("op abort --yes --as-it-stands " + restore);
+            run("restore run --yes --without node1 " + backup);
+            assertThat(operator.ctl("doctor").output()).contains("raftkvctl replace node1");
+            run("replace node1 --yes");
+
+            assertThat(operator.succeed("status")).contains("HEALTHY", "voters 3");
+            assertThat(operator.keys()).containsExactly("kept");
+        }
+    }
+
+    /** Makes the restart of a cluster's sole node fail after the stop, and returns the unfinished operation's ID. */
+    private String interruptRestart(Lab lab, String cluster) throws Exception {
+        lab.require("exec", "node1", "systemctl mask raftkv");
+        assertThat(operator.ctl("node", "restart", "--all", "--confirm", cluster)
+                        .output())
+                .contains("masked");
+        lab.require("exec", "node1", "systemctl unmask raftkv");
+        return operator.unfinished();
+    }
+
+    /** Removes every trace of the agent from a host, and installs the package manually. */
+    private static void reinstall(Lab lab, String node) throws Exception {
+        Path agent = Lab.built("raftkv-agent_*_amd64.deb");
+        lab.require("push", node, agent.toString(), "/tmp");
+        lab.require("exec", node, """
+                dpkg --purge raftkv-agent &&
+                    rm -rf /etc/raftkv /etc/systemd/system/raftkv.service.d /var/lib/*raftkv* /var/lib/.*raftkv* &&
+                    dpkg --install /tmp/%s
+                """.formatted(agent.getFileName()));
     }
 
     /** Interrupts a recovery, starts and reboots its hosts, and loses its bootstrap host. */

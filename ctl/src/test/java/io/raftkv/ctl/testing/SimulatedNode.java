@@ -117,7 +117,7 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
     }
 
     @Override
-    public boolean isFreshInstallation(Path dataDirectory) {
+    public boolean isFreshInstallation() {
         return reinstalled;
     }
 

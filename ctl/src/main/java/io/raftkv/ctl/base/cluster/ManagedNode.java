@@ -44,11 +44,6 @@ public interface ManagedNode {
         return files().view().exists(dataDirectory().resolve("raft"));
     }
 
-    /** Returns whether a start would run an empty standalone node, as it does after the host was reinstalled. */
-    default boolean isFreshInstallation() {
-        return service().isFreshInstallation(dataDirectory());
-    }
-
     /**
      * Lifts the start guard during a rollback, but only if the node has a member's data again.
      *

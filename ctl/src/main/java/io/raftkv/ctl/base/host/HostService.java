@@ -32,8 +32,12 @@ public interface HostService {
     /** Enables or disables starting at boot, without affecting the running process. */
     default void setStartsAtBoot(boolean enabled) {}
 
-    /** Returns whether the host is known to have the package's default configuration and no Raft state. */
-    default boolean isFreshInstallation(Path dataDirectory) {
+    /**
+     * Returns whether a start is known to bootstrap a standalone node, as it does after the host was reinstalled: the host
+     * has the package's default configuration, and no Raft state in the default data directory. Data on another volume
+     * does not count, because that configuration would not use it.
+     */
+    default boolean isFreshInstallation() {
         return false;
     }
 

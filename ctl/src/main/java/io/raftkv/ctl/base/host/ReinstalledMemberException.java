@@ -1,27 +1,30 @@
 package io.raftkv.ctl.base.host;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 
 /** Refuses to start a cluster member whose host has a {@linkplain HostService#isFreshInstallation fresh installation}. */
 public final class ReinstalledMemberException extends CtlException {
+    /** The remedy in a single-node cluster, where {@code doctor} cannot distinguish the host from a new standalone node. */
+    public static final String SOLE_NODE_REMEDY =
+            "restore its configuration and data directory, or recover from a backup: raftkvctl runbook show total-loss";
+
     private static final long serialVersionUID = 1L;
 
-    public ReinstalledMemberException(String node) {
-        this(node, "raftkvctl doctor");
-    }
+    private final String node;
 
-    private ReinstalledMemberException(String node, String remedy) {
+    public ReinstalledMemberException(String node) {
         super(
                 ExitCode.REFUSED,
-                node + " was not started, because it has no data and only the package's default configuration."
-                        + " It would serve an empty, unsecured store on the member's address",
-                remedy);
+                node + " was not started, because it has only the package's default configuration and no data in "
+                        + NodeEntry.DATA_DIRECTORY
+                        + ". It would run as an unsecured standalone node on the member's address",
+                "raftkvctl doctor");
+        this.node = node;
     }
 
-    /** Returns the refusal for an operation that has begun, and cannot finish because it does not configure the host again. */
-    public static ReinstalledMemberException duringOperation(String node) {
-        return new ReinstalledMemberException(
-                node, "abandon the operation with raftkvctl op abort --as-it-stands ID; then: raftkvctl doctor");
+    public String node() {
+        return node;
     }
 }

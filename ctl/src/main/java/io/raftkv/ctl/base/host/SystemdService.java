@@ -1,7 +1,7 @@
 package io.raftkv.ctl.base.host;
 
+import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,6 +21,14 @@ public final class SystemdService implements HostService {
                     ! grep -Eqs '^([^#]*RAFTKV_RAFT__|EnvironmentFile=|ExecStart=)' /etc/raftkv/raftkv.env \\
                         /etc/systemd/system/raftkv.service.d/*
             }
+            """;
+
+    private static final String IS_FRESH_SCRIPT = HAS_DEFAULT_CONFIG + """
+            if [ ! -e "$2/raft" ] && has_default_config "$1" &&
+                ! grep -qs '^[^#]*RAFTKV_STORAGE__DATA_DIR' /etc/raftkv/raftkv.env /etc/systemd/system/raftkv.service.d/*
+            then
+                echo fresh
+            fi
             """;
 
     private static final int JOURNAL_TAIL_LINES = 10;
@@ -132,11 +140,9 @@ public final class SystemdService implements HostService {
     }
 
     @Override
-    public boolean isFreshInstallation(Path dataDirectory) {
-        String script =
-                HAS_DEFAULT_CONFIG + "if [ ! -e \"$2/raft\" ] && has_default_config \"$1\"; then echo fresh; fi";
-        HostCommand inspection =
-                host.privileged("sh", "-c", script, "inspect the installation", unit, dataDirectory.toString());
+    public boolean isFreshInstallation() {
+        HostCommand inspection = host.privileged(
+                "sh", "-c", IS_FRESH_SCRIPT, "inspect the installation", unit, NodeEntry.DATA_DIRECTORY.toString());
         return host.require(inspection).lines().contains("fresh");
     }
 

@@ -670,7 +670,7 @@ record MemberChangeSteps(
 
         @Override
         public UndoResult undo(ProgressListener listener) {
-            if (node.isFreshInstallation()) {
+            if (node.service().isFreshInstallation()) {
                 return UndoResult.undone(node.id() + " was reinstalled, so its service was not enabled or started");
             }
             node.service().setStartsAtBoot(true);

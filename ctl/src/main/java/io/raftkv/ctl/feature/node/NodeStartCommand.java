@@ -50,7 +50,7 @@ final class NodeStartCommand extends CtlCommand {
         ServiceStatus before = service.status();
         if (before.state() == ServiceState.RUNNING) {
             invocation.info("the service of " + node.id() + " is already running" + unresponsiveHint(invocation));
-        } else if (service.isFreshInstallation(entry.dataDirectory()) && mayBeMember(invocation)) {
+        } else if (service.isFreshInstallation() && mayBeMember(invocation)) {
             throw new ReinstalledMemberException(node.id());
         }
         if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan(invocation, entry, before))) {

@@ -6,6 +6,8 @@ import io.raftkv.ctl.base.cluster.NodeProgress;
 import io.raftkv.ctl.base.cluster.RunningNodeUnreachableException;
 import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.ProgressListener;
@@ -60,6 +62,7 @@ record NewEpochStarter(
     void start(int index, ProgressListener listener) throws IOException {
         beforeStart.accept(index);
         if (index == BOOTSTRAP_INDEX) {
+            requireConfigured(node(index));
             node(index).service().liftStartGuard();
             bootstrap(listener);
             return;
@@ -80,6 +83,15 @@ record NewEpochStarter(
             throw e;
         }
         awaitServing(node(index), true, listener);
+    }
+
+    /** Detects a reinstalled host whose volume kept the data. The default configuration suits only a standalone node. */
+    private void requireConfigured(ManagedNode bootstrapNode) {
+        boolean mayBeStandalone =
+                destinations.size() == 1 && bootstrapNode.dataDirectory().equals(NodeEntry.DATA_DIRECTORY);
+        if (!mayBeStandalone && bootstrapNode.service().isFreshInstallation()) {
+            throw new ReinstalledMemberException(bootstrapNode.id());
+        }
     }
 
     /** Makes a node that failed to join wait again, so that a later operation finds its host idle. */

@@ -138,7 +138,7 @@ public final class RebuildOperation implements OperationKind {
         List<Step> steps = new ArrayList<>(hosts.install());
         steps.addAll(kitSteps(parameters, id));
         steps.addAll(hosts.credentials());
-        steps.add(data.unpackStep(epoch));
+        steps.add(data.unpackStep(epoch, () -> {}));
         steps.addAll(hosts.configure());
         steps.add(RestoreSteps.swapStep(nodes.bootstrapNode().id() + ": move the restored data into place", epoch));
         steps.add(new EnableAndStartStep(

@@ -11,6 +11,7 @@ import io.raftkv.ctl.base.cluster.SetAsideStep;
 import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.host.PrestartedCommand;
+import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
@@ -82,7 +83,7 @@ record RestoreSteps(
                 .toList();
 
         List<Step> steps = new ArrayList<>();
-        steps.add(unpackStep(epoch));
+        steps.add(unpackStep(epoch, () -> requireNotReinstalled(nodes.bootstrapNode())));
         steps.add(new StopAllNodesStep(
                 "stop " + String.join(", ", all),
                 nodes,
@@ -121,12 +122,15 @@ record RestoreSteps(
         return steps;
     }
 
-    Step unpackStep(NewEpochStarter epoch) {
+    Step unpackStep(NewEpochStarter epoch, Precondition requirement) {
         return new UnpackStep(
                         parameters.nodes().get(0) + ": unpack the archive beside its data",
                         this,
                         epoch.data(NewEpochStarter.BOOTSTRAP_INDEX),
-                        () -> requireSpaceOnJoiners(epoch.nodes()))
+                        () -> {
+                            requirement.check();
+                            requireSpaceOnJoiners(epoch.nodes());
+                        })
                 .describedAs(parameters.nodes().get(0) + ": unpack and verify the backup next to its data directory");
     }
 
@@ -144,6 +148,18 @@ record RestoreSteps(
         return new AwaitVotersStep(
                         "wait until all " + ids.size() + " nodes have a vote and have caught up", cluster, ids)
                 .describedAs("wait until all " + ids.size() + " nodes are voters and have caught up");
+    }
+
+    /**
+     * Keeps a resumed restore from unpacking again on a reinstalled host, which would serve the data without access control.
+     * A fresh installation is a valid target only for a sole node that had no data when the restore was planned.
+     */
+    private void requireNotReinstalled(ManagedNode bootstrapNode) {
+        HostState planned = parameters.places().get(0).found();
+        boolean wasInUse = parameters.places().size() > 1 || planned != null && planned.epoch() != 0;
+        if (wasInUse && bootstrapNode.service().isFreshInstallation()) {
+            throw new ReinstalledMemberException(bootstrapNode.id());
+        }
     }
 
     /**

@@ -83,7 +83,7 @@ record StopAllNodesStep(
 
     /** Returns the node's ID if its start guard remains. */
     private Optional<String> restart(ManagedNode node) {
-        if (ran.contains(node.id()) && node.isFreshInstallation()) {
+        if (ran.contains(node.id()) && node.service().isFreshInstallation()) {
             node.service().setStartGuard(guard); // the host was reinstalled during the operation
         }
         try {

@@ -46,7 +46,7 @@ final class RestartTracker {
         try {
             ManagedNode node = cluster.node(observed.id());
             boolean running = !node.service().status().isDown();
-            if (!running && node.isFreshInstallation()) {
+            if (!running && node.service().isFreshInstallation()) {
                 throw new ReinstalledMemberException(node.id());
             }
             return new RollingUpdateTarget(observed.id(), null, observed.voter(), observed.led(), running);
@@ -91,13 +91,10 @@ final class RestartTracker {
                 && (status.drift().isRemoved(id()) || status.node(id()).isEmpty());
     }
 
-    /** Returns whether the node has lost its data and configuration. The default configuration suits only a sole node. */
+    /** Returns whether the node has lost its data and configuration since the update was planned. */
     boolean wasReinstalled() {
-        ClusterStatus status = cluster.status();
-
-        return status.nodes().size() > 1
-                && status.node(id()).filter(NodeStatus::isUp).isEmpty()
-                && node.isFreshInstallation();
+        return cluster.status().node(id()).filter(NodeStatus::isUp).isEmpty()
+                && node.service().isFreshInstallation();
     }
 
     /** Returns whether the process has exited, first waiting for any stop in progress. */

@@ -73,7 +73,7 @@ record RollingUpdateStep(
     public void execute(ProgressListener listener) {
         // This check precedes the change, because an edited configuration no longer equals the default.
         if (tracker.wasReinstalled()) {
-            throw ReinstalledMemberException.duringOperation(id());
+            throw new ReinstalledMemberException(id());
         }
         try {
             if (!edit.isApplied(id()) || tracker.stage() == RestartStage.BEFORE) {
@@ -198,7 +198,9 @@ record RollingUpdateStep(
             return UndoResult.undone(id() + " is no longer a member, so its host was not changed");
         }
         if (tracker.wasReinstalled()) {
-            return UndoResult.undone(id() + " was reinstalled, so it was not started; see raftkvctl doctor");
+            boolean soleNode = cluster.status().nodes().size() == 1;
+            return UndoResult.undone(id() + " was reinstalled, so it was not started; "
+                    + (soleNode ? ReinstalledMemberException.SOLE_NODE_REMEDY : "see raftkvctl doctor"));
         }
         restore(listener);
         return UndoResult.UNDONE;

@@ -47,7 +47,7 @@ final class DirectoryService implements HostService {
     }
 
     @Override
-    public boolean isFreshInstallation(Path dataDirectory) {
+    public boolean isFreshInstallation() {
         return reinstalled;
     }
 

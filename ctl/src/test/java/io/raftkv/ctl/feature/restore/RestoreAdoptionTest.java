@@ -19,6 +19,7 @@ import io.raftkv.ctl.base.cluster.HeldLease;
 import io.raftkv.ctl.base.cluster.RecordCheck;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ClusterProvisioner;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.ProvisioningRequest;
@@ -49,6 +50,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A second administrator finishes restores and recoveries from the hosts' records alone. The operations move real
@@ -199,6 +202,39 @@ final class RestoreAdoptionTest {
 
             assertThatThrownBy(team::resumeAsSecond).hasMessageContaining("node2 was not started");
             assertThat(reinstalled.status().isDown()).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldNotRestoreAgainToAReinstalledBootstrapNode(int nodes) throws IOException {
+        try (TwoAdministrators team = team(RestoreOperation::new, true)) {
+            places.subList(nodes, places.size()).clear();
+            team.interrupt(restore(FIRST), new Loss(2, true));
+            services.get("node1").reinstall();
+            Path staging = places.get(0).forOperation(ID).staging();
+            Files.move(staging, directory.resolve("lost"));
+
+            assertThatThrownBy(() -> team.continueAsFirst(false)).hasMessageContaining("node1 was not started");
+            assertThat(staging).doesNotExist();
+            assertThat(services.get("node1").status().isDown()).isTrue();
+        }
+    }
+
+    @Test
+    void shouldNotStartAReinstalledBootstrapNodeWhoseVolumeKeptTheRestoredData() throws IOException {
+        try (TwoAdministrators team = team(RestoreOperation::new, true)) {
+            places.remove(2);
+            interrupt(team, restore(FIRST), new Loss(4, true));
+            services.get("node1").reinstall();
+
+            assertThatThrownBy(team::resumeAsSecond)
+                    .hasMessageContaining("node1 was not started")
+                    .isInstanceOfSatisfying(
+                            CtlException.class,
+                            refusal -> assertThat(refusal.remedy().orElseThrow())
+                                    .containsSubsequence("--as-it-stands " + ID, "restore run BACKUP --without node1"));
+            assertThat(services.get("node1").status().isDown()).isTrue();
         }
     }
 

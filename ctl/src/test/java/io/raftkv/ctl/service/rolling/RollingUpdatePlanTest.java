@@ -299,6 +299,18 @@ final class RollingUpdatePlanTest {
         assertThat(node.installed()).contains("1");
     }
 
+    @Test
+    void shouldNotStartASoleNodeThatWasReinstalledAfterPlanning() throws IOException {
+        SimulatedCluster cluster = new SimulatedCluster(1, 1, 0);
+        Step step = all(cluster).steps(cluster, RESTART).get(0);
+        SimulatedNode node = cluster.node("node1");
+        node.reinstall();
+
+        assertThatThrownBy(() -> step.execute(ProgressListener.NONE)).hasMessageContaining("node1 was not started");
+        assertThat(step.undo(ProgressListener.NONE).remark().orElseThrow()).contains("runbook show total-loss");
+        assertThat(node.isUp()).isFalse();
+    }
+
     /** A hung process cannot be drained, but may still vote. */
     @Test
     void shouldStopAHungProcessBeforeItStartsAnother() throws Exception {
