@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Alice offboards Bob, who created the cluster, while an application keeps writing. */
-@Tag("release-lab-access")
+@Tag("release-lab-offboarding")
 final class LabOffboardingIT {
     /** Rereads its files for each request, and tries the next node only if a node is restarting. */
     private static final String APPLICATION = """
