@@ -1,0 +1,91 @@
+package io.raftkv.ctl.promise;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.it.cluster.TestCluster;
+import io.raftkv.it.cluster.TestNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Opens the files that each release stored in the scenario of {@code packaging/compat/record-files}. */
+final class StoredFilesIT {
+    private static final Path AGENT = KillableCtl.AGENT.resolve("bin/raftkv-agent");
+
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster();
+
+    private TestNode node;
+    private Path home;
+
+    /** The releases before 1.4.0 have only the golden files of each format. */
+    static Stream<Path> archives() throws IOException {
+        return Promised.releases().stream()
+                .map(release -> release.resolve("files.tar.gz").toAbsolutePath())
+                .filter(Files::exists);
+    }
+
+    @ParameterizedTest
+    @MethodSource("archives")
+    void shouldOpenEverythingThatAReleaseStored(Path archive) throws IOException {
+        home = cluster.home().toAbsolutePath();
+        cluster.shell("tar --extract --no-same-owner --file '" + archive + "' && mv node node1");
+        startWithTheRecordedAddress();
+
+        assertThat(succeed("kv list -o name").outLines())
+                .containsExactly("in-full-backup", "in-incremental-backup", "in-snapshot", "in-wal");
+        assertThat(succeed("revisions status").out()).contains("is enabled");
+        assertThat(succeed("timeline --since 36500d").out())
+                .as("the node history and the event log")
+                .containsSubsequence("revisions enable", "completed", "the cluster was restored", "snapshot");
+        assertThat(succeed("op list").out()).as("the operation record").containsPattern("restore +playground +done");
+        Files.move(
+                home.resolve("state"),
+                Files.createDirectories(home.resolve(".local")).resolve("state"));
+        assertThat(succeed("op list --local").out()).as("the journal").containsPattern("restore +playground +done");
+
+        String repository = " --repo " + home.resolve("repository");
+        String withKey = repository + " --key-file " + home.resolve("backup.key");
+        assertThat(succeed("repo check --read-data" + withKey).out()).contains("4 backups, no problems");
+        assertThat(succeed("backup branch list" + repository).out()).containsSubsequence(" open ", " retired ");
+        succeed("restore keys in-final-backup --yes --backup " + finalBackup(repository) + withKey);
+        assertThat(node.get("/keys/in-final-backup").text()).isEqualTo("3");
+    }
+
+    /** A sole voter would begin a new epoch if its address changed. It never connects to the address itself. */
+    private void startWithTheRecordedAddress() {
+        String address = cluster.shell("sed -n 's/^  raft_addr: \"\\(.*\\)\"/\\1/p' node1/config.yaml");
+        node = cluster.newNode("node1")
+                .running(AGENT)
+                .set("raft.advertise_addr", address)
+                .start();
+        cluster.awaitReady(node);
+        assertThat(node.logText()).doesNotContain("epoch opened");
+    }
+
+    private String finalBackup(String repository) throws IOException {
+        return Json.mapper()
+                .readTree(succeed("backup list -o json" + repository).out())
+                .findParent("final_before")
+                .required("id")
+                .asText();
+    }
+
+    private CtlRun succeed(String command) {
+        CtlRun run = CtlRun.with(home)
+                .environment("RAFTKV_AGENT", AGENT.toString())
+                .environment("RAFTKVCTL_TIMEOUT", "3m")
+                .endpoints(node.url(""))
+                .run(command.split(" "));
+        assertThat(run.code()).as("%s: %s", command, run.err()).isEqualTo(ExitCode.OK);
+        return run;
+    }
+}
