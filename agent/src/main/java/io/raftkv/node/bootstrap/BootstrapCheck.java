@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 final class BootstrapCheck {
     private static final Logger log = LoggerFactory.getLogger(BootstrapCheck.class);
-    /** The system property that overrides the check's duration, for tests that bootstrap many fresh clusters. */
+    /** The system property that overrides the check's duration, for new playgrounds and test clusters. */
     private static final String WINDOW_PROPERTY = "raftkv.foundingMillis";
 
     private static final int ELECTION_TIMEOUTS = 3;

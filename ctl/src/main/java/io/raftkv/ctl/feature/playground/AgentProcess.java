@@ -24,6 +24,8 @@ final class AgentProcess {
      */
     private static final String FAST_START_OPTIONS = "-XX:TieredStopAtLevel=1";
 
+    private static final String SKIP_BOOTSTRAP_CHECK = " -Draftkv.foundingMillis=0";
+
     private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w+GC\\b");
 
     private final NodeDirectory directory;
@@ -64,6 +66,18 @@ final class AgentProcess {
      * configuration variables are not inherited; only those in the node's {@code raftkv.env} apply.
      */
     void start(Path agent) throws IOException {
+        start(agent, "");
+    }
+
+    /**
+     * Starts a new playground's bootstrap node without the check for an existing cluster, which takes three election
+     * timeouts. No cluster can count the node as a member, because its ports have just been chosen.
+     */
+    void bootstrap(Path agent) throws IOException {
+        start(agent, SKIP_BOOTSTRAP_CHECK);
+    }
+
+    private void start(Path agent, String extraOptions) throws IOException {
         List<String> command = new ArrayList<>(List.of(agent.toString()));
         command.addAll(arguments());
         ProcessBuilder builder = new ProcessBuilder(SetsidCommandWrapper.of(command))
@@ -79,7 +93,9 @@ final class AgentProcess {
                 .anyMatch(name -> COLLECTOR
                         .matcher(builder.environment().getOrDefault(name, ""))
                         .find());
-        String options = (directory.hasTls() ? "" : FAST_START_OPTIONS) + (collectorChosen ? "" : " -XX:+UseSerialGC");
+        String options = (directory.hasTls() ? "" : FAST_START_OPTIONS)
+                + (collectorChosen ? "" : " -XX:+UseSerialGC")
+                + extraOptions;
         builder.environment().merge("JAVA_OPTS", options, (userOptions, defaults) -> defaults + " " + userOptions);
         Process process = builder.start();
         Optional<ProcessIdentity> identity = ProcessIdentity.of(process.pid());

@@ -135,6 +135,12 @@ final class Playground {
         }
     }
 
+    /** Starts the bootstrap node of a playground that has never run. */
+    void bootstrap() throws IOException {
+        PlaygroundNode first = nodes().get(0);
+        processOf(first).bootstrap(binaryOf(first));
+    }
+
     /** Returns the node's own binary if it was upgraded, and the playground's binary otherwise. */
     Path binaryOf(PlaygroundNode node) throws IOException {
         return filesOf(node).binary().orElse(Path.of(plan.agent()));

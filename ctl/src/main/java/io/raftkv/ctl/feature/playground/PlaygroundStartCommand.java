@@ -125,6 +125,7 @@ final class PlaygroundStartCommand extends CtlCommand {
             if (etcd) {
                 PlaygroundEtcdAccess.prepare(playground);
             }
+            playground.bootstrap();
             startAndAwait(playground, playground.nodes(), invocation)
                     .awaitAllVoting(playground.nodes().get(0));
             PlaygroundContextUpdater.add(playground, invocation);

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.playground;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.ctl.testing.Await;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,12 +17,35 @@ final class AgentJvmOptionsTest {
     void shouldUseTheOptimizingCompilerOnlyWithTls(boolean tls, @TempDir Path path) throws Exception {
         NodeDirectory node = new NodeDirectory(path);
         Files.writeString(node.config(), "tls:\n  enabled: " + tls + "\n");
-        Path agent = Files.writeString(path.resolve("agent"), "#!/bin/sh\necho \"$JAVA_OPTS\"\n");
+
+        new AgentProcess(node).start(printingAgent(path));
+
+        assertThat(optionsOf(node).startsWith("-XX:TieredStopAtLevel=1")).isEqualTo(!tls);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldSkipTheBootstrapCheckOnlyInANewPlayground(boolean isNew, @TempDir Path path) throws Exception {
+        NodeDirectory node = new NodeDirectory(path);
+        Files.writeString(node.config(), "raft:\n  bootstrap: true\n");
+
+        if (isNew) {
+            new AgentProcess(node).bootstrap(printingAgent(path));
+        } else {
+            new AgentProcess(node).start(printingAgent(path));
+        }
+
+        assertThat(optionsOf(node).contains("-Draftkv.foundingMillis=0")).isEqualTo(isNew);
+    }
+
+    private static Path printingAgent(Path directory) throws IOException {
+        Path agent = Files.writeString(directory.resolve("agent"), "#!/bin/sh\necho \"$JAVA_OPTS\"\n");
         assertThat(agent.toFile().setExecutable(true)).isTrue();
+        return agent;
+    }
 
-        new AgentProcess(node).start(agent);
-
+    private static String optionsOf(NodeDirectory node) throws Exception {
         Await.that("the script has run", Duration.ofMinutes(1), () -> Files.size(node.log()) > 0);
-        assertThat(node.logTail().startsWith("-XX:TieredStopAtLevel=1")).isEqualTo(!tls);
+        return node.logTail();
     }
 }
