@@ -5,6 +5,11 @@
 PACKAGES=systemd,systemd-sysv,dbus,openssh-server,openssh-client,default-jre-headless,curl,jq,iproute2,iputils-ping,cron,\
 sudo,procps,rpm${LAB_PACKAGES:+,$LAB_PACKAGES}
 
+# Completes the agent's class archive once, as raftkv-prepare.service would on each host.
+PREINSTALLATION='dpkg -i /mnt/*.deb
+rm -f /etc/systemd/system/*.wants/raftkv.service
+[ ! -d /usr/lib/raftkv-agent ] || /usr/lib/raftkv-agent/class-archive /usr/lib/raftkv-agent cluster'
+
 root_file_system() { # root_file_system SUITE: prints its directory
     local directory
     directory=$LAB_STATE/base-$(echo "$1 $PACKAGES" | sha256sum | cut -c1-12)
@@ -45,8 +50,7 @@ with_preinstalled_packages() { # with_preinstalled_packages ROOT-FILE-SYSTEM
         unshare --mount --net --pid --fork --mount-proc="$new/root/proc" sh -c \
             'ip link set lo up && mount --rbind /dev "$0/root/dev" && mount --bind "$0/packages" "$0/root/mnt" &&
                 exec chroot "$0/root" env -i PATH=/usr/sbin:/usr/bin "$@"' "$new" \
-            sh -c 'dpkg -i /mnt/*.deb && rm -f /etc/systemd/system/*.wants/raftkv.service' >"$new/log" 2>&1 </dev/null ||
-            status=$?
+            sh -ec "$PREINSTALLATION" >"$new/log" 2>&1 </dev/null || status=$?
         umount "$new/root"
         ((status == 0)) || die "the packages cannot be installed, see $new/log"
         mv "$new/upper" "$layer"

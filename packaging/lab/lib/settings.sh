@@ -9,6 +9,7 @@ LAB_NET=${LAB_NET:-198.18.77}                # first three octets, RFC 2544; see
 LAB_SUITE=${LAB_SUITE:-bookworm,trixie}      # Debian releases, comma separated; they are assigned to the hosts in turn
 LAB_PACKAGES=${LAB_PACKAGES:-}               # more Debian packages, comma separated
 LAB_PREINSTALL=${LAB_PREINSTALL:-}           # .deb files that every host has, comma separated; raftkv.service is disabled
+LAB_PRODUCTION_JVM=${LAB_PRODUCTION_JVM:-0}  # 1: services use the C2 compiler, and hosts train their JVM caches
 LAB_OPS=${LAB_OPS:-0}                        # 1: boot 'ops' too, a workstation that raftkvctl can be tried on
 LAB_DISK_MB=${LAB_DISK_MB:-0}                # above 0: /var/lib/raftkv is an ext4 file system of that size
 LAB_MEMORY_MB=${LAB_MEMORY_MB:-0}            # above 0: each host's memory limit

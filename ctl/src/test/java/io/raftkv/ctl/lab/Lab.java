@@ -35,58 +35,26 @@ public final class Lab implements AutoCloseable {
         this.settings = settings;
     }
 
-    static Lab up() throws Exception {
-        return up(Map.of());
-    }
-
-    /** Each data directory is a file system of its own: it can be filled, and cannot be renamed. */
-    static Lab upWithDisks() throws Exception {
-        return up(Map.of("LAB_DISK_MB", "256"));
-    }
-
-    /** And {@code ops}, a workstation. */
-    static Lab upWithWorkstation() throws Exception {
-        return up(Map.of("LAB_OPS", "1"));
-    }
-
-    /** Machines on which nothing is installed. */
-    static Lab upBare(int machines) throws Exception {
-        return upBare(machines, Map.of());
-    }
-
-    /** Starts Debian 13 hosts on which nothing is installed. */
-    static Lab upBareDebian13(int machines) throws Exception {
-        return upBare(machines, Map.of("LAB_SUITE", "trixie"));
-    }
-
-    /** Starts unconfigured hosts with both packages and separate data disks, and the workstation {@code ops}. */
-    public static Lab upPreinstalled(int machines) throws Exception {
-        String packages = built("raftkv-agent_*_amd64.deb") + "," + built("raftkvctl_*_all.deb");
-        return upBare(machines, Map.of("LAB_OPS", "1", "LAB_DISK_MB", "2048", "LAB_PREINSTALL", packages));
-    }
-
-    private static Lab upBare(int machines, Map<String, String> more) throws Exception {
-        Lab lab = down(more);
-        lab.require("up", Integer.toString(machines));
-        return lab;
-    }
-
-    private static Lab up(Map<String, String> more) throws Exception {
-        Lab lab = down(more);
-        lab.require("up", "3");
+    /** Starts an unsecured cluster of three nodes. */
+    static Lab upCluster(LabOption... options) throws Exception {
+        Lab lab = up(3, options);
         lab.require("install");
         return lab;
     }
 
-    /** Ends what an interrupted run left. */
-    private static Lab down(Map<String, String> more) throws Exception {
+    /** Starts unconfigured hosts. By default, they have both packages, and their JVMs save CPU time. */
+    public static Lab up(int hosts, LabOption... options) throws Exception {
         if (!"root".equals(System.getProperty("user.name"))) {
             throw new AssertionError("the lab needs root: namespaces and mounts");
         }
         Map<String, String> settings = new HashMap<>(SETTINGS);
-        settings.putAll(more);
+        settings.put("LAB_PREINSTALL", built("raftkv-agent_*_amd64.deb") + "," + built("raftkvctl_*_all.deb"));
+        for (LabOption option : options) {
+            settings.put(option.variable(), option.value());
+        }
         Lab lab = new Lab(settings);
-        lab.run("down");
+        lab.run("down"); // An interrupted run may have left its hosts.
+        lab.require("up", Integer.toString(hosts));
         return lab;
     }
 

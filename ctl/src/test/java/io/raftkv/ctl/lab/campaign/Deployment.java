@@ -39,17 +39,6 @@ final class Deployment {
 
     /** Creates the cluster and the application's token, without clients or backups. */
     void createCluster() throws Exception {
-        for (String host :
-                Stream.concat(hosts.stream(), Stream.of(Workstation.HOST)).toList()) {
-            // This service runs at idle priority, but only relative to its own host.
-            Path units = lab.file(host, "/etc/systemd/system");
-            Files.createSymbolicLink(units.resolve("raftkv-prepare.service"), Path.of("/dev/null"));
-            // The optimizing compiler costs more than it saves in agents that are restarted every few minutes.
-            Files.writeString(
-                    Files.createDirectories(units.resolve("raftkv.service.d")).resolve("lab.conf"),
-                    "[Service]\nEnvironment=JAVA_OPTS=-XX:TieredStopAtLevel=1\n");
-            lab.require("exec", host, "systemctl daemon-reload");
-        }
         Files.copy(Lab.built("raftkv-agent_*_amd64.deb"), workstation.file("/root/agent.deb"));
 
         Files.writeString(workstation.file("/root/passphrase"), "the passphrase of the kit");

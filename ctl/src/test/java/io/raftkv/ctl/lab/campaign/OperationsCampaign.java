@@ -1,6 +1,7 @@
 package io.raftkv.ctl.lab.campaign;
 
 import io.raftkv.ctl.lab.Lab;
+import io.raftkv.ctl.lab.LabOption;
 import io.raftkv.ctl.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,10 @@ final class OperationsCampaign {
                     Path.of("target/campaign/" + (seed + next)).toAbsolutePath());
             Files.deleteIfExists(logs.resolve("transcript.txt"));
             boolean aged = rounds.get(next).aged();
-            try (Lab lab = Lab.upPreinstalled((aged ? Deployment.AGED_HOSTS : Deployment.HOSTS).size())) {
+            try (Lab lab = Lab.up(
+                    (aged ? Deployment.AGED_HOSTS : Deployment.HOSTS).size(),
+                    LabOption.WORKSTATION,
+                    LabOption.DATA_DISKS)) {
                 Deployment deployment = new Deployment(lab, new Workstation(lab, logs.resolve("transcript.txt")));
                 boolean withEtcdApi = (seed + next) % 2 != 0;
                 deployment.create(withEtcdApi, aged);
