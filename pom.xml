@@ -70,9 +70,11 @@
     <raftkv.test.jvm>-Xmx1g -Djava.awt.headless=true -Dsun.net.httpserver.nodelay=true</raftkv.test.jvm>
     <!-- Each of up to four test processes has its own port ranges; see FreePorts and FreePortFinder. -->
     <raftkv.test.ports>-Draftkv.fork=${surefire.forkNumber} -Draftkv.ports.first=6${surefire.forkNumber}000 -Draftkv.ports.count=1000</raftkv.test.ports>
-    <!-- Disables the optimizing compiler, which costs more than it saves in tests that run most code only a few
+    <!-- The optimizing compiler and deep inlining cost more than they save in tests that run most code only a few
          times. -->
-    <raftkv.test.brief>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</raftkv.test.brief>
+    <raftkv.test.brief>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=8 -XX:C1MaxInlineLevel=2 -XX:+UseSerialGC</raftkv.test.brief>
+    <!-- The programs that integration tests start inherit these options. Large values over TLS need the C2 compiler. -->
+    <raftkv.it.javaOpts>${raftkv.test.brief}</raftkv.it.javaOpts>
     <!-- A hanging test times out and is reported by name, and the remaining tests still run. -->
     <raftkv.test.limit>-Djunit.jupiter.execution.timeout.default=12m</raftkv.test.limit>
     <raftkv.torture>false</raftkv.torture>
@@ -398,6 +400,19 @@
           <version>3.1.0</version>
         </plugin>
         <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+          <configuration>
+            <java>
+              <palantirJavaFormat>
+                <version>${palantir.version}</version>
+              </palantirJavaFormat>
+              <removeUnusedImports/>
+            </java>
+          </configuration>
+        </plugin>
+        <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.3</version>
           <configuration>
@@ -405,8 +420,8 @@
                  production. -->
             <argLine>${raftkv.test.jvm} ${raftkv.test.limit} ${raftkv.test.brief} ${raftkv.test.ports}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <!-- The disk corruption and cluster simulation tests are CPU-bound, and each uses one core. -->
-            <forkCount>2</forkCount>
+            <!-- Many unit tests wait for a timeout or an fsync, so two forks would leave two CPUs idle a third of the time. -->
+            <forkCount>3</forkCount>
             <systemPropertyVariables>
               <raftkv.torture>${raftkv.torture}</raftkv.torture>
             </systemPropertyVariables>
@@ -426,9 +441,12 @@
             <groups>${raftkv.it.tags}</groups>
             <argLine>${raftkv.test.jvm} ${raftkv.test.limit} ${raftkv.test.brief} ${raftkv.test.ports}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <!-- Tests run in parallel, because clusters mostly wait for disks and timeouts. Each fork has its own
-                 ports and names. -->
+            <!-- Three forks keep two CPUs busy while some clusters wait for an election. Each fork has its own ports
+                 and names. -->
             <forkCount>${raftkv.it.forks}</forkCount>
+            <environmentVariables>
+              <JAVA_OPTS>${raftkv.it.javaOpts}</JAVA_OPTS>
+            </environmentVariables>
             <systemPropertyVariables>
               <raftkv.torture>${raftkv.torture}</raftkv.torture>
             </systemPropertyVariables>
@@ -479,7 +497,7 @@
   </build>
 
   <profiles>
-    <!-- Runs integration tests on an existing build. packaging/verify first checks that the build matches the sources. -->
+    <!-- Tests or packages an existing build. packaging/build first checks that the build matches the sources. -->
     <profile>
       <id>prebuilt</id>
       <properties>
@@ -534,25 +552,18 @@
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
     </profile>
-    <!-- Raises the number of seeds, faults and operations. Takes hours. -->
+    <!-- Raises the number of seeds, faults and operations. packaging/verify -Ptorture also selects the tests. -->
     <profile>
       <id>torture</id>
       <properties>
         <raftkv.torture>true</raftkv.torture>
-        <raftkv.unit.tags/>
-        <raftkv.it.tags>!(release-programs | release-soak)</raftkv.it.tags>
         <raftkv.test.brief/>
         <raftkv.test.limit/>
       </properties>
     </profile>
-    <!-- Runs the formatter and Error Prone unless -Dfast is set. Use -Dfast only for the edit-compile-test loop. -->
+    <!-- Compiles with Error Prone; see packaging/lint. -->
     <profile>
-      <id>checks</id>
-      <activation>
-        <property>
-          <name>!fast</name>
-        </property>
-      </activation>
+      <id>lint</id>
       <build>
         <plugins>
           <plugin>
@@ -572,27 +583,6 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
-          </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
-            <configuration>
-              <java>
-                <palantirJavaFormat>
-                  <version>${palantir.version}</version>
-                </palantirJavaFormat>
-                <removeUnusedImports/>
-              </java>
-            </configuration>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-                <phase>validate</phase>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

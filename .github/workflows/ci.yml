@@ -28,7 +28,7 @@ jobs:
           "$CONDA/bin/conda" create --yes --quiet --prefix "$RUNNER_TEMP/mamba" --channel conda-forge --override-channels micromamba
           sudo ln --symbolic "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin/
 
-      - name: Run the default and system tiers
+      - name: Run the static checks and the default and system tiers
         run: sudo --set-home --preserve-env=CI,JAVA_HOME .ci/run
 
       - name: Make the test logs readable

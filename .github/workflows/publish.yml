@@ -15,8 +15,11 @@ jobs:
   test:
     uses: ./.github/workflows/ci.yml
 
+  gate:
+    uses: ./.github/workflows/release.yml
+
   files:
-    needs: test
+    needs: [test, gate]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:

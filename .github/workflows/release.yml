@@ -1,9 +1,11 @@
 name: Release tests
 
+# A scheduled run has the release gate and the weekly tier. Any other run has only the gate.
 on:
   schedule:
     - cron: "17 2 * * 0"
   workflow_dispatch:
+  workflow_call:
 
 permissions:
   contents: read
@@ -20,13 +22,14 @@ jobs:
           persist-credentials: false
 
       - id: list
-        run: echo "names=$(packaging/verify --parts | jq --raw-input --null-input --compact-output '[inputs]')" >>"$GITHUB_OUTPUT"
+        env:
+          TIERS: ${{ github.event_name == 'schedule' && 'release|weekly' || 'release' }}
+        run: echo "names=$(packaging/verify --parts | grep -E "^($TIERS) " | jq --raw-input --null-input --compact-output '[inputs]')" >>"$GITHUB_OUTPUT"
 
   test:
     needs: parts
     runs-on: ubuntu-24.04
-    # The tests' time budget, plus 15 minutes for the downloads and the build.
-    timeout-minutes: ${{ matrix.part == 'soak' && 90 || 45 }}
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
@@ -45,7 +48,7 @@ jobs:
       - name: Run the part
         env:
           PART: ${{ matrix.part }}
-        run: sudo --set-home --preserve-env=CI,JAVA_HOME packaging/verify --release "$PART"
+        run: sudo --set-home --preserve-env=CI,JAVA_HOME packaging/verify "--${PART% *}" "${PART#* }"
 
       - name: Make the test logs readable
         if: failure()

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 final class CodeStyleTest {
     private static final Pattern MISSING_NOUN = Pattern.compile(".*(Utils?|Manager|Helper|Impl)\\.java");
 
+    private static final Pattern SEEDED = Pattern.compile("Campaign\\.of\\(");
+
     // Put together here, so that this file does not find itself.
     private static final Pattern UNFINISHED = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|X" + "XX)\\b");
 
@@ -31,6 +33,15 @@ final class CodeStyleTest {
         assertThat(sources()
                         .filter(file -> lines(file).stream()
                                 .anyMatch(line -> UNFINISHED.matcher(line).find())))
+                .isEmpty();
+    }
+
+    /** The weekly tier repeats only the tagged tests with a fresh seed. */
+    @Test
+    void shouldTagEverySeededTest() throws IOException {
+        assertThat(sources()
+                        .filter(file -> lines(file).stream().anyMatch(SEEDED.asPredicate()))
+                        .filter(file -> !lines(file).contains("@Tag(\"seeded\")")))
                 .isEmpty();
     }
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * tail, or it refuses, names the file, and changes nothing. {@code offline check} agrees.
  */
 @Tag("slow")
+@Tag("seeded")
 class DamagedFilesTest {
     private static TmpfsDirectory tmpfsDirectory;
     private static final Map<Shape, StoppedNode> NODES = new EnumMap<>(Shape.class);

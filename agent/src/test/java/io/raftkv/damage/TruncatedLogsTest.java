@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * As {@link DamagedFilesTest}, for a log that ends anywhere: all entries before that are there, or the node refuses.
  */
 @Tag("slow")
+@Tag("seeded")
 class TruncatedLogsTest {
     private TmpfsDirectory tmpfsDirectory;
 

@@ -12,10 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Whatever is no HTTP/1.1 is refused or the connection closed; nothing is stored, and the log stays quiet. */
+@Tag("seeded")
 final class MalformedHttpTest {
     private static final int REQUESTS = 2_000;
     private static final int TORTURE_REQUESTS = 10_000;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.Role;
 import io.raftkv.api.access.Grant;
 import io.raftkv.auth.Tokens;
+import io.raftkv.campaign.Campaign;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -13,9 +14,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tokens for parts of the keys. */
+@Tag("seeded")
 final class PrefixPermissionsTest {
     private static final String LETTERS = "ab/";
 
@@ -101,7 +104,7 @@ final class PrefixPermissionsTest {
 
     @Test
     void shouldAllowExactlyWhatSomeGrantAllows() throws IOException {
-        long seed = Long.getLong("raftkv.seed", 1);
+        long seed = Campaign.of("random grants", 1, 1).firstSeed();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         for (int run = 0; run < 1700; run++) {

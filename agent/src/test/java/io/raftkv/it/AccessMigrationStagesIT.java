@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three agents go from open to closed and back, by nothing but changed files and restarts. */
-@Tag("release-agent")
+@Tag("weekly-processes")
 class AccessMigrationStagesIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String SECRET = "a secret of this test, of more than 32 bytes";

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Backups of a cluster that is written to as fast as it takes it, some cut in the middle: each is absent or whole, and
  * each whole one restores to one instant of what the clients did.
  */
+@Tag("seeded")
 final class BackupUnderLoadIT {
     private static final int RUNS = 4;
     private static final int TORTURE_RUNS = 200;

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One cluster with TLS on both ports, through the life of its certificates. A member of it begins as version 1.0.0. */
-@Tag("release-agent")
+@Tag("weekly-processes")
 class CertificateRotationIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int GARBAGE_FRAMES = 1000;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** {@code raftkv-agent in-turn}, as the packages run it after an update. The test plays the service manager. */
-@Tag("release-agent")
+@Tag("weekly-processes")
 final class CoordinatedRestartIT {
     private static final Duration SOON = Duration.ofMinutes(2);
 

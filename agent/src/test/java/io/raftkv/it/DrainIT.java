@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node is taken out of service, and let in again. */
-@Tag("release-agent")
+@Tag("release-processes")
 class DrainIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The files of {@code agent/docs/examples}, all at once on one cluster that asks for tokens. Go is among them if the property
  * {@code raftkv.go} names its program.
  */
-@Tag("release-agent")
+@Tag("release-processes")
 final class ExamplesIT {
     private static final Path EXAMPLES = Path.of("docs/examples").toAbsolutePath();
     private static final Duration SOON = Duration.ofSeconds(40);

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two members restart with each other's IP addresses. Each agent resolves names from its own hosts file. */
-@Tag("release-agent")
+@Tag("weekly-processes")
 final class ExchangedAddressesIT {
     private static final Duration SERVING_WITHIN = Duration.ofSeconds(30);
 

@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Leaders are killed again and again, each as soon as the one before is back or some writes later. Other tests keep the
  * CPUs busy meanwhile, which slows elections down. Under torture, three clusters also share the kills at the same time.
  */
+@Tag("seeded")
 final class FailoverIT {
     private static final int KILLS = 3;
     private static final int TORTURE_KILLS = 200;

@@ -39,7 +39,7 @@ class FencingIT {
     }
 
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldRejectEmptyDataDirectoryWithExistingMemberId() {
         List<TestNode> nodes = cluster.voters(3);
         TestNode third = nodes.get(2);
@@ -53,7 +53,7 @@ class FencingIT {
     }
 
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldRejectStaleDataDirectory() {
         List<TestNode> nodes = cluster.voters(3);
         TestNode third = nodes.get(2);
@@ -141,7 +141,7 @@ class FencingIT {
     }
 
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldFenceNodesFromPreviousEpoch() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         assertThat(nodes.get(0).put("a", "1").status()).isEqualTo(201);
@@ -175,7 +175,7 @@ class FencingIT {
     }
 
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldNotBeFencedByUnauthenticatedClient() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         for (TestNode node : nodes) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a node gives out after another backup restores behind it, and a node that cannot go on there says so. */
-@Tag("release-agent")
+@Tag("weekly-processes")
 final class IncrementalBackupStreamIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node on its way into a cluster. */
-@Tag("release-agent")
+@Tag("weekly-processes")
 class JoiningIT {
     private static final Duration SOON = Duration.ofSeconds(90);
 

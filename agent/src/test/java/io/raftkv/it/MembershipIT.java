@@ -27,7 +27,7 @@ class MembershipIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldGrowAndShrinkWithoutLosingAWriteAndKeepRemovedNodesOut() throws IOException {
         List<TestNode> founders = cluster.voters(3);
         TestNode contact = founders.get(0);
@@ -116,7 +116,7 @@ class MembershipIT {
     }
 
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldLetALeaderRemoveItself() throws IOException {
         cluster.voters(3);
         TestNode leader = cluster.awaitLeader();
@@ -131,7 +131,7 @@ class MembershipIT {
     }
 
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldPromoteOnRequestAndTransferLeadership() throws IOException {
         List<TestNode> nodes = cluster.voters(2);
         TestNode leader = cluster.awaitLeader();
@@ -168,7 +168,7 @@ class MembershipIT {
 
     /** Clients that repeat nothing, on every node. Of writes under way in that moment, the outcome may be unknown. */
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldRejectNoWritesDuringLeadershipTransfer() throws Exception {
         List<TestNode> nodes = cluster.voters(3);
         AtomicBoolean enough = new AtomicBoolean();
@@ -206,7 +206,7 @@ class MembershipIT {
 
     /** Who starts without a vote has no reason to stand for election; once it has one, it must. */
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldElectMemberThatWasPromotedAfterRestart() throws IOException {
         TestNode leader = cluster.voters(1).get(0);
         List<TestNode> joiners = List.of(cluster.joining("node2", leader), cluster.joining("node3", leader));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A cluster in the middle of an upgrade: some members run version 1.0.0, the others this one. */
-@Tag("release-agent")
+@Tag("release-processes")
 class MixedVersionsIT {
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final int SOME = 100;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two of three are lost for good: the third goes on alone, the old ones stay out, new ones join. */
-@Tag("release-agent")
+@Tag("weekly-processes")
 class QuorumLossIT {
     private static final Duration SOON = Duration.ofSeconds(90);
 

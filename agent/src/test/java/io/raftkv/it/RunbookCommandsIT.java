@@ -31,7 +31,7 @@ class RunbookCommandsIT {
     }
 
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldRunRunbookCommandsOnSingleNode() throws IOException {
         cluster.single();
         runAll(RunbookMode.SINGLE, Map.of());
@@ -39,7 +39,7 @@ class RunbookCommandsIT {
 
     /** All of them are public but the snapshot, which shows its token, and changes of membership, which do not. */
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldRunRunbookCommandsWithAuthentication() throws IOException {
         TestNode node = cluster.newNode("node1")
                 .set("raft.enabled", "false")

@@ -27,7 +27,7 @@ class RunbookProceduresIT {
     private final RunbookProcedures procedures = new RunbookProcedures(cluster, "procedures.yaml");
 
     @Test
-    @Tag("release-agent")
+    @Tag("release-processes")
     void shouldKeepDataThroughStepDownAndOutageProcedures() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         TestResponse written = nodes.get(0).put("kept", "value");
@@ -92,7 +92,7 @@ class RunbookProceduresIT {
 
     /** Of the program there are two files here that stand for it: what is tried is the way through the nodes. */
     @Test
-    @Tag("release-agent")
+    @Tag("release-processes")
     void shouldRunRollingUpgradeAndRollback() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         TestResponse written = nodes.get(0).put("kept", "value");

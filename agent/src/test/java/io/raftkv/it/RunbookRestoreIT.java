@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The runbook's three restores on live agents, carried out as they stand (test resource {@code runbook/restores.yaml}):
  * afterwards exactly the data of the backup's instant is there on every node, under a new epoch.
  */
-@Tag("release-agent")
+@Tag("release-processes")
 class RunbookRestoreIT {
     private static final Duration SOON = Duration.ofSeconds(90);
 

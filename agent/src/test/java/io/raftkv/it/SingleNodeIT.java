@@ -21,7 +21,7 @@ class SingleNodeIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldKeepEveryAcknowledgedWriteAcrossKill9() throws IOException {
         TestNode node = cluster.single();
         try (Writer writer = Writer.start(cluster, 4)) {
@@ -52,7 +52,7 @@ class SingleNodeIT {
 
     /** Each moment is the line that the node has logged last when the signal arrives. */
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldExitOnSigtermInEveryStartupPhase() throws IOException {
         TestNode node = cluster.single();
         assertThat(node.put("a", "1").status()).isEqualTo(201);
@@ -79,7 +79,7 @@ class SingleNodeIT {
     }
 
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldExitOnSigtermWhileWaitingToJoin() {
         TestNode node = cluster.newNode("late")
                 .set("raft.join_addr", "http://127.0.0.1:" + FreePorts.next())

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** How a node ends when it is told to. */
-@Tag("release-agent")
+@Tag("weekly-processes")
 class StopIT {
     private static final int EXIT_FORCED = 143;
     private static final Duration SOON = Duration.ofSeconds(60);

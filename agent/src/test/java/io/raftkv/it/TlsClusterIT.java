@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three nodes that speak TLS everywhere, under an authority that no machine trusts by itself. */
-@Tag("release-agent")
+@Tag("weekly-processes")
 class TlsClusterIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a failed test leaves of agents that hang. */
-@Tag("release-agent")
+@Tag("weekly-processes")
 final class UnresponsiveAgentsIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();

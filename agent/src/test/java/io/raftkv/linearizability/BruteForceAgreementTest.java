@@ -6,10 +6,12 @@ import io.raftkv.campaign.Campaign;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The checker and the definition say the same of small histories, of which many are wrong and many are right. */
+@Tag("seeded")
 class BruteForceAgreementTest {
     private static final List<String> KEYS = List.of("x", "y", "z");
 

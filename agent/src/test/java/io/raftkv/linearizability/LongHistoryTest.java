@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.campaign.Campaign;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Histories as long as those of the tests with real nodes are judged in seconds, right and wrong. */
+@Tag("seeded")
 class LongHistoryTest {
     private static final int OPERATIONS_OF_A_COMPONENT = 100;
 

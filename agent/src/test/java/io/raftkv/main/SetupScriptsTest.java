@@ -16,12 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs {@code packaging/prerequisites} and {@code packaging/verify} with fakes for the programs that they call. */
+/** Runs {@code prerequisites}, {@code build} and {@code verify} of {@code packaging} with fakes for the programs that they call. */
 final class SetupScriptsTest {
     private static final Path PREREQUISITES = Path.of("../packaging/prerequisites");
     private static final String ONE_TEST = "<testcase name=\"steady\" classname=\"SomeIT\" time=\"1\"/>";
     private static final String BUILD = "clean package";
-    private static final Pattern RELEASE_TAG = Pattern.compile("release-[a-z-]+");
+    private static final Pattern PART_TAG = Pattern.compile("(release|weekly)-[a-z-]+");
 
     @TempDir
     private Path home;
@@ -102,30 +102,68 @@ final class SetupScriptsTest {
     }
 
     @Test
+    void shouldCompileOnceForAllStepsOfCi() throws Exception {
+        fakeProject(ONE_TEST, 0);
+
+        assertThat(verify("").output()).contains(BUILD).doesNotContain("-Plint", "spotless");
+        assertThat(build("--lint").output()).containsSubsequence("spotless:check", "-Plint", BUILD);
+        assertThat(verify("").output()).doesNotContain(BUILD);
+        assertThat(verify("--system").output()).doesNotContain(BUILD);
+        assertThat(build("--lint").output())
+                .as("Error Prone checks only what is compiled")
+                .contains(BUILD);
+    }
+
+    @Test
+    void shouldReuseAnInstallationsBuildForTheDemoButNotForTheTests() throws Exception {
+        fakeProject(ONE_TEST, 0);
+
+        assertThat(build("--trees ctl").output()).containsSubsequence(BUILD, "-Draftkv.trees=ctl");
+        assertThat(build("").output()).contains("reusing").doesNotContain("mvn");
+        assertThat(verify("").output()).contains(BUILD);
+        assertThat(build("").output()).contains("reusing");
+    }
+
+    @Test
+    void shouldNotReuseAFailedBuild() throws Exception {
+        fakeProject(ONE_TEST, 0);
+        fake("bin/mvn", "echo failed; exit 1");
+
+        assertThat(build("").status()).isOne();
+        assertThat(build("").output()).contains("failed");
+    }
+
+    @Test
     void shouldRunEveryTagThatTheSystemTierExcludesEvenAfterAPartFails() throws Exception {
         fakeProject(ONE_TEST, 1);
 
         Result release = verify("--release");
+        Result weekly = verify("--weekly");
 
-        assertThat(release.status()).isOne();
-        assertThat(releaseTags(verify("--system")))
+        assertThat(List.of(release.status(), weekly.status())).containsOnly(1);
+        assertThat(partTags(verify("--system")))
                 .isNotEmpty()
-                .allSatisfy(tag -> assertThat(release.output()).contains("-Draftkv.it.tags=" + tag + " "));
+                .allSatisfy(tag -> assertThat((tag.startsWith("release") ? release : weekly).output())
+                        .contains("-Draftkv.it.tags=" + tag + " "));
         assertThat(release.output())
+                .contains("FAILED: packaging/verify --release processes")
+                .doesNotContain("weekly");
+        assertThat(weekly.output())
                 .contains("-Draftkv.rounds=members", "-Draftkv.rounds=lost-node", "-Draftkv.rounds=random")
-                .contains("FAILED: packaging/verify --release agent");
+                .contains("-Draftkv.it.tags=seeded & ", "-Draftkv.unit.tags=seeded");
     }
 
     @Test
-    void shouldDrawAndPrintFreshSeedOnlyInReleaseTier() throws Exception {
+    void shouldDrawAndPrintFreshSeedOnlyOutsideCi() throws Exception {
         fakeProject(ONE_TEST, 0);
 
-        String first = verify("--release agent").output();
+        String first = verify("--release processes").output();
         String seed = first.replaceFirst("(?s)^seed: (\\d+).*", "$1");
 
         assertThat(first).contains("-Draftkv.seed=" + seed + " verify");
-        assertThat(verify("--release agent").output()).doesNotContain("seed: " + seed + " ");
-        assertThat(verify("--release agent -Draftkv.seed=7").output()).contains("seed: 7 ", "-Draftkv.seed=7 verify");
+        assertThat(verify("--release processes").output()).doesNotContain("seed: " + seed + " ");
+        assertThat(verify("--release processes -Draftkv.seed=7").output())
+                .contains("seed: 7 ", "-Draftkv.seed=7 verify");
         assertThat(verify("--system").output()).doesNotContain("raftkv.seed");
     }
 
@@ -133,7 +171,7 @@ final class SetupScriptsTest {
     void shouldLeaveSlowUnitTestsAndPackagesToTheSystemTier() throws Exception {
         fakeProject(ONE_TEST, 0);
 
-        assertThat(verify("").output()).contains("--projects !packaging verify");
+        assertThat(verify("").output()).contains("-Draftkv.unit.tags=!slow --projects !packaging verify");
         assertThat(verify("--system").output())
                 .contains("-Draftkv.unit.skip=false -Draftkv.unit.tags=slow")
                 .doesNotContain("--projects");
@@ -156,14 +194,15 @@ final class SetupScriptsTest {
     void shouldFailIfNoTestRan() throws Exception {
         fakeProject("", 0);
 
-        Result result = verify("--release lab-hosts");
+        Result result = verify("--release hosts");
 
         assertThat(result.status()).isOne();
         assertThat(result.output()).contains("no tests ran");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--release lab", "--campaign 1", "--campaign random 1", "--system --release"})
+    @ValueSource(
+            strings = {"--release lab", "--release soak", "--campaign 1", "--campaign random 1", "--system --release"})
     void shouldRejectInvalidSelectionBeforeBuilding(String arguments) throws Exception {
         fakeProject(ONE_TEST, 0);
 
@@ -173,9 +212,8 @@ final class SetupScriptsTest {
         assertThat(result.output()).hasLineCount(1);
     }
 
-    private static List<String> releaseTags(Result result) {
-        return RELEASE_TAG
-                .matcher(result.output())
+    private static List<String> partTags(Result result) {
+        return PART_TAG.matcher(result.output())
                 .results()
                 .map(MatchResult::group)
                 .toList();
@@ -192,7 +230,13 @@ final class SetupScriptsTest {
                 echo '%s' >ctl/target/failsafe-reports/TEST-SomeIT.xml
                 exit %d
                 """.formatted(report, status));
-        Files.copy(Path.of("../packaging/verify"), home.resolve("packaging/verify"));
+        for (String script : List.of("packaging/build", "packaging/verify")) {
+            Files.copy(Path.of("..", script), home.resolve(script));
+        }
+    }
+
+    private Result build(String arguments) throws Exception {
+        return run(home.resolve("packaging/build"), arguments, fakesFirst());
     }
 
     private Result verify(String arguments) throws Exception {

@@ -21,12 +21,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * {@code repair} saves exactly a state that the node once had, the furthest that is proven, and touches nothing else.
  */
+@Tag("seeded")
 class RepairTest {
     @TempDir
     static Path home;

@@ -25,10 +25,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Any entry and any time of a chain of five backups restores to exactly the state that the node had then. */
+@Tag("seeded")
 class UnpackTest {
     @TempDir
     static Path home;

@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /** Whatever happens to machines, disks and operators: nothing acknowledged is lost, and nobody serves what was left. */
 @Tag("slow")
+@Tag("seeded")
 final class SimulationTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.raftkv");
     private Level level;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * whole, none is taken for one that an operator brought in, and what was published, or found by a start, is not lost
  * again: the log has been cut on the strength of it. The files are stand-ins for those that RocksDB writes.
  */
+@Tag("seeded")
 class SnapshotPowerCutTest {
     private static final int RUNS = 60;
     private static final int TORTURE_RUNS = 2_000;

@@ -29,7 +29,7 @@ import picocli.CommandLine;
  * Whichever Java a machine has, and whoever made its archives of loaded classes: what comes out of the programs is theirs
  * alone. Others read it, raftkvctl itself among them, and cron mails what is left.
  */
-@Tag("release-ctl")
+@Tag("release-processes")
 final class JdkCompatibilityIT {
     private static final Path CTL = Path.of("target/dist").toAbsolutePath();
     private static final Path AGENT =

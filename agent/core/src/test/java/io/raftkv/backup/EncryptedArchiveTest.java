@@ -20,10 +20,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The frames of {@code agent/docs/formats/encryption.md}, whole and in every way spoilt. */
+@Tag("seeded")
 final class EncryptedArchiveTest {
     private static final int FRAME = EncryptionHeader.FRAME_BYTES;
     private static final int STORED = FRAME + FrameCipher.TAG_BYTES;

@@ -12,12 +12,14 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A small file over many lives that end by a power cut or a kill inside a call: it is the old one or the new one whole,
  * what was acknowledged stays, and what a life has read is never taken back.
  */
+@Tag("seeded")
 class AtomicFilePowerCutTest {
     private static final int RUNS = 200;
     private static final int TORTURE_RUNS = 2_000;

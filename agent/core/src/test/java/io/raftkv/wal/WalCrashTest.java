@@ -13,9 +13,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Power cuts and kills inside random calls: nothing acknowledged is lost, and the log always opens. */
+@Tag("seeded")
 class WalCrashTest {
     private static final int RUNS = 200;
     private static final int TORTURE_RUNS = 2_000;

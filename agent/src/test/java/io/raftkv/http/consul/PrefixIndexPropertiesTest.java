@@ -14,9 +14,11 @@ import io.raftkv.statemachine.RandomEntries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares a prefix's index with a model that records every change, on random logs of all commands. */
+@Tag("seeded")
 final class PrefixIndexPropertiesTest {
     @Test
     void shouldRiseWithEveryChangeBelowThePrefixAndOtherwiseOnlyWithTheFloor() {

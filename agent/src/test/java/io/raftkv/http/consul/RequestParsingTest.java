@@ -17,9 +17,11 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the parsers for durations, sessions and transactions with generated input. */
+@Tag("seeded")
 final class RequestParsingTest {
     private static final List<String> FRAGMENTS = List.of(
             "",

@@ -26,9 +26,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that arbitrary input yields either a valid command or an error for the client. */
+@Tag("seeded")
 final class GrpcFuzzTest {
     private static final int MESSAGE_BYTES_MAX = 300;
     private static final byte[] TRANSACTION = GrpcFraming.encode(txnOf(

@@ -19,7 +19,8 @@ public final class TestNode implements Server {
     private static final Path DIST = Path.of(System.getProperty("raftkv.dist", "target/dist"));
     /** Of every agent here; a test that sets this variable adds to it. */
     public static final String JAVA_OPTS =
-            "-Xmx192m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto -Draftkv.helloMillis=1000";
+            "-Xmx192m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=8 -XX:C1MaxInlineLevel=2"
+                    + " -Xshare:auto -Draftkv.helloMillis=1000";
 
     /** For the first start of a founder: nobody can count on it yet, so it need not listen for those who do. */
     private static final String FOUND_AT_ONCE = " -Draftkv.foundingMillis=0";

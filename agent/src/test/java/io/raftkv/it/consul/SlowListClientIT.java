@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a node while a client has stopped reading in the middle of a list. */
-@Tag("release-agent")
+@Tag("weekly-processes")
 final class SlowListClientIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String LIST = "/v1/kv/big/?recurse";

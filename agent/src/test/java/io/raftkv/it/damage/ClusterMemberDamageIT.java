@@ -24,7 +24,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * leader, or refuses. What was acknowledged is read at every node that serves. A node that refused is replaced as it
  * says: removed, emptied, started.
  */
-@Tag("release-agent")
+@Tag("weekly-processes")
+@Tag("seeded")
 class ClusterMemberDamageIT {
     private static final Duration SOON = Duration.ofSeconds(90);
 

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The agent of a lone node on a damaged disk: it serves what it had acknowledged, or all of it up to a torn tail, or
  * ends with exit code 1 and one line that says what to do; {@code offline check} knew it before.
  */
+@Tag("seeded")
 class SingleNodeDamageIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();

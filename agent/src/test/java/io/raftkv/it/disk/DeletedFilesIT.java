@@ -84,7 +84,7 @@ final class DeletedFilesIT {
     }
 
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldKeepServingReadsWhenHoldingTheLastCopy() throws IOException {
         cluster.equip(each -> each.set("wal.segment_size", "64KiB"));
         TestNode node = cluster.single();
@@ -119,7 +119,7 @@ final class DeletedFilesIT {
 
     /** Their votes have no file to go to. */
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldSurviveElectionWhenOpenFilesAreTheLastCopies() throws IOException {
         cluster.voters(3);
         TestNode leader = cluster.awaitLeader();
@@ -141,7 +141,7 @@ final class DeletedFilesIT {
 
     /** Each of the two would count on the other. */
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldNotExitTogetherWhenOneNodeIsNeededForQuorum() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         try (Writer writer = Writer.start(cluster, 2)) {

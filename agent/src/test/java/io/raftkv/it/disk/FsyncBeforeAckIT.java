@@ -38,7 +38,7 @@ class FsyncBeforeAckIT {
     }
 
     @ParameterizedTest
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     @ValueSource(ints = {1, 5})
     void shouldWaitForQuorumFsyncInOtherClusterSizes(int nodes) throws IOException {
         assertFsyncBeforeAck(nodes);

@@ -32,7 +32,7 @@ class FsyncFailureIT {
     private final Map<TestNode, DiskProbe> probes = new HashMap<>();
 
     @ParameterizedTest
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     @CsvSource({
         "log, false, *.wal",
         "log, true, *.wal",
@@ -84,7 +84,7 @@ class FsyncFailureIT {
     }
 
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldExitWhenTermCannotBePersisted() throws IOException {
         TestNode node = lone();
         assertThat(node.put("before", "1").status()).isEqualTo(201);
@@ -134,7 +134,7 @@ class FsyncFailureIT {
 
     /** A vote that the disk did not take is not given: the candidate wins without it, or not at all. */
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldExitVoterThatCannotPersistVoteAndElectWithoutIt() throws IOException {
         cluster.equip(node -> probes.put(node, DiskProbe.on(node)));
         cluster.voters(3);

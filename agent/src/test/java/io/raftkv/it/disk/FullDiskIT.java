@@ -85,7 +85,7 @@ class FullDiskIT {
 
     /** One key, written again and again: few operations, but much log. */
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldCompactWalToFreeDiskSpace() throws IOException {
         node.set("wal.compaction_margin", "0")
                 .set("storage.snapshot_min_interval", "1s")
@@ -104,7 +104,7 @@ class FullDiskIT {
 
     /** The node is a follower of an idle leader, and its snapshot links the tables with the deleted values. */
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldReclaimTheSpaceOfDeletedKeys() throws IOException {
         startWithShortWal();
         fillDiskAndDeleteKeys();
@@ -112,7 +112,7 @@ class FullDiskIT {
 
     /** A deletion only moves the value into the history, which the leader must prune for the follower. */
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldReclaimSpaceWithTheRevisionHistory() throws IOException {
         startWithShortWal();
         assertThat(Http.send("PUT", node.url("/admin/revisions"), null).status())
@@ -121,7 +121,7 @@ class FullDiskIT {
     }
 
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldNameTheFollowerWhoseLowDiskErasesTheRevisionHistory() throws IOException {
         node.set("storage.reserve", "32MiB");
         TestNode leader = cluster.joining("node2", node);
@@ -188,7 +188,7 @@ class FullDiskIT {
 
     /** One node's disk fills up while the others have room: that must not be the operator's problem at night. */
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldTransferLeadershipToNodeWithDiskSpace() throws IOException {
         node.set("storage.reserve", "16MiB");
         cluster.joining("node2", node);
@@ -209,7 +209,7 @@ class FullDiskIT {
     }
 
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldNotAdviseReplacingIntactDataWhenTheDiskIsTooFullToStart() throws IOException {
         start("0");
         write(20, 100);
@@ -247,7 +247,7 @@ class FullDiskIT {
     }
 
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldExitWhenFileSystemBecomesReadOnly() throws IOException {
         start("1MiB");
         write(20, 100);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Writes that the kernel carries out in part: finished, or the process ends; a torn record is never acknowledged. */
-@Tag("release-agent")
+@Tag("weekly-processes")
 class PartialWriteIT {
     private static final int EXIT_FATAL = 70;
 

@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Batches: all or nothing, in order, conditions first, compared with a model after each. */
+@Tag("seeded")
 abstract class BatchesContract {
     private static final int BATCHES = Campaign.scaled(120, 10_000);
     private static final int KEYS = 8;

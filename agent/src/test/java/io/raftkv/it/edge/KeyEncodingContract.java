@@ -13,11 +13,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A key is the bytes that were sent: written on one node, it is read, listed and deleted as those bytes on another. */
+@Tag("seeded")
 abstract class KeyEncodingContract {
     private static final int KEY_BYTES_MAX = 4096;
     private static final int RANDOM_KEYS = Campaign.scaled(60, 5_000);

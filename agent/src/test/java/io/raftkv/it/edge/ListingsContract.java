@@ -15,11 +15,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Listings in every combination of their parameters, over binary keys and values, against {@link ListModel}. */
+@Tag("seeded")
 abstract class ListingsContract {
     private static final int KEYS = 250;
     private static final int QUERIES = Campaign.scaled(400, 50_000);

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * What an answer says of its effect is true, whatever happens to the agents: acknowledged means there, "certainly no
  * effect" means not there, then and later.
  */
-@Tag("release-agent")
+@Tag("weekly-processes")
+@Tag("seeded")
 final class OutcomesIT {
     private static final int WRITERS = 6;
     private static final int FAULTS = 4;

@@ -98,7 +98,7 @@ final class OverloadIT {
     }
 
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldRefuseRatesAboveTheLimit() throws IOException {
         TestNode node = cluster.newNode("node1")
                 .set("raft.enabled", "false")

@@ -12,10 +12,12 @@ import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What strangers send to the Raft port closes their connection, and changes neither term nor memory. */
+@Tag("seeded")
 abstract class RaftPortContract {
     private static final int FRAMES = 200;
     private static final int TORTURE_FRAMES = 1_000;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Clients that are slow on purpose cost others nothing, and are gone within half a minute. */
-@Tag("release-agent")
+@Tag("weekly-processes")
 final class SlowClientsIT {
     private static final int CONNECTIONS = 500;
     /** The promise is a second; a machine that runs other builds at the same time needs more for anything. */

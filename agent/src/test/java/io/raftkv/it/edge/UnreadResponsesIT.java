@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * served meanwhile, and their connections end when the document says. On a network of its own, where the kernel's
  * buffers are small; that needs root.
  */
-@Tag("release-agent")
+@Tag("weekly-processes")
 final class UnreadResponsesIT {
     /** Control characters take six bytes each in JSON: ten of these are more than a page. */
     private static final int ITEM_BYTES = 900_000;

@@ -170,7 +170,7 @@ final class EtcdApiIT {
         }
 
         @Test
-        @Tag("release-agent")
+        @Tag("weekly-processes")
         void shouldListUpTo10000KeysOfALease() {
             String prefix = newPrefix();
             long lease = client().grant(3600);
@@ -241,7 +241,7 @@ final class EtcdApiIT {
         }
 
         @Test
-        @Tag("release-agent")
+        @Tag("weekly-processes")
         void shouldAuditALoginWithARevokedTokenUnderItsName() {
             String secret = CLUSTER.tokens.create("leaked", grant);
             CLUSTER.tokens.change("DELETE /admin/tokens?name=leaked", null);

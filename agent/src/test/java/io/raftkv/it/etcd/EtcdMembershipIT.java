@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A client with all endpoints, which never repeats a write, sees no error while the cluster has a quorum. */
-@Tag("release-agent")
+@Tag("weekly-processes")
 final class EtcdMembershipIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();

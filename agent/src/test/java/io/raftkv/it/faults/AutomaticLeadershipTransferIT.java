@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** As {@link LinearizabilityIT}, for the two cases in which a leader gives way by itself: no room, and no files. */
-@Tag("release-agent")
+@Tag("weekly-processes")
+@Tag("seeded")
 class AutomaticLeadershipTransferIT {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String MORE_THAN_ANY_DISK = "1TiB";

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * After a power cut a majority comes back, and the hosts of the others do not: nobody refuses a connection there,
  * nobody answers at all. A candidate dials all voters one after the other while its time runs.
  */
-@Tag("release-agent")
+@Tag("weekly-processes")
 class BlackholedHostsIT {
     /** A few elections; candidates that wait for dark hosts need 20 to 80 s. */
     private static final Duration LEADER_WITHIN = Duration.ofSeconds(15);

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * As {@link LinearizabilityIT}, with five nodes and the faults that come after those of three; apart, to run beside it.
  */
-@Tag("release-agent")
+@Tag("release-processes")
+@Tag("seeded")
 class FiveNodeLinearizabilityIT {
     private static final int FAULTS = Campaign.scaled(6, 14);
 

@@ -4,6 +4,7 @@ import io.raftkv.campaign.Campaign;
 import io.raftkv.it.clients.VerifiedClients;
 import io.raftkv.it.cluster.TestCluster;
 import java.net.URI;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * What clients are told under kills, pauses, partitions, lost packets and operators' procedures is what one copy of the
  * data could have told them, watchers miss nothing, nothing expires early, no lock has two holders, and afterwards every node answers and all replicas are equal.
  */
+@Tag("seeded")
 class LinearizabilityIT {
     /** Together with those of {@link FiveNodeLinearizabilityIT} every kind once. */
     static final int FAULTS = Campaign.scaled(11, 16);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * How soon a node answers again does not depend on how long it was cut off. TCP sends lost data again at intervals that
  * double, so a connection that outlives a partition is silent for as long again after it.
  */
-@Tag("release-agent")
+@Tag("weekly-processes")
 class LongPartitionIT {
     /** After the seventh of TCP's attempts, 25 to 33 s after the cut, and long before the eighth, at 51 to 66 s. */
     private static final Duration CUT_FOR = Duration.ofMillis(34_500);

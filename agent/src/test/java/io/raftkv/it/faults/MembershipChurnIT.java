@@ -11,7 +11,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A cluster stays linearizable and able to decide while its members change under kills and partitions, and each change
  * is carried out in the end, or was never begun.
  */
-@Tag("release-agent")
+@Tag("weekly-processes")
+@Tag("seeded")
 class MembershipChurnIT {
     private static final int NODES = 5;
 

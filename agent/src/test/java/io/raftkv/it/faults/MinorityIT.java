@@ -34,7 +34,7 @@ class MinorityIT {
     }
 
     @Test
-    @Tag("release-agent")
+    @Tag("weekly-processes")
     void shouldNotServeFromLeadersMinorityPartitionOfFiveNodes() throws IOException {
         try (NodeNetwork network = FaultCluster.network(5)) {
             FaultCluster.start(cluster, network);

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Checks the clients' history under faults while one of three members runs an earlier release. Each version leads at
  * least once.
  */
-@Tag("release-agent")
+@Tag("release-processes")
+@Tag("seeded")
 class MixedVersionLinearizabilityIT {
     private static final int FAULTS_PER_LEADER = Campaign.scaled(1, 8);
     private static final Pattern BATCH_SERVED = Pattern.compile("route=\"/cluster/forward\",status=\"2xx\"} [1-9]");
@@ -31,6 +32,11 @@ class MixedVersionLinearizabilityIT {
     @Test
     void shouldStayLinearizableWithTheLatestRelease() {
         assertLinearizableWhicheverVersionLeads(ReleasedAgent.latest());
+    }
+
+    @Test
+    void shouldStayLinearizableWithAReleaseWithoutOperationRecords() {
+        assertLinearizableWhicheverVersionLeads(ReleasedAgent.V1_3_0);
     }
 
     @Test

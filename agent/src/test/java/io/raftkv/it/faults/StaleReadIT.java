@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The proof that {@link LinearizabilityIT} can fail: the same clients, whose reads are answered by each node from what
  * it has and are recorded as if they were linearizable, make a history that is rejected.
  */
-@Tag("release-agent")
+@Tag("weekly-processes")
 class StaleReadIT {
     private static final int OPERATIONS = 600;
     private static final Duration WITHIN = Duration.ofMinutes(2);

@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** As {@link PowerCutIT}, for three voters that lose their power together or one at a time; apart, to run beside it. */
+@Tag("seeded")
 class ClusterPowerCutIT {
     @RegisterExtension
     @Order(1)

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * snapshots are made and it starts: it comes up again, and every acknowledged write is there with its revision. Each
  * run is one power cut of a node that has lived through the ones before.
  */
-@Tag("release-agent")
+@Tag("weekly-processes")
+@Tag("seeded")
 class PowerCutIT {
     @RegisterExtension
     @Order(1)

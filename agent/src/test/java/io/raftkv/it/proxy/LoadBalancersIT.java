@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Ordinary HTTP clients use the configurations from {@code load-balancers.md} during a rolling restart. */
-@Tag("release-agent")
+@Tag("release-processes")
 final class LoadBalancersIT {
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final Duration LENGTH_MIN =

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * cluster and stays the same data directory, no start has the number of an earlier one that members may have heard of,
  * and a fence or an epoch that was reported as kept is kept.
  */
+@Tag("seeded")
 class IdentityPowerCutTest {
     private static final int RUNS = 60;
     private static final int TORTURE_RUNS = 2_000;

@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The ring against a plain list of everything that it was ever given. */
+@Tag("seeded")
 final class WatchBufferTest {
     private static final int BYTES = WatchBuffer.MIN_BYTES;
 

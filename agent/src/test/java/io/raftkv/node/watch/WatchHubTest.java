@@ -26,9 +26,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What watchers are told, and when, in simulated time. */
+@Tag("seeded")
 final class WatchHubTest {
     private static final ApiException NO_LEADER = new ApiException(ErrorCode.NO_LEADER, "none");
 

@@ -13,12 +13,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Votes over many lives that end by a power cut or a kill: a node that told somebody of its term never goes back behind
  * it, and never gives a second vote in one term.
  */
+@Tag("seeded")
 class TermAndVotePowerCutTest {
     private static final int RUNS = 200;
     private static final int TORTURE_RUNS = 2_000;

@@ -6,32 +6,32 @@ import io.raftkv.api.ExitCode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code access.md}, {@code certificates.md} and {@code secret.md} on real hosts, as a user with sudo. */
-@Tag("release-lab-access")
 final class LabAccessIT {
     private static final String TLS = "/etc/raftkv/tls";
 
     @TempDir
     private Path directory;
 
-    /** Needs a longer timeout, because each procedure runs several rolling restarts while the writer occupies a CPU. */
+    /** Needs a longer timeout, because each procedure runs several rolling restarts. */
     @Test
+    @Tag("release-hosts")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void shouldSecureRotateCredentialsAndUnsecureWhileClientWrites() throws Exception {
-        try (Lab lab = Lab.upBare(4)) {
+        try (Lab lab = Lab.up(4)) {
             LabOperator operator = new LabOperator(lab, directory, lab.sshConfiguration());
             String agent = Lab.built("raftkv-agent_*_amd64.deb").toString();
             operator.succeed(
                     "cluster", "create", "node1", "node2", "node3", "--name", "lab", "--package", agent, "--yes");
-            AtomicBoolean over = new AtomicBoolean();
+            CountDownLatch over = new CountDownLatch(1);
             FutureTask<List<String>> written = new FutureTask<>(() -> write(operator, over));
             new Thread(written, "client").start();
             try {
@@ -46,7 +46,7 @@ final class LabAccessIT {
                 shouldProvisionCredentialsOnJoiningHost(operator);
                 operator.succeed("access", "open", "--yes");
             } finally {
-                over.set(true);
+                over.countDown();
             }
             List<String> acknowledged = written.get();
             assertThat(operator.keys()).containsAll(acknowledged);
@@ -57,8 +57,9 @@ final class LabAccessIT {
     }
 
     @Test
+    @Tag("weekly-hosts")
     void shouldSecureSingleNodeWithoutContextAsItsWarningSuggests() throws Exception {
-        try (Lab lab = Lab.upBare(1)) {
+        try (Lab lab = Lab.up(1, LabOption.BARE)) {
             lab.require(
                     "push",
                     "node1",
@@ -80,13 +81,16 @@ final class LabAccessIT {
         }
     }
 
-    /** Writes with the operator's context, so that each write uses the current credentials. */
-    private static List<String> write(LabOperator operator, AtomicBoolean over) throws Exception {
+    /**
+     * Writes with the operator's context, so that each write uses the current credentials. Each write starts a JVM, so
+     * the writer would occupy a CPU without the pause.
+     */
+    private static List<String> write(LabOperator operator, CountDownLatch over) throws Exception {
         List<String> keys = new ArrayList<>();
-        while (!over.get()) {
+        do {
             keys.add("written/" + (keys.size() + 1));
             operator.succeed("kv", "put", "written/" + keys.size(), "1");
-        }
+        } while (!over.await(1, TimeUnit.SECONDS));
         return keys;
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups that nobody watches, by systemd's timers on a workstation; and of a host whose agent is stopped. */
-@Tag("release-lab-maintenance")
+@Tag("release-hosts")
 final class LabBackupIT {
     private static final String REPOSITORY = "/srv/backup";
     private static final String METRICS = "/var/lib/metrics";
@@ -29,7 +29,7 @@ final class LabBackupIT {
 
     @BeforeAll
     static void upLab() throws Exception {
-        lab = Lab.upWithWorkstation();
+        lab = Lab.upCluster(LabOption.WORKSTATION);
         lab.require("exec", "ops", "mkdir " + METRICS + " && raftkvctl repo init " + REPOSITORY + " --name main");
     }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator types, against real services over real OpenSSH: results, and each trouble's own exit code. */
-@Tag("release-lab-hosts")
+@Tag("weekly-hosts")
 final class LabCommandsIT {
     /** Without limits each trouble would wait for ever; a machine with much else to do is slow. */
     private static final Duration BOUND = Duration.ofSeconds(60);
@@ -30,7 +30,7 @@ final class LabCommandsIT {
 
     @BeforeAll
     static void upLab() throws Exception {
-        lab = Lab.up();
+        lab = Lab.upCluster();
     }
 
     @AfterAll

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What happens to the data directories of real hosts: deleted, full, or somewhere else. Each remedy is followed. */
-@Tag("release-lab-hosts")
+@Tag("weekly-hosts")
 final class LabDisksIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String PROCESS = "systemctl show --property=MainPID --value raftkv";
@@ -73,7 +73,7 @@ final class LabDisksIT {
 
     @Test
     void shouldLoseNothingWhenTheFilesOfAFollowerAndThenOfTheLeaderAreDeleted() throws Exception {
-        try (Lab lab = Lab.up()) {
+        try (Lab lab = Lab.upCluster()) {
             LabOperator operator = LabOperator.of(lab, directory);
             List<String> written;
             try (Writer writer = new Writer(lab)) {
@@ -105,7 +105,7 @@ final class LabDisksIT {
 
     @Test
     void shouldExportAllKeysFromSingleNodeWhoseFilesWereDeleted() throws Exception {
-        try (Lab lab = Lab.upBare(1)) {
+        try (Lab lab = Lab.up(1)) {
             lab.require("install");
             LabOperator operator = new LabOperator(lab, directory, lab.sshConfiguration());
             operator.succeed("context", "add", "lab", "--node", "id=node1,http=http://node1:8080,ssh=node1,sudo=true");
@@ -124,7 +124,7 @@ final class LabDisksIT {
 
     @Test
     void shouldResumeWritesAutomaticallyWhenLeaderDiskIsFull() throws Exception {
-        try (Lab lab = Lab.upWithDisks()) {
+        try (Lab lab = Lab.upCluster(LabOption.SMALL_DATA_DISKS)) {
             LabOperator.of(lab, directory);
             String full = leader(lab);
             try (Writer writer = new Writer(lab)) {
@@ -145,7 +145,7 @@ final class LabDisksIT {
 
     @Test
     void shouldSuggestSystemdDropInForRelocatedDataDirectory() throws Exception {
-        try (Lab lab = Lab.up()) {
+        try (Lab lab = Lab.upCluster()) {
             LabOperator operator = LabOperator.of(lab, directory);
             String move = "systemctl stop raftkv && mv /var/lib/raftkv /srv/raftkv && ";
             String addToStorage = "sed -i 's,^storage:,&\\n  data_dir: /srv/raftkv,' /etc/raftkv/config.yaml";

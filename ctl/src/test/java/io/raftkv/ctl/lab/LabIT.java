@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** As the ordinary user {@code deploy} with sudo, over real OpenSSH. */
-@Tag("release-lab-hosts")
+@Tag("weekly-hosts")
 final class LabIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     /** A machine with much else to do; without limits, each of these would wait for ever. */
@@ -47,7 +47,7 @@ final class LabIT {
 
     @BeforeAll
     static void upLab() throws Exception {
-        lab = Lab.upWithDisks();
+        lab = Lab.upCluster(LabOption.SMALL_DATA_DISKS);
     }
 
     @AfterAll

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a scripted incident on a secured cluster and compares the timeline and the report with the script. */
-@Tag("release-lab-hosts")
+@Tag("weekly-hosts")
 final class LabIncidentIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     /** A node needs an election timeout and one poll to detect a failure. */
@@ -44,7 +44,7 @@ final class LabIncidentIT {
 
     @BeforeEach
     void createCluster() throws Exception {
-        lab = Lab.upBare(3);
+        lab = Lab.up(3);
         operator = LabOperator.account(lab, directory, "eva");
         preloadDiskFaults();
         ctl("cluster create node1 node2 node3 --name lab --access secured --yes --package "

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the one before it ended: an installation takes too long to begin anew.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("release-lab-members")
+@Tag("release-hosts")
 final class LabMembershipIT {
     private static final String SECRET = "a-secret-that-nobody-may-see-0123456789";
 
@@ -33,7 +33,7 @@ final class LabMembershipIT {
 
     @BeforeAll
     static void upLab() throws Exception {
-        lab = Lab.upBare(4);
+        lab = Lab.up(4, LabOption.BARE);
         operator = new LabOperator(lab, directory, lab.sshConfiguration());
     }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Alice offboards Bob, who created the cluster, while an application keeps writing. */
-@Tag("release-lab-offboarding")
+@Tag("weekly-hosts")
 final class LabOffboardingIT {
     /** Rereads its files for each request, and tries the next node only if a node is restarting. */
     private static final String APPLICATION = """
@@ -44,7 +44,7 @@ final class LabOffboardingIT {
 
     @Test
     void shouldLockOutEveryCredentialOfTheLeaverWithoutFailingARequest() throws Exception {
-        try (Lab started = Lab.upBareDebian13(3)) {
+        try (Lab started = Lab.up(3, LabOption.DEBIAN_13)) {
             lab = started;
             setUpTeam();
             assertThat(leaverStatuses()).containsOnly("200");

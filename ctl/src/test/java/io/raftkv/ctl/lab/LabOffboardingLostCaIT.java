@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Offboards the person who issued the operator's own token, after the CA directory was lost. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
-@Tag("release-lab-offboarding")
+@Tag("weekly-hosts")
 final class LabOffboardingLostCaIT {
     private static final String OPTIONS = " --kit ~/new.kit --passphrase-file ~/passphrase --yes --confirm playground";
 

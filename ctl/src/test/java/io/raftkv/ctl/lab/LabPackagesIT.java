@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The packages on machines of their own: a cluster that was installed from the .deb, and what an administrator does to
  * it, as the ordinary user {@code deploy} with sudo. Each test leaves a cluster that serves.
  */
-@Tag("release-lab-hosts")
+@Tag("release-hosts")
 final class LabPackagesIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String INSTALL = "sudo apt-get install --yes --allow-downgrades /root/";
@@ -63,7 +63,7 @@ final class LabPackagesIT {
 
     @BeforeAll
     static void installACluster() throws Exception {
-        lab = Lab.upBare(3);
+        lab = Lab.up(3, LabOption.BARE, LabOption.PRODUCTION_JVM);
         // Every installation starts a warm-up run in the background. One host is enough to show that it disturbs
         // nothing.
         on("node1", "sudo systemctl mask raftkv-prepare.service");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code restore run} on real services over real OpenSSH, by a user who needs sudo. */
-@Tag("release-lab-recovery")
+@Tag("weekly-hosts")
 final class LabRestoreIT {
     private static Lab lab;
 
@@ -26,7 +26,7 @@ final class LabRestoreIT {
 
     @BeforeAll
     static void upLab() throws Exception {
-        lab = Lab.up();
+        lab = Lab.upCluster();
     }
 
     @AfterAll

@@ -12,12 +12,11 @@ import org.junit.jupiter.api.io.TempDir;
  * Creates a cluster from the .rpm on a Debian host that imitates a minimal Red Hat host. rpm and systemd are real.
  * Scripts replace dnf and the old Java versions, and reject the two uses of systemd-run that SELinux denies.
  */
-@Tag("release-lab-hosts")
+@Tag("release-platforms")
 final class LabRpmHostIT {
     private static final String IMITATE_RED_HAT = """
             set -e
             script() { mkdir -p "${1%/*}" && printf '#!/bin/sh\\n%s\\n' "$2" >"$1" && chmod 755 "$1"; }
-            systemctl mask raftkv-prepare.service
             : >/var/lib/dpkg/status
             mv /usr/bin/tar /usr/lib/jvm /opt
             for version in 1.8.0_402 11.0.22; do
@@ -37,7 +36,7 @@ final class LabRpmHostIT {
     void shouldReportMissingProgramsBeforeAnyChangeAndInstallANewerJava(@TempDir Path directory) throws Exception {
         String rpm = Lab.built("raftkv-agent-*.x86_64.rpm").toString();
         String[] create = {"cluster", "create", "node1", "--name=lab", "--access=secured", "--yes", "--package", rpm};
-        try (Lab lab = Lab.upBare(1)) {
+        try (Lab lab = Lab.up(1, LabOption.BARE)) {
             LabOperator operator = new LabOperator(lab, directory, lab.sshConfiguration());
             lab.require("exec", "node1", IMITATE_RED_HAT);
 

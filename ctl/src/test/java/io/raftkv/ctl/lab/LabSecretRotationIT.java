@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Access control is switched on by hand, and its secret is changed by hand as {@code secret.md} says. */
-@Tag("release-lab-access")
+@Tag("weekly-hosts")
 final class LabSecretRotationIT {
     private static final String OLD = "the-old-secret-of-at-least-32-bytes";
     private static final String NEW = "the-new-secret-of-at-least-32-bytes";
@@ -20,7 +20,7 @@ final class LabSecretRotationIT {
 
     @Test
     void shouldRotateSecretInThreePhasesAndRejectShortcuts() throws Exception {
-        try (Lab lab = Lab.up()) {
+        try (Lab lab = Lab.upCluster()) {
             LabOperator operator = LabOperator.of(lab, directory);
             secrets(lab, OLD, "");
             String old = token(lab, "old");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code cluster create --access closed} on bare machines. Each test goes on where the one before it ended. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("release-lab-members")
+@Tag("weekly-hosts")
 final class LabSecuredClusterCreateIT {
     @TempDir
     private static Path directory;
@@ -30,7 +30,7 @@ final class LabSecuredClusterCreateIT {
     @BeforeAll
     static void upLab() throws Exception {
         agent = Lab.built("raftkv-agent_*_amd64.deb").toString();
-        lab = Lab.upBare(3);
+        lab = Lab.up(3, LabOption.BARE);
         operator = new LabOperator(lab, directory, lab.sshConfiguration());
     }
 

@@ -3,51 +3,35 @@ package io.raftkv.ctl.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
-import java.nio.file.Files;
+import io.raftkv.released.ReleasedAgent;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A host without data must not start an empty cluster, whether it awaits a recovery or was reinstalled. */
-@Tag("release-lab-start-guard")
 final class LabStartGuardIT {
-    /** Builds the packages of version 1.3.0, which knows nothing about start guards. */
-    private static final String BUILD_RELEASE = """
-            set -euo pipefail
-            source=$(mktemp -d "$1.XXXXXX")
-            trap 'rm -rf "$source"' EXIT
-            git -C .. archive 8fd44953b78b43a53fd549239b7db71546cadb2f | tar -x -C "$source"
-            env -C "$source" mvn --batch-mode --quiet -Dfast -DskipTests package >&2
-            mv "$source/packaging/target/${1##*/}" "$1"
-            """;
-
     @TempDir
     private Path directory;
 
     private LabOperator operator;
 
     @Test
+    @Tag("weekly-hosts")
     void shouldKeepWaitingHostsStopped() throws Exception {
         recoverWith(Lab.built("raftkv-agent_*_amd64.deb"));
     }
 
     @Test
+    @Tag("release-hosts")
     void shouldKeepWaitingHostsStoppedWithAnOlderPackage() throws Exception {
-        Path agent = Lab.PROJECT.resolve("ctl/target/raftkv-agent_1.3.0_amd64.deb");
-        if (!Files.exists(agent)) {
-            assertThat(new ProcessBuilder("bash", "-c", BUILD_RELEASE, "build", agent.toString())
-                            .redirectError(ProcessBuilder.Redirect.INHERIT)
-                            .start()
-                            .waitFor())
-                    .isZero();
-        }
-        recoverWith(agent);
+        recoverWith(ReleasedAgent.V1_3_0.debianPackage()); // The last release without start guards.
     }
 
     @Test
+    @Tag("weekly-hosts")
     void shouldRefuseToStartAReinstalledMember() throws Exception {
-        try (Lab lab = Lab.upBareDebian13(3)) {
+        try (Lab lab = Lab.up(3, LabOption.DEBIAN_13)) {
             operator = LabOperator.account(lab, directory, "alice");
             run("cluster create node1 node2 node3 --name prod --access secured --yes --package "
                     + Lab.built("raftkv-agent_*_amd64.deb"));
@@ -87,10 +71,11 @@ final class LabStartGuardIT {
     }
 
     @Test
+    @Tag("weekly-hosts")
     void shouldRecoverASoleNodeThatWasReinstalledDuringARestart() throws Exception {
         Path backup = directory.resolve("backup.tar.gz");
         String options = " --name prod --access secured --yes --package " + Lab.built("raftkv-agent_*_amd64.deb");
-        try (Lab lab = Lab.upBareDebian13(1)) {
+        try (Lab lab = Lab.up(1, LabOption.DEBIAN_13)) {
             operator = LabOperator.account(lab, directory, "alice");
             run("cluster create node1" + options);
             run("kv put kept 1");
@@ -110,8 +95,9 @@ final class LabStartGuardIT {
     }
 
     @Test
+    @Tag("weekly-hosts")
     void shouldResumeTheRestartOfAStandaloneNodeWithTheDefaultConfiguration() throws Exception {
-        try (Lab lab = Lab.upBareDebian13(1)) {
+        try (Lab lab = Lab.up(1, LabOption.DEBIAN_13)) {
             operator = LabOperator.account(lab, directory, "alice");
             reinstall(lab, "node1");
             run("context add solo --node id=node1,http=http://node1:8080,ssh=node1,sudo=true");
@@ -131,9 +117,10 @@ final class LabStartGuardIT {
     }
 
     @Test
+    @Tag("weekly-hosts")
     void shouldRepeatARestoreWhoseBootstrapNodeWasReinstalled() throws Exception {
         Path backup = directory.resolve("backup.tar.gz");
-        try (Lab lab = Lab.upBareDebian13(3)) {
+        try (Lab lab = Lab.up(3, LabOption.DEBIAN_13)) {
             operator = LabOperator.account(lab, directory, "alice");
             run("cluster create node1 node2 node3 --name prod --access secured --yes --package "
                     + Lab.built("raftkv-agent_*_amd64.deb"));
@@ -181,7 +168,7 @@ final class LabStartGuardIT {
         Path backup = directory.resolve("backup.tar.gz");
         String options = " --name prod --access secured --yes --package " + agent;
         String recover = "recover cluster" + options + " --backup " + backup;
-        try (Lab lab = Lab.upBareDebian13(3)) {
+        try (Lab lab = Lab.up(3, LabOption.DEBIAN_13, LabOption.BARE)) {
             operator = LabOperator.account(lab, directory, "alice");
             run("cluster create node1" + options);
             run("kv put kept 1");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two administrators take turns at maintaining a secured cluster. Each test continues from the previous test's state.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("release-lab-members")
+@Tag("weekly-hosts")
 final class LabTeamIT {
     @TempDir
     private static Path directory;
@@ -34,7 +34,7 @@ final class LabTeamIT {
     @BeforeAll
     static void createCluster() throws Exception {
         Path agent = Lab.built("raftkv-agent_*_amd64.deb");
-        lab = Lab.upBareDebian13(4);
+        lab = Lab.up(4, LabOption.DEBIAN_13);
         alice = LabOperator.account(lab, directory, "alice");
         bob = LabOperator.account(lab, directory, "bob");
         run(alice, "cluster create node1 node2 node3 --name lab --access secured --yes --package " + agent);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Destroys a secured cluster and its workstation. Each test recovers on new hosts from the items in the safe. */
-@Tag("release-lab-total-loss")
+@Tag("weekly-hosts")
 final class LabTotalLossIT {
     private static final String PASSPHRASE = "correct horse battery staple";
 
@@ -38,7 +38,7 @@ final class LabTotalLossIT {
     static void createAndLoseCluster(@TempDir Path workstations) throws Exception {
         agent = Lab.built("raftkv-agent_*_amd64.deb").toString();
         Files.writeString(safe.resolve("passphrase"), PASSPHRASE);
-        try (Lab lab = Lab.upBareDebian13(3)) {
+        try (Lab lab = Lab.up(3, LabOption.DEBIAN_13)) {
             LabOperator alice = LabOperator.account(lab, workstations, "alice");
             Path key = alice.directory().resolve("backup.key");
             run(
@@ -82,7 +82,7 @@ final class LabTotalLossIT {
                 .lines()
                 .toList();
         assertThat(commands).hasSizeBetween(1, 3);
-        try (Lab lab = Lab.upBareDebian13(3);
+        try (Lab lab = Lab.up(3, LabOption.DEBIAN_13, LabOption.BARE);
                 RetryingApplication app = application(lab, safe.resolve("app-ca.pem"), LabOperator.NODES)) {
             LabOperator bob = LabOperator.account(lab, directory, "bob");
             StringBuilder output = new StringBuilder();
@@ -143,7 +143,7 @@ final class LabTotalLossIT {
     @Test
     void shouldResumeOnOtherHostsAfterInterruptionsAndAReboot() throws Exception {
         List<String> nodes = List.of("node4", "node2");
-        try (Lab lab = Lab.upBareDebian13(4);
+        try (Lab lab = Lab.up(4, LabOption.DEBIAN_13, LabOption.BARE);
                 RetryingApplication app = application(lab, safe.resolve("app-ca.pem"), nodes)) {
             LabOperator bob = LabOperator.account(lab, directory, "bob");
             run(bob, "kit import SAFE/prod.kit --passphrase-file SAFE/passphrase");
@@ -176,7 +176,7 @@ final class LabTotalLossIT {
         String source = " --repo SAFE/repo --key-file SAFE/backup.key";
         String recover =
                 "recover cluster node1 --name prod --yes --package " + agent + source + " --backup " + firstBackup();
-        try (Lab lab = Lab.upBareDebian13(1)) {
+        try (Lab lab = Lab.up(1, LabOption.DEBIAN_13)) {
             LabOperator bob = LabOperator.account(lab, directory, "bob");
             run(bob, "kit import SAFE/prod.kit --passphrase-file SAFE/passphrase");
             bob.killBehind("install its files", arguments(recoverWithKit("node1")));
@@ -202,7 +202,7 @@ final class LabTotalLossIT {
 
     @Test
     void shouldReportTheTokensThatAPlainRestoreBringsBack() throws Exception {
-        try (Lab lab = Lab.upBareDebian13(1)) {
+        try (Lab lab = Lab.up(1, LabOption.DEBIAN_13)) {
             LabOperator bob = LabOperator.account(lab, directory, "bob");
             run(bob, "cluster create node1 --name prod --access secured --yes --package " + agent);
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes get another package or another setting, as the user {@code deploy} with sudo, and go back. */
-@Tag("release-lab-maintenance")
+@Tag("release-hosts")
 final class LabUpgradeIT {
     private static final String VERSION = "dpkg-query -W -f '${Version}' raftkv-agent";
 
@@ -28,7 +28,7 @@ final class LabUpgradeIT {
 
     @BeforeAll
     static void upLab() throws Exception {
-        lab = Lab.up();
+        lab = Lab.upCluster();
     }
 
     @AfterAll

@@ -5,7 +5,7 @@ import io.raftkv.it.cluster.TestNode;
 import org.junit.jupiter.api.Tag;
 
 /** Uses a follower of three nodes with the default limits on watches and connections. */
-@Tag("release-ctl")
+@Tag("weekly-processes")
 final class MisbehavingClientAtScaleIT extends MisbehavingClientContract {
     @Override
     TestNode start(TestCluster nodes) {

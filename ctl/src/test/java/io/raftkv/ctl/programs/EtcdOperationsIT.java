@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Completes a partial setup of the etcd API, and offboards the administrator who created a certificate's token. */
-@Tag("release-programs")
+@Tag("weekly-programs")
 final class EtcdOperationsIT {
     private static final String PASSPHRASE = "correct horse battery staple";
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The documented HAProxy configuration for the Consul API handles frozen, drained and moved nodes. */
-@Tag("release-programs")
+@Tag("weekly-programs")
 final class HaproxyIT {
     private static final String KEY = "jobs/watched";
     private static final String PATH = "/v1/kv/" + KEY;

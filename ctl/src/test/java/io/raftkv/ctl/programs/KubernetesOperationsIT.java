@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A real Kubernetes control plane runs through RaftKV's failures, maintenance and recovery procedures. */
-@Tag("release-programs")
+@Tag("weekly-programs")
 final class KubernetesOperationsIT {
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 

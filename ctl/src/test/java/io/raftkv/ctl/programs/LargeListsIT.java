@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs real programs on lists that a node with {@code limits.memory: 512MiB} could not buffer. */
-@Tag("release-programs")
+@Tag("weekly-programs")
 final class LargeListsIT {
     private static final int KEYS = 1_000_000;
     private static final int KEYS_PER_BATCH = 1000;

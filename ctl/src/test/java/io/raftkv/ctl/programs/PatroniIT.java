@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs one real Consul client in the system tier, using only Debian packages. */
-@Tag("release-programs")
+@Tag("weekly-programs")
 final class PatroniIT {
     @RegisterExtension
     static final ProgramCluster CLUSTER = new ProgramCluster();

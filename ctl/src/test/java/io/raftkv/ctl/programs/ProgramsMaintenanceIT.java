@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Real programs use the documented HAProxy configuration while RaftKV nodes fail, restart and are restored. */
-@Tag("release-programs")
+@Tag("weekly-programs")
 final class ProgramsMaintenanceIT {
     @RegisterExtension
     static final ProgramCluster CLUSTER = new ProgramCluster();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /** Runs the recommended setup for an hour, with a constant amount of data and without reusing key names. */
-@Tag("release-soak")
+@Tag("weekly-soak")
 final class SoakIT {
     private static final int MINUTES = 60;
     private static final Duration CHURN_PERIOD = Duration.ofMillis(50);

@@ -33,8 +33,6 @@ public final class KillableCtl {
             Path.of("target/dist/bin/raftkvctl").toAbsolutePath().toString();
     private static final String TIMEOUT = "3m";
     private static final int INSIDE_MILLIS = 1_500;
-    private static final Set<String> COMMANDS_THAT_START_AGENTS =
-            Set.of("playground", "access", "tls", "node", "config", "upgrade", "etcd");
 
     private final Path home;
     private final Random random;
@@ -142,6 +140,11 @@ public final class KillableCtl {
     }
 
     public Process start(String... arguments) throws IOException {
+        return start(Map.of(), arguments);
+    }
+
+    /** Starts a command with additional environment variables. */
+    public Process start(Map<String, String> environment, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT", PROGRAM));
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command)
@@ -156,10 +159,7 @@ public final class KillableCtl {
         builder.environment().put("RAFTKV_AGENT", agent);
         builder.environment().put("RAFTKVCTL_TIMEOUT", TIMEOUT);
         builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
-        if (Stream.of(arguments).limit(1).anyMatch(COMMANDS_THAT_START_AGENTS::contains)) {
-            // Agents with TLS would use the C2 compiler, which costs each of them four seconds of CPU time at startup.
-            builder.environment().putIfAbsent("JAVA_OPTS", "-XX:TieredStopAtLevel=1");
-        }
+        builder.environment().putAll(environment);
         return builder.start();
     }
 

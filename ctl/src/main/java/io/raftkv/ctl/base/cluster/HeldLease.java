@@ -25,8 +25,8 @@ import java.util.regex.Pattern;
  * the next interval. If the lease is lost in the meantime, the agents protect the cluster by rejecting the next change.
  */
 public final class HeldLease implements AutoCloseable {
-    /** The time for which a lease outlives a killed raftkvctl process. */
-    public static final Duration TTL = Duration.ofSeconds(30);
+    /** The time for which a lease outlives a killed raftkvctl process. Tests of its expiry set the property. */
+    public static final Duration TTL = Duration.ofSeconds(Long.getLong("raftkv.leaseSeconds", 30));
 
     private static final int RENEWALS_PER_TTL = 3;
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * each write of the journal, over and over: resumed, they end as an uninterrupted run; aborted, as if they had never
  * begun.
  */
+@Tag("seeded")
 final class InterruptedOperationTest {
     private static final Path OPS = Path.of("/ops");
     private static final Path JOURNAL = OPS.resolve("9f2c.journal");

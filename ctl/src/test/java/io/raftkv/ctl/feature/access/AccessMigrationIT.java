@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * secret, the certificates and the CA.
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
+@Tag("seeded")
 final class AccessMigrationIT {
     private static final int STRIDE_MAX = 20;
     private static final int RECORDS_BEFORE_THE_LAST_NODE = 6;
@@ -92,7 +93,7 @@ final class AccessMigrationIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldEnableAndDisableSecurityWithoutClientErrors() throws Exception {
         program.succeed("playground", "start", "--nodes", String.valueOf(Campaign.scaled(3, 5)));
         program.succeed("context", "use", "playground");
@@ -143,7 +144,7 @@ final class AccessMigrationIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("release-processes")
     void shouldAddTlsAndRotateSecretWithoutDisablingAuthentication() throws Exception {
         program.succeed("playground", "start", "--nodes", "1");
         program.succeed("context", "use", "playground");

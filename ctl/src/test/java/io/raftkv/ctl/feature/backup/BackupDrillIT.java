@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Test restores into real agents, beside a cluster that lives. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
+@Tag("seeded")
 final class BackupDrillIT {
     private static final int KEYS = 30;
     private static final Duration GONE_WITHIN = Duration.ofSeconds(60);
@@ -98,7 +99,7 @@ final class BackupDrillIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldRestoreChainWithoutClusterAndHonorQuiet() throws Exception {
         program.succeed("kv", "put", "later", "secret-later", "--context", "playground");
         program.succeed("backup", "create", "--incremental", "--repo", "main", "--context", "playground");
@@ -115,7 +116,7 @@ final class BackupDrillIT {
 
     /** All digests are right, and the archive verifies: only who restores it and reads every key can tell. */
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldDetectValueCorruptedBeforeBackup() throws Exception {
         program.succeed("kv", "put", "key05", "secret-good", "--context", "playground");
         program.succeed("playground", "kill", "node1");
@@ -138,7 +139,7 @@ final class BackupDrillIT {
      * The next drill clears away what a killed one left; no process outlives its maker; of the backup it says nothing.
      */
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldCleanUpAfterKillOrInterruptAtAnyPoint() throws Exception {
         long started = System.nanoTime();
         assertThat(drill().code()).isEqualTo(ExitCode.OK);

@@ -134,7 +134,7 @@ final class BackupFailuresIT {
     }
 
     @ParameterizedTest
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     @EnumSource
     void shouldReportFailureAndLeaveNoFiles(Trouble trouble) throws Exception {
         make(trouble);
@@ -176,7 +176,7 @@ final class BackupFailuresIT {
 
     /** When nothing can be written any more, this is the way out. */
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldPruneAFullDisk() throws Exception {
         succeed("backup", "create", "--quiet");
         disk.fill();
@@ -191,7 +191,7 @@ final class BackupFailuresIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldRefuseRestoreToFullOrReadOnlyDisk() throws Exception {
         Path data = mounted.resolve("data");
         Files.createDirectories(data.resolve("snapshots"));
@@ -207,7 +207,7 @@ final class BackupFailuresIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldDistinguishMissingKeyFromWrongKey() throws Exception {
         Path encrypted = home.resolve("encrypted");
         Path key = home.resolve("right.key");

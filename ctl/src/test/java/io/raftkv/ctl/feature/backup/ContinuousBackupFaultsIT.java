@@ -33,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
  * moments with a model. The nodes compact their logs so often that only the retention for backups prevents a gap.
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
-@Tag("release-ctl")
+@Tag("weekly-processes")
+@Tag("seeded")
 final class ContinuousBackupFaultsIT {
     private static final Duration INTERVAL = Duration.ofMillis(200);
     private static final int SEGMENT_BYTES = 256 << 10;

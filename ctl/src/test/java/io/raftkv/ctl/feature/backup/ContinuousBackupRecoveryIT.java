@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Changes the surroundings of a {@code backup follow} process that uploads over SFTP. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
-@Tag("release-ctl")
+@Tag("weekly-processes")
 final class ContinuousBackupRecoveryIT {
     @TempDir
     private Path home;

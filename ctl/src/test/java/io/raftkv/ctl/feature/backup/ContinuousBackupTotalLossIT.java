@@ -26,6 +26,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * profile checks the write rate and the limit of two intervals, because both depend on the machine's speed.
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
+@Tag("seeded")
 final class ContinuousBackupTotalLossIT {
     private static final int FULL_RATE = 1000;
     private static final int WRITES_PER_SECOND = Campaign.scaled(20, FULL_RATE);

@@ -39,6 +39,7 @@ final class EventLogIT {
     }
 
     @Test
+    @Tag("release-processes")
     void shouldKeepTheRecordOfTheDeletionThatARestoreReverts() {
         cluster.run("backup", "create");
         deleteKeys();
@@ -54,7 +55,7 @@ final class EventLogIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldKeepTheRecordAfterEveryNodeIsReplacedAndAfterATotalLoss() throws Exception {
         deleteKeys();
         for (String node : cluster.urls().keySet()) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stops continuous backup just after nodes have failed, before any upload has noticed the failure. */
-@Tag("release-ctl")
+@Tag("weekly-processes")
 final class FinalUploadIT {
     @TempDir
     private Path home;

@@ -51,7 +51,7 @@ final class ForkedHistoryIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldFollowTheRunningHistoryAfterAnAbortedRestore() throws Exception {
         String first = putAndBackUp("first");
         follower = new FollowProcess(home, "main", Duration.ofSeconds(1));
@@ -108,7 +108,7 @@ final class ForkedHistoryIT {
     }
 
     @ParameterizedTest(name = "with {0} writes after the revert")
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     @ValueSource(ints = {0, 30})
     void shouldStartANewChainAfterTheDataDirectoryIsReverted(int writes) throws Exception {
         putAndBackUp("first");
@@ -149,7 +149,7 @@ final class ForkedHistoryIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldNeedNoChoiceAfterInPlaceRestoresOfAStoppedNode() throws Exception {
         putAndBackUp("first");
         ctl.succeed("playground", "kill", "node1");

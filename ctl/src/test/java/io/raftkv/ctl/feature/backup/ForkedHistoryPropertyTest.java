@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * and predecessor. Parent selection, restore selection and retention are real; the nodes and archives are simulated.
  */
 @Tag("slow")
+@Tag("seeded")
 final class ForkedHistoryPropertyTest {
     private static final int EVENTS = 25;
     private static final long JUMP_MILLIS = Duration.ofDays(30).toMillis();

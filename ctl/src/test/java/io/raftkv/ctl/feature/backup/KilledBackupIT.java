@@ -30,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  * reads from: nothing half carries a backup's name, old backups stay as they are, and running it again ends right.
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
-@Tag("release-ctl")
+@Tag("weekly-processes")
+@Tag("seeded")
 final class KilledBackupIT {
     private static final int KILLS = 6;
     private static final int TORTURE_KILLS = 100;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.FakeClock;
 import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import java.net.URI;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Incremental backups of a real node with the default WAL settings. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
-@Tag("release-ctl")
+@Tag("weekly-processes")
 final class RetainedLogIT {
     private static final int MEGABYTES = 150;
 
@@ -39,7 +41,6 @@ final class RetainedLogIT {
         ctl.succeed("playground", "start", "--nodes", "1");
         ctl.succeed("context", "use", "playground");
         ctl.succeed("repo", "init", home.resolve("repo").toString(), "--name", "main");
-        ctl.succeed("backup", "create", "--incremental");
     }
 
     @AfterEach
@@ -49,6 +50,7 @@ final class RetainedLogIT {
 
     @Test
     void shouldRestoreTheMomentBeforeARunawayClientEvenAfterASnapshotAndARestart() throws Exception {
+        ctl.succeed("backup", "create", "--incremental");
         ctl.succeed("kv", "put", "setting", "good");
         Instant beforeBadWrite = Instant.now();
         Await.that(
@@ -87,16 +89,11 @@ final class RetainedLogIT {
 
     @Test
     void shouldLeaveNoGapBetweenChainsUnlessTheLogIsReleased() throws Exception {
+        backUpTwoMinutesAgo("--incremental");
         ctl.succeed("kv", "put", "a", "1");
-        ctl.succeed("backup", "create");
+        backUpTwoMinutesAgo();
         ctl.succeed("kv", "put", "a", "2");
-        ctl.succeed("backup", "create", "--incremental");
-        // A backup's age comes from its ID, so it cannot be backdated. One minute is the shortest interval.
-        Instant due = Instant.now().plus(Duration.ofMinutes(1));
-        Await.that(
-                "a full backup is due",
-                Duration.ofMinutes(2),
-                () -> Instant.now().isAfter(due));
+        backUpTwoMinutesAgo("--incremental");
         ctl.succeed("kv", "put", "a", "3");
 
         assertThat(ctl.succeed("backup", "create", "--incremental", "--full-every", "1m")
@@ -121,5 +118,13 @@ final class RetainedLogIT {
 
         ctl.succeed("backup", "release", "main", "--yes");
         assertThat(ctl.succeed("backup", "release").out()).contains("keep no log");
+    }
+
+    /** A backup's age comes from its ID, which has the time of raftkvctl's clock. Requires libfaketime. */
+    private void backUpTwoMinutesAgo(String... options) throws Exception {
+        String[] command =
+                Stream.concat(Stream.of("backup", "create"), Stream.of(options)).toArray(String[]::new);
+        int status = ctl.start(FakeClock.environment("-2m"), command).waitFor();
+        assertThat(status).as(ctl.output()).isZero();
     }
 }

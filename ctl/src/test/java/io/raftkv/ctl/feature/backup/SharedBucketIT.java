@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Continuous backup shares a bucket with a second uploader and with the raftkvctl of release 1.2.0. */
-@Tag("release-ctl")
+@Tag("release-processes")
 final class SharedBucketIT {
     private static final int ROUNDS = 10;
 

@@ -57,13 +57,13 @@ final class SplicedChainIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldReplayTheChainOfOneBackup() {
         assertThat(run(withAgent(), "backup verify --read-data --chain").code()).isEqualTo(ExitCode.DAMAGED);
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldSucceedButReportThatNothingWasReplayedWithoutAnAgent() {
         CtlRun check = run(
                 CtlRun.with(home)

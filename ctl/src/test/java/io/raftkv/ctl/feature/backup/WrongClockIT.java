@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.FakeClock;
 import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.TestCluster;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores by time after a real agent has run with a wrong clock. Requires libfaketime. */
-@Tag("release-ctl")
+@Tag("weekly-processes")
 final class WrongClockIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
@@ -84,13 +85,8 @@ final class WrongClockIT {
     }
 
     private void restartWithClock(String offset) {
-        // The dynamic linker expands $LIB. The faketime command would fork, and hide the agent's process ID.
-        node.kill9()
-                .setEnvironment("LD_PRELOAD", offset.equals("+0d") ? "" : "/usr/$LIB/faketime/libfaketime.so.1")
-                .setEnvironment("FAKETIME", offset)
-                .setEnvironment("FAKETIME_DONT_FAKE_MONOTONIC", "1")
-                .setEnvironment("FAKETIME_FORCE_MONOTONIC_FIX", "0")
-                .start();
+        FakeClock.environment(offset).forEach(node::setEnvironment);
+        node.kill9().start();
         assertThat(node.logText()).as("libfaketime must be installed").doesNotContain("cannot be preloaded");
         cluster.awaitReady(node);
     }

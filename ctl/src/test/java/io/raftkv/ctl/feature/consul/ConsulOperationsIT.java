@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Operates the Consul API on a secured leader and follower that log as much as they can. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
-@Tag("release-ctl")
+@Tag("release-processes")
 final class ConsulOperationsIT {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final String REQUESTS = "kvstore_http_requests_total";

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Searches the nodes' files for a deleted secret, which a compaction must either purge or report. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
-@Tag("release-ctl")
+@Tag("weekly-processes")
 final class CompactIT {
     /** Has no repetition, so that compression leaves it searchable. */
     private static final String SECRET = "q7Zp1xLw9VbN3kTr";

@@ -78,7 +78,7 @@ final class DoctorIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("release-processes")
     void shouldSuggestRemedyForDownOrDrainedNode() throws Exception {
         startPlayground();
         long before = System.currentTimeMillis();
@@ -122,7 +122,7 @@ final class DoctorIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldDetectUnsuitableSettings() throws Exception {
         startPlayground();
         program.succeed(
@@ -175,7 +175,7 @@ final class DoctorIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldDetectDataLossAndRebuildNode() throws Exception {
         startPlayground();
         program.succeed("kv", "put", "kept", "value");
@@ -213,7 +213,7 @@ final class DoctorIT {
 
     /** An agent with certificates for clients and for members, and an operator with a token, all for a few days only. */
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldWarnBeforeCertificateOrTokenExpires() throws Exception {
         List<Integer> ports = FreePortFinder.choose(2);
         String url = "https://127.0.0.1:" + ports.get(0);

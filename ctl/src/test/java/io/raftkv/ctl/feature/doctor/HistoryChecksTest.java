@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistorySample;
+import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.service.history.NodeHistory;
 import io.raftkv.ctl.service.history.SyntheticCluster;
 import java.nio.file.Path;
@@ -31,9 +32,11 @@ import java.util.function.IntPredicate;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Minutes are named by their age: 0 is the one that is under way. */
+@Tag("seeded")
 class HistoryChecksTest {
     private static final Instant NOW = Instant.parse("2026-12-17T11:00:00Z");
     private static final int NINE_TWELVE = 108;
@@ -163,7 +166,7 @@ class HistoryChecksTest {
 
     @Test
     void shouldIgnoreNoisyDisk() {
-        long seed = Long.getLong("raftkv.seed", 1);
+        long seed = Campaign.of("random histories", 1, 1).firstSeed();
         System.out.println("seed " + seed);
         SplittableRandom random = new SplittableRandom(seed);
         set(FORCE_P99_MICROS, 15_000, age -> random.nextInt(3) == 0);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code kv undo} as a process with its default memory settings. */
-@Tag("release-ctl")
+@Tag("weekly-processes")
 final class LargeUndoIT {
     private static final int KEYS = 1_000_000;
     private static final int BATCH = 1_000;

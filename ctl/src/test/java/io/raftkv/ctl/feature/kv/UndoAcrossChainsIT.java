@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code kv diff} and {@code kv undo} on three backup chains, and counts the replays. */
-@Tag("release-ctl")
+@Tag("weekly-processes")
 final class UndoAcrossChainsIT {
     /** Records each replay. While the file {@code legacy} exists, it rejects the options that 1.3.0 lacks. */
     private static final String AGENT_WRAPPER = """

@@ -44,12 +44,14 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares {@code kv diff} and {@code kv undo} with a model: a list of changes, one for each log entry. */
+@Tag("seeded")
 final class UndoPlanTest {
     private static final UUID CLUSTER = new UUID(1, 1);
     private static final List<String> KEYS = IntStream.range(0, 36)

@@ -19,11 +19,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes of the members by processes that die anywhere: whoever goes on, or takes it back, ends where it should. */
+@Tag("seeded")
 final class InterruptedMembershipTest {
     private static final String ASIDE = "/var/lib/raftkv.removed.1";
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The founder of a cluster loses its disk, and raftkvctl is killed while it helps: the hardest node to bring back. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
+@Tag("seeded")
 final class ReplaceIT {
     /** Until the node is out of the cluster and about to come back: begun, and two steps with two records each. */
     private static final int RECORDS_MAX = 6;

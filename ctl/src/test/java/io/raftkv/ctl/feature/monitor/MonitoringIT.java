@@ -159,7 +159,7 @@ final class MonitoringIT {
 
     /** In a thirtieth of the time: what has to last for a minute lasts for two seconds. */
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldFireAlertsDuringRealFault() throws Exception {
         succeed("playground", "start", "--nodes", "3");
         Path configuration = generate();
@@ -343,7 +343,7 @@ final class MonitoringIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldFireEachAlertWhileItsFaultLastsAndNotBeforeOrAfter() throws Exception {
         for (String tests : List.of(
                 "raftkv_alerts.yml",

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * waits for long.
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
+@Tag("seeded")
 final class InterruptedRestartIT {
     private static final int STRIDE_MAX = 2;
     private static final int ABORT_STRIDE_MAX = 4;
@@ -67,6 +68,7 @@ final class InterruptedRestartIT {
     }
 
     @Test
+    @Tag("release-processes")
     void shouldRestartEachNodeOnceWhenItIsKilledAndResumed() throws Exception {
         Map<String, Long> before = bootCounts();
         int kills = 0;
@@ -99,7 +101,7 @@ final class InterruptedRestartIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldLeaveEveryNodeServingWhenItIsKilledAndAborted() throws Exception {
         int aborted = 0;
         try (ContinuousWriter writer = ContinuousWriter.start(urls())) {
@@ -135,7 +137,7 @@ final class InterruptedRestartIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldStopAtNodeThatFailsToStartAndResumeAfterRepair() throws Exception {
         Path config = home.resolve(".local/state/raftkvctl/playgrounds/playground/node2/config.yaml");
         String good = Files.readString(config);

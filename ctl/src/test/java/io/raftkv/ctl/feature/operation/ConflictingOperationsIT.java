@@ -42,7 +42,9 @@ final class ConflictingOperationsIT {
     private static final String ALONE = "alone";
 
     private static final int LOCKED = ExitCode.LOCKED.value();
-    /** A lease lives on for 30 seconds. */
+    /** Leaves a busy machine enough time to observe a killed process's lease. */
+    private static final int LEASE_SECONDS = 12;
+
     private static final Duration EXPIRY_MAX = Duration.ofSeconds(90);
 
     @TempDir
@@ -104,7 +106,7 @@ final class ConflictingOperationsIT {
 
     /** Each lease is of a cluster of its own, so that both expire at the same time. */
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldAllowNextOperationAfterLeaseOfKilledOrSuspendedProcessExpires() throws Exception {
         succeed("playground", "start", "--name", ALONE, "--nodes", "1");
         Running killed = killWithALeaseOf(ALONE, other);
@@ -212,6 +214,7 @@ final class ConflictingOperationsIT {
         builder.environment().put("HOME", home.toString());
         builder.environment().put("XDG_CONFIG_HOME", home.resolve("config").toString());
         builder.environment().put("RAFTKVCTL_TIMEOUT", TIMEOUT);
+        builder.environment().put("RAFTKVCTL_JAVA_OPTS", "-Draftkv.leaseSeconds=" + LEASE_SECONDS);
         return new Running(builder.start(), output);
     }
 

@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * What an operator sees of an archive that is not what it should be: the reason and exit code 11, and nothing written.
  */
-@Tag("release-ctl")
+@Tag("weekly-processes")
+@Tag("seeded")
 final class HostileArchiveIT {
     private static final String PROGRAM =
             Path.of("target/dist/bin/raftkvctl").toAbsolutePath().toString();

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * stops writing; aborted the cluster is as it was.
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
+@Tag("seeded")
 final class InterruptedRestoreIT {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final int WRITES = Campaign.scaled(15, 50);
@@ -117,7 +118,6 @@ final class InterruptedRestoreIT {
     }
 
     @Test
-    @Tag("release-ctl")
     void shouldRollBackWhenKilledInEachStepAndAborted() throws Exception {
         backUp(Campaign.scaled(1, 3), seed());
         int aborted = 0;
@@ -152,7 +152,7 @@ final class InterruptedRestoreIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldStopBetweenTwoStepsWhenControlCIsPressed() throws Exception {
         backUp(2, seed());
         Process process = program.start("restore", "run", archive.toString(), "--context", "playground", "--yes");
@@ -174,7 +174,7 @@ final class InterruptedRestoreIT {
      * Also where a real SSH session would leave them: nothing in the journal is secret, and only its owner reads it.
      */
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldKeepNoSecretInTheJournal() throws Exception {
         backUp(1, seed());
         Files.writeString(home.resolve("token"), "secret-token");

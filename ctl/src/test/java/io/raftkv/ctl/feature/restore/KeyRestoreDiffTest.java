@@ -22,12 +22,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whatever was there before and is there now: keys come back as they were, and none that changed meanwhile. */
+@Tag("seeded")
 final class KeyRestoreDiffTest {
     private static final int KEYS = 700;
     private static final String PREFIX = "app/é ";

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restores of a real cluster whose data directories are mount points, each killed once on its way. Needs root. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
-@Tag("release-ctl")
+@Tag("weekly-processes")
+@Tag("seeded")
 final class MountedRestoreIT {
     private static final int NODES = 2;
 

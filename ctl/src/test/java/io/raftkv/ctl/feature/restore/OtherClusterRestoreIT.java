@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * restored. The context still names the lost one.
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
-@Tag("release-ctl")
+@Tag("weekly-processes")
 final class OtherClusterRestoreIT {
     @TempDir
     private Path home;

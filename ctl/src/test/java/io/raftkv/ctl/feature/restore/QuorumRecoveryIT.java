@@ -43,7 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
  * the way: behind a sample of the records of its journal in the default build, behind each under torture.
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
-@Tag("release-ctl")
+@Tag("weekly-processes")
+@Tag("seeded")
 final class QuorumRecoveryIT {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final int NODES = 4;

@@ -66,7 +66,7 @@ final class ReversibleRestoreIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldWarnIfTheFinalBackupFailsAndCreateItOnResume() throws IOException {
         start(2);
         ctl.succeed("repo", "init", home + "/repository", "--name", "main");
@@ -91,7 +91,7 @@ final class ReversibleRestoreIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldUndoARestoreFromAFileWhoseBootstrapNodeWasBehind() {
         start(3);
         ctl.succeed("backup", "create", home + "/backup.tar.gz");

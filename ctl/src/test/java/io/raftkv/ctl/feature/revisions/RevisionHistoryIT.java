@@ -199,7 +199,7 @@ final class RevisionHistoryIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldKeepTheHistoryThroughBulkChangesButReportAnOversizedTransaction() throws IOException {
         run("revisions enable --max-size 1GiB --yes");
         run("consul enable --yes");

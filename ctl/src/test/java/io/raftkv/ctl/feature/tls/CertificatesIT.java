@@ -63,7 +63,7 @@ final class CertificatesIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldRotateCaWhileClientsWrite() throws Exception {
         startWithTls();
 
@@ -92,7 +92,7 @@ final class CertificatesIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldFinishAnotherAdministratorsRotationWithOnlyTheOldCaKey() throws Exception {
         startWithTls();
         Path oldCa = Files.copy(ca, home.resolve("old-ca.pem"));

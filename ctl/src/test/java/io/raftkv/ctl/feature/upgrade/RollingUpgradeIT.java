@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Upgrades three real agents from a released version and rolls them back, while a client writes. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
+@Tag("seeded")
 final class RollingUpgradeIT {
     private static final ReleasedAgent OLDEST = ReleasedAgent.V1_0_0;
     private static final int STRIDE_MAX = 3;
@@ -68,9 +69,15 @@ final class RollingUpgradeIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("release-processes")
     void shouldUpgradeOldestReleaseAndRollBackWithoutClientErrors() throws Exception {
         upgradeAndRollBack(OLDEST);
+    }
+
+    @Test
+    @Tag("release-processes")
+    void shouldUpgradeTheLastReleaseWithoutSessionsAndRollBack() throws Exception {
+        upgradeAndRollBack(ReleasedAgent.V1_1_0);
     }
 
     private void upgradeAndRollBack(ReleasedAgent release) throws Exception {
@@ -103,7 +110,7 @@ final class RollingUpgradeIT {
 
     /** Whether it was upgraded, is being upgraded, or waits for its turn. Programs watch and lock as soon as they can. */
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldResumeUpgradeAfterCrashedNodeRecovers() throws Exception {
         startPlayground(OLDEST);
         Map<String, String> agents = program.agents();
@@ -152,7 +159,7 @@ final class RollingUpgradeIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldRollBackNodeThatIsUnhealthyWithNewBinary() throws Exception {
         startPlayground(OLDEST);
         CtlRun plan = program.succeed(
@@ -178,7 +185,7 @@ final class RollingUpgradeIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldKeepAHealthyRollbackThatLogsAnError() throws Exception {
         program = new KillableCtl(home, new Random(0));
         program.succeed("playground", "start");

@@ -52,7 +52,7 @@ final class SecuredUpgradeIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldReportMixedVersionsUntilEveryNodeIsUpgraded() throws Exception {
         Path next = RelabeledAgent.create(home.resolve("next"), "99.0.0");
         startClusterAndJob(KillableCtl.AGENT.resolve("bin/raftkv-agent"));
@@ -72,7 +72,7 @@ final class SecuredUpgradeIT {
      * This release reports 1.1.0, a version without tokens or locks, so only its announced formats permit the rollback.
      */
     @Test
-    @Tag("release-ctl")
+    @Tag("release-processes")
     void shouldUpgradeReleaseWithSessionsAndRollBackUntilConsulApiIsEnabled() throws Exception {
         startClusterAndJob(ReleasedAgent.V1_1_0_WITH_SESSIONS.program());
 

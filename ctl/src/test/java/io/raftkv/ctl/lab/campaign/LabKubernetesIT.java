@@ -3,6 +3,7 @@ package io.raftkv.ctl.lab.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.ctl.lab.Lab;
+import io.raftkv.ctl.lab.LabOption;
 import io.raftkv.ctl.programs.InstalledPrograms;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.tls.TestAuthority;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A Kubernetes control plane on the workstation loses all of its RaftKV hosts. */
-@Tag("release-lab-total-loss")
+@Tag("weekly-hosts")
 final class LabKubernetesIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
@@ -24,7 +25,7 @@ final class LabKubernetesIT {
     void shouldBringBackTheControlPlaneOnNewHostsFromTheKit() throws Exception {
         Path transcript = Path.of("target/kubernetes-recovery.txt");
         Files.deleteIfExists(transcript);
-        try (Lab lab = Lab.upPreinstalled(Deployment.HOSTS.size())) {
+        try (Lab lab = Lab.up(Deployment.HOSTS.size(), LabOption.WORKSTATION, LabOption.DATA_DISKS)) {
             workstation = new Workstation(lab, transcript);
             Deployment deployment = new Deployment(lab, workstation);
             deployment.createCluster();

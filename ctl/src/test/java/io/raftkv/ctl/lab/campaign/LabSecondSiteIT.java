@@ -3,6 +3,7 @@ package io.raftkv.ctl.lab.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.ctl.lab.Lab;
+import io.raftkv.ctl.lab.LabOption;
 import io.raftkv.ctl.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs every command block of the second-site runbook, in order, on a secured cluster. */
-@Tag("release-lab-recovery")
+@Tag("release-hosts")
 final class LabSecondSiteIT {
     private static final List<String> FIRST_SITE = List.of("node1", "node2", "node3");
     private static final List<String> SECOND_SITE = List.of("node4", "node5", "node6");
@@ -33,7 +34,7 @@ final class LabSecondSiteIT {
                 .forEach(block -> blocks.add(block.group(1)));
         Path transcript = Path.of("target/second-site.txt");
         Files.deleteIfExists(transcript);
-        try (Lab lab = Lab.upPreinstalled(Deployment.HOSTS.size())) {
+        try (Lab lab = Lab.up(Deployment.HOSTS.size(), LabOption.WORKSTATION, LabOption.DATA_DISKS)) {
             workstation = new Workstation(lab, transcript);
             deployment = new Deployment(lab, workstation);
             deployment.createCluster();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the image and the commands of {@code runbooks/containers.md} with Docker Compose. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("release-platforms")
 final class LabComposeIT {
     private ContainerHost host;
     private SharedProcedures procedures;
@@ -58,7 +59,6 @@ final class LabComposeIT {
     }
 
     @Test
-    @Tag("release-containers")
     void shouldRollBackUpgradeScaleAndRestore() throws Exception {
         createCluster();
         procedures.failUpdateAtTheSecondNode();
@@ -85,7 +85,6 @@ final class LabComposeIT {
     }
 
     @Test
-    @Tag("release-containers")
     void shouldKeepTheStandaloneNodesEpochWhenItsContainerIsRecreated() throws Exception {
         String run = ContainerHost.commands("agent/docs/deployment.md", "Containers")
                 .replace("packaging/container/build", "");

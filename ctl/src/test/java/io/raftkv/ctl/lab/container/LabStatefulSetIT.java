@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of {@code runbooks/containers.md} on a kubelet, while a client writes. */
-@Tag("release-kubelet")
 @Timeout(value = 25, unit = TimeUnit.MINUTES)
 final class LabStatefulSetIT {
     private ContainerHost host;
@@ -38,6 +37,7 @@ final class LabStatefulSetIT {
     }
 
     @Test
+    @Tag("release-platforms")
     void shouldKeepTheQuorumThroughEveryUpdate() throws Exception {
         assertThat(host.requireFailure(1, "kubectl run unrestricted --image raftkv:local"))
                 .contains("violates PodSecurity");
@@ -50,6 +50,7 @@ final class LabStatefulSetIT {
     }
 
     @Test
+    @Tag("weekly-platforms")
     void shouldUndoScaleAndRecoverFromLostVolumes() throws Exception {
         procedures.drillAndUndo();
         procedures.addNodes();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistorySample;
+import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.service.history.CapacityForecast.Full;
 import io.raftkv.ctl.service.history.CapacityForecast.NotFilling;
 import io.raftkv.ctl.service.history.CapacityForecast.TooFewDays;
@@ -17,10 +18,12 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("seeded")
 class CapacityForecastTest {
-    private static final long SEED = Long.getLong("raftkv.seed", 1);
+    private static final long SEED = Campaign.of("random growth", 1, 1).firstSeed();
     private static final Instant START = Instant.parse("2026-01-05T00:00:00Z");
     private static final long MIB = 1L << 20;
     private static final long GIB = 1L << 30;

@@ -22,12 +22,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Generated histories with backups of them, some lost or damaged; each question is answered a second time by trying
  * all.
  */
+@Tag("seeded")
 final class BackupChainResolverTest {
     private static final long START = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 

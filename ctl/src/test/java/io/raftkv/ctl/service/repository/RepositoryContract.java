@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What holds for a repository wherever it is: several use it at the same time, and some of them are killed. The
  * promises of its storage come with it.
  */
+@Tag("seeded")
 public abstract class RepositoryContract extends RepositoryStorageContract {
     static final Instant BEGUN = Instant.parse("2026-11-22T02:00:01Z");
     /** More than a backup, or the pruning of a chain, ever changes. */

@@ -19,9 +19,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random catalogues, held to rules that are written down here a second time, in another way. */
+@Tag("seeded")
 final class RetentionEvaluatorTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 

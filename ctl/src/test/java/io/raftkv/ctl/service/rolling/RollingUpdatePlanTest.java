@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * never replace the binary of a running node.
  */
 @Tag("slow")
+@Tag("seeded")
 final class RollingUpdatePlanTest {
     private static final NodeUpdate RESTART = new Restart(id -> "it");
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups in a bucket, by the commands that people type. */
+@Tag("seeded")
 final class S3RepositoryIT {
     private static final int KILLS = 3;
     private static final int TORTURE_KILLS = 100;
@@ -90,7 +91,7 @@ final class S3RepositoryIT {
 
     /** The program or the store, at any moment after the backup has begun. */
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldSucceedWhenRerunAfterKill() throws Exception {
         backUp(repo);
 

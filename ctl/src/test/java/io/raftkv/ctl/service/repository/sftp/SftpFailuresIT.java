@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a person reads when a server does not take a repository. */
-@Tag("release-ctl")
+@Tag("weekly-processes")
 final class SftpFailuresIT {
     private static final String PLAIN = "exec /usr/lib/openssh/sftp-server";
 

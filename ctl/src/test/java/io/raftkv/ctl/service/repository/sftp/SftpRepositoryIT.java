@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** raftkvctl with a repository on a real sshd, from the command line. */
+@Tag("seeded")
 final class SftpRepositoryIT {
     private static final int KILLS = 5;
     private static final int TORTURE_KILLS = 200;
@@ -115,7 +116,7 @@ final class SftpRepositoryIT {
     }
 
     @Test
-    @Tag("release-ctl")
+    @Tag("weekly-processes")
     void shouldLeaveOnlyCompleteBackupsWhenAnyProcessIsKilled() throws Exception {
         succeed("repo", "init", repo);
 
