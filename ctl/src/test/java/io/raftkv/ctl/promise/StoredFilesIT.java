@@ -55,7 +55,7 @@ final class StoredFilesIT {
         String repository = " --repo " + home.resolve("repository");
         String withKey = repository + " --key-file " + home.resolve("backup.key");
         assertThat(succeed("repo check --read-data" + withKey).out()).contains("4 backups, no problems");
-        assertThat(succeed("backup branch list" + repository).out()).containsSubsequence(" open ", " retired ");
+        assertThat(succeed("backup branch list" + repository).out()).containsSubsequence(" running ", " retired ");
         succeed("restore keys in-final-backup --yes --backup " + finalBackup(repository) + withKey);
         assertThat(node.get("/keys/in-final-backup").text()).isEqualTo("3");
     }

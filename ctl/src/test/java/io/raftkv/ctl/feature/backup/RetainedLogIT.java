@@ -15,16 +15,15 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Random;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Incremental backups of a real node with the default WAL settings. */
+/** Incremental backups of a real node with the default WAL settings. Requires libfaketime. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 @Tag("weekly-processes")
 final class RetainedLogIT {
@@ -35,10 +34,9 @@ final class RetainedLogIT {
 
     private KillableCtl ctl;
 
-    @BeforeEach
-    void start() {
+    private void start(Map<String, String> clock) throws Exception {
         ctl = new KillableCtl(home, new Random(1));
-        ctl.succeed("playground", "start", "--nodes", "1");
+        succeedWith(clock, "playground start --nodes 1");
         ctl.succeed("context", "use", "playground");
         ctl.succeed("repo", "init", home.resolve("repo").toString(), "--name", "main");
     }
@@ -50,6 +48,7 @@ final class RetainedLogIT {
 
     @Test
     void shouldRestoreTheMomentBeforeARunawayClientEvenAfterASnapshotAndARestart() throws Exception {
+        start(Map.of());
         ctl.succeed("backup", "create", "--incremental");
         ctl.succeed("kv", "put", "setting", "good");
         Instant beforeBadWrite = Instant.now();
@@ -89,11 +88,16 @@ final class RetainedLogIT {
 
     @Test
     void shouldLeaveNoGapBetweenChainsUnlessTheLogIsReleased() throws Exception {
-        backUpTwoMinutesAgo("--incremental");
+        // A backup's age comes from its ID, and one minute is the shortest interval between full backups.
+        Map<String, String> past = FakeClock.environment("-2m");
+        start(past);
+        succeedWith(past, "backup create --incremental");
         ctl.succeed("kv", "put", "a", "1");
-        backUpTwoMinutesAgo();
+        succeedWith(past, "backup create");
         ctl.succeed("kv", "put", "a", "2");
-        backUpTwoMinutesAgo("--incremental");
+        succeedWith(past, "backup create --incremental");
+        ctl.succeed("playground", "kill", "node1");
+        ctl.succeed("playground", "start", "node1");
         ctl.succeed("kv", "put", "a", "3");
 
         assertThat(ctl.succeed("backup", "create", "--incremental", "--full-every", "1m")
@@ -120,11 +124,8 @@ final class RetainedLogIT {
         assertThat(ctl.succeed("backup", "release").out()).contains("keep no log");
     }
 
-    /** A backup's age comes from its ID, which has the time of raftkvctl's clock. Requires libfaketime. */
-    private void backUpTwoMinutesAgo(String... options) throws Exception {
-        String[] command =
-                Stream.concat(Stream.of("backup", "create"), Stream.of(options)).toArray(String[]::new);
-        int status = ctl.start(FakeClock.environment("-2m"), command).waitFor();
+    private void succeedWith(Map<String, String> clock, String command) throws Exception {
+        int status = ctl.start(clock, command.split(" ")).waitFor();
         assertThat(status).as(ctl.output()).isZero();
     }
 }
