@@ -564,6 +564,10 @@
     <!-- Compiles with Error Prone; see packaging/lint. -->
     <profile>
       <id>lint</id>
+      <properties>
+        <!-- Warnings cannot fail the build, but finding them takes time. Empty this property to see them. -->
+        <raftkv.errorProne>-XepDisableAllWarnings</raftkv.errorProne>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -573,7 +577,7 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-(test-)?sources/.*</arg>
+                <arg>-Xplugin:ErrorProne ${raftkv.errorProne} -XepExcludedPaths:.*/generated-(test-)?sources/.*</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

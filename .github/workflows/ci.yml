@@ -23,11 +23,6 @@ jobs:
           fetch-depth: 0 # The system tests build older releases from the history.
           persist-credentials: false
 
-      - name: Install micromamba, which downloads Kubernetes
-        run: |
-          "$CONDA/bin/conda" create --yes --quiet --prefix "$RUNNER_TEMP/mamba" --channel conda-forge --override-channels micromamba
-          sudo ln --symbolic "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin/
-
       - name: Run the static checks and the default and system tiers
         run: sudo --set-home --preserve-env=CI,JAVA_HOME .ci/run
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * CPUs busy meanwhile, which slows elections down. Under torture, three clusters also share the kills at the same time.
  */
 @Tag("seeded")
+@Tag("release-processes")
 final class FailoverIT {
     private static final int KILLS = 3;
     private static final int TORTURE_KILLS = 200;

@@ -40,6 +40,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import javax.net.SocketFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The routes are those of {@code docs/api.md}, which {@code ApiDocumentTest} holds to the agent's own table. After all that,
  * no secret may be anywhere.
  */
+@Tag("release-processes")
 final class CredentialKindsIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final long NOW = Instant.now().getEpochSecond();

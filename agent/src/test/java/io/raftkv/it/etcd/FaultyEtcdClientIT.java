@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * writes, reads and watches without any failure, on a node whose heap is much smaller than the offered data.
  */
 @Timeout(value = 120, threadMode = ThreadMode.SEPARATE_THREAD) // A blocked socket write ignores interrupts.
+@Tag("release-processes")
 final class FaultyEtcdClientIT {
     private static final TestCluster CLUSTER = new TestCluster();
     private static final int PORT = FreePorts.next();

@@ -3,10 +3,12 @@ package io.raftkv.ctl.programs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A real API server authenticates with a client certificate. */
+@Tag("release-programs")
 final class KubernetesIT {
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 @Tag("seeded")
+@Tag("release-processes")
 final class ContinuousBackupTotalLossIT {
     private static final int FULL_RATE = 1000;
     private static final int WRITES_PER_SECOND = Campaign.scaled(20, FULL_RATE);
