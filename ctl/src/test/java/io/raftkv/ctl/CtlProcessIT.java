@@ -123,6 +123,7 @@ final class CtlProcessIT {
                 .directory(home.toFile())
                 .redirectOutput(home.resolve("out").toFile())
                 .redirectError(home.resolve("err").toFile());
+        builder.environment().remove("JAVA_OPTS"); // The launcher's own JVM options are under test.
         builder.environment().put("RAFTKVCTL_ENDPOINTS", cluster.endpoints());
         builder.environment().put("XDG_CONFIG_HOME", home.toString());
         return builder.start();

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
  * Repeats a test over consecutive seeds, and reports how to reproduce a failure.
  *
  * <p>The property {@code raftkv.seed} selects the first seed, and {@code raftkv.runs} the number of runs. The first
- * seed is 1 by default, so CI is reproducible. The release tier passes a fresh seed, and {@code -Ptorture} takes one
+ * seed is 1 by default, so CI is reproducible. The later tiers pass a fresh seed, and {@code -Ptorture} takes one
  * from the clock.
  */
 public final class Campaign {
@@ -40,7 +40,7 @@ public final class Campaign {
         return new Campaign(name, Integer.getInteger("raftkv.runs", scaled(runs, tortureRuns)), first);
     }
 
-    /** A figure that is not a number of runs, such as operations or faults: the small one, or the release gate's. */
+    /** A figure that is not a number of runs, such as operations or faults: the small one, or that of a torture run. */
     public static int scaled(int figure, int tortureFigure) {
         return TORTURE ? tortureFigure : figure;
     }

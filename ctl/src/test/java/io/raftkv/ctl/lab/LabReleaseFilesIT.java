@@ -83,6 +83,7 @@ final class LabReleaseFilesIT {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("RAFTKV") || name.startsWith("XDG_"));
+        builder.environment().remove("JAVA_OPTS"); // The launchers' own JVM options are under test.
         builder.environment().put("PROJECT", Lab.PROJECT.toString());
         int status = builder.start().waitFor();
         String output = Files.readString(log);

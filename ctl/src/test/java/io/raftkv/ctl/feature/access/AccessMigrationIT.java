@@ -37,7 +37,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Enables and disables TLS and authentication on real agents while clients write. The release tier also kills raftkvctl
+ * Enables and disables TLS and authentication on real agents while clients write. The weekly tier also kills raftkvctl
  * after a sample of its journal records. The torture tier kills it after every record, uses five nodes, and rotates the
  * secret, the certificates and the CA.
  */
