@@ -14,6 +14,7 @@ import io.raftkv.command.Lineage;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.TemporaryDirectory;
+import io.raftkv.disk.UserPath;
 import io.raftkv.node.bootstrap.DataDirectoryReport;
 import io.raftkv.node.bootstrap.SnapshotOrigin;
 import io.raftkv.node.bootstrap.SnapshotPublisher;
@@ -67,7 +68,6 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {"  raftkv-agent offline backup /var/lib/raftkv /var/backups/node1.tar.gz"})
 final class BackupCommand extends OfflineSubcommand {
-    private static final Path STANDARD_OUTPUT = Path.of("-");
     private static final int BUFFER_BYTES = 256 << 10;
 
     @Mixin
@@ -146,7 +146,7 @@ final class BackupCommand extends OfflineSubcommand {
         try (OfflineBackupFiles files = OfflineBackupFiles.of(disk, plan, workDirectory.path())) {
             PreparedBackup prepared =
                     PreparedBackup.of(disk, files.source(), Clock.systemUTC().instant());
-            if (archive.equals(STANDARD_OUTPUT)) {
+            if (UserPath.isStandardOutput(archive)) {
                 try (OutputStream out =
                         new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES)) {
                     prepared.writeTo(out, BackupProgressListener.NONE);

@@ -5,15 +5,15 @@ import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.KeyRange;
+import io.raftkv.disk.OutputFile;
+import io.raftkv.disk.OutputMode;
 import io.raftkv.statemachine.ClockRecord;
 import io.raftkv.statemachine.ExpiryKind;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.StoredValue;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Writes a state's selected keys in key order, one JSON object per line, with the fields of {@code GET /keys}. */
@@ -33,7 +33,8 @@ final class KeyExportWriter {
 
     static void write(KeySpaceReader state, HistoryKeyFilter selection, Path file) throws IOException {
         long clockMillis = ClockRecord.millis(state.get(KeyNamespace.SYSTEM, ClockRecord.KEY));
-        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
+        try (OutputFile export = OutputFile.open(file, OutputMode.PRIVATE_IF_NEW)) {
+            OutputStream out = export.stream();
             for (KeyRange range : selection.inKeyOrder()) {
                 state.scan(KeyNamespace.DATA, range, false, (key, value) -> {
                     try {
@@ -45,6 +46,7 @@ final class KeyExportWriter {
                     }
                 });
             }
+            export.commit();
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }

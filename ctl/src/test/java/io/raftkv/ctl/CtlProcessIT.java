@@ -57,9 +57,28 @@ final class CtlProcessIT {
         kill("INT", process);
 
         int code = process.waitFor();
-        assertThat(home.resolve("out.ndjson.partial")).doesNotExist();
+        assertThat(home.toFile().list()).noneMatch(name -> name.endsWith(".new"));
         assertThat(code).isIn(0, 130);
         assertThat(Files.exists(home.resolve("out.ndjson"))).isEqualTo(code == 0);
+    }
+
+    @Test
+    void shouldAppendOnlyDataToDescriptorsAndReadATokenFromAPipe() throws Exception {
+        fill(1);
+
+        Process process = start("set -e; ln -s /proc/self/fd/1 stdout; echo first >log; " + PROGRAM
+                + " kv export stdout --token-file <(echo secret) >>log; " + PROGRAM
+                + " kv export /dev/fd/3 3>>log; echo other | "
+                + PROGRAM + " kv list --token-file -");
+
+        assertThat(process.waitFor()).as(text(home.resolve("err"))).isZero();
+        assertThat(home.resolve("stdout")).isSymbolicLink();
+        assertThat(Files.readAllLines(home.resolve("log")))
+                .hasSize(3)
+                .startsWith("first")
+                .filteredOn(line -> line.startsWith("{"))
+                .hasSize(2);
+        assertThat(cluster.node(1).lastAuthorization()).isEqualTo("Bearer other");
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.raftkv.backup;
 
 import io.raftkv.backup.BackupInvalidException.BackupUnreadableException;
+import io.raftkv.disk.NotRegularFileException;
+import io.raftkv.disk.UserPath;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +26,12 @@ public final class ArchiveInputStream extends FilterInputStream {
      * @throws java.nio.file.NoSuchFileException if it does not exist
      */
     public static ArchiveInputStream open(Path archive) throws IOException {
-        return new ArchiveInputStream(archive, Files.newInputStream(archive));
+        return new ArchiveInputStream(archive, Files.newInputStream(requireSeekable(archive)));
+    }
+
+    /** Rejects a pipe, whose content would seem corrupt after the header has been read. */
+    public static Path requireSeekable(Path archive) throws NotRegularFileException {
+        return UserPath.requireSeekable(archive, "an archive is read more than once");
     }
 
     long count() {

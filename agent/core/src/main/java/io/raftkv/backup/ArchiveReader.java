@@ -63,8 +63,8 @@ public final class ArchiveReader {
         if (Files.isDirectory(archive)) {
             throw new BackupInvalidException(archive, "it is a directory; pack it into an archive with tar -czf");
         }
-        long totalBytes = Files.size(archive);
         Optional<EncryptionHeader> header = EncryptionHeader.of(archive);
+        long totalBytes = Files.size(archive);
         try (ArchiveInputStream counted = ArchiveInputStream.open(archive);
                 InputStream stored = decrypted(new BufferedInputStream(counted, BUFFER_BYTES), header);
                 InputStream unpacked =

@@ -1,13 +1,13 @@
 package io.raftkv.backup;
 
+import io.raftkv.disk.OutputFile;
+import io.raftkv.disk.TextFileReader;
+import io.raftkv.disk.UserPath;
 import io.raftkv.util.InvariantViolation;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
@@ -68,17 +68,8 @@ public final class BackupKey {
      */
     public static BackupKey create(Path file) throws IOException {
         BackupKey key = generate();
-        String text = key.toFileFormat();
-        Path path = file.toAbsolutePath();
-        try (FileChannel channel = FileChannel.open(
-                path,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-            channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)));
-            channel.force(true);
-        }
-        try (FileChannel directory = FileChannel.open(path.getParent(), StandardOpenOption.READ)) {
-            directory.force(true);
+        try (OutputFile created = OutputFile.create(file)) {
+            created.commit(key.toFileFormat().getBytes(StandardCharsets.US_ASCII));
         }
         return key;
     }
@@ -88,7 +79,8 @@ public final class BackupKey {
      *
      * @throws BackupKeyException if the file is missing, is readable by other users, or contains no key
      */
-    public static BackupKey read(Path file) throws IOException {
+    public static BackupKey read(Path given) throws IOException {
+        Path file = UserPath.forReading(given);
         if (!Files.exists(file)) {
             throw new BackupKeyException("key file " + file + " does not exist");
         }
@@ -100,7 +92,8 @@ public final class BackupKey {
             throw new BackupKeyException(file + " is not a key file: it has more than " + FILE_BYTES_MAX + " bytes");
         }
         // Removing NUL bytes makes a UTF-16 file readable too.
-        String text = Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", "");
+        String text =
+                new String(TextFileReader.bytes(file, FILE_BYTES_MAX), StandardCharsets.ISO_8859_1).replace("\0", "");
         for (String line : text.lines().toList()) {
             Matcher key = LINE.matcher(line.strip());
             if (key.matches()) {

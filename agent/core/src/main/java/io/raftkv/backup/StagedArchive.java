@@ -1,6 +1,8 @@
 package io.raftkv.backup;
 
 import io.raftkv.disk.Disk;
+import io.raftkv.disk.OutputFile;
+import io.raftkv.disk.UserPath;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +29,8 @@ public final class StagedArchive implements Closeable {
     }
 
     /** Chooses a temporary file and deletes those left by earlier runs, including runs of versions 1.0.0 and 1.1.0. */
-    public static StagedArchive of(Disk disk, Path archive) throws IOException {
+    public static StagedArchive of(Disk disk, Path target) throws IOException {
+        Path archive = resolve(target);
         String name = archive.getFileName().toString();
         Pattern leftoverPattern = Pattern.compile(
                 "\\.{1,2}" + Pattern.quote(name) + "\\.(unverified|(unverified\\.)?[0-9a-f]{8}\\" + SUFFIX + ")");
@@ -37,7 +40,14 @@ public final class StagedArchive implements Closeable {
             }
         }
         String runId = UUID.randomUUID().toString().substring(0, 8);
-        return new StagedArchive(disk, archive, archive.resolveSibling("." + name + "." + runId + SUFFIX));
+        Path file = archive.resolveSibling("." + name + "." + runId + SUFFIX);
+        file.toFile().deleteOnExit();
+        return new StagedArchive(disk, archive, file);
+    }
+
+    /** Follows symbolic links, and rejects a pipe or device, which a rename would replace. */
+    public static Path resolve(Path target) throws IOException {
+        return UserPath.requireReplaceable(target, "the archive is read back for verification");
     }
 
     /** Returns the temporary file to write to. */
@@ -45,9 +55,10 @@ public final class StagedArchive implements Closeable {
         return file;
     }
 
-    /** Renames the file to its final name, replacing any existing file. */
+    /** Renames the file to its final name, replacing any existing file and keeping its owner and mode. */
     public void publish() throws IOException {
         try {
+            OutputFile.inheritOwnerAndMode(archive, file);
             disk.rename(file, archive);
         } catch (NoSuchFileException e) {
             throw new IOException(

@@ -14,16 +14,22 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Reads user-supplied text files. A byte order mark is dropped. Text is decoded as UTF-16 if it has a UTF-16 mark, and
  * as UTF-8 otherwise. Invalid input causes an {@link TextEncodingException} and is never replaced or guessed.
  *
- * <p>Line breaks are preserved. Use this class to read any user's file into memory, because it limits the size.
+ * <p>Line breaks are preserved. Use this class to read any user's file into memory, because it limits the size and
+ * supports pipes and {@code -}. {@link OutputFile} is the counterpart for writing.
  */
 public final class TextFileReader {
     /** The size limit of {@link #read}. Use {@link #reader} for larger files. */
     public static final int SMALL_BYTES_MAX = 16 << 20;
+
+    /** A pipe yields its content only once, but a command may read its token, key or context file several times. */
+    private static final Map<Path, byte[]> STREAM_CONTENTS = new HashMap<>();
 
     private TextFileReader() {}
 
@@ -43,11 +49,14 @@ public final class TextFileReader {
     }
 
     /**
-     * Reads a whole file, pipe or device without decoding it.
+     * Reads a whole file, pipe or device without decoding it. Reading a pipe again returns the same bytes.
      *
      * @throws FileTooLargeException if it exceeds the limit; a regular file is refused without being read
      */
     public static byte[] bytes(Path file, int bytesMax) throws IOException {
+        if (UserPath.isSpecial(file)) {
+            return streamBytes(file, bytesMax);
+        }
         if (Files.isDirectory(file)) {
             throw new FileSystemException(file.toString(), null, "this is a directory, not a file");
         }
@@ -57,6 +66,17 @@ public final class TextFileReader {
         try (InputStream in = Files.newInputStream(file)) {
             return bytes(file.toString(), in, bytesMax);
         }
+    }
+
+    private static synchronized byte[] streamBytes(Path stream, int bytesMax) throws IOException {
+        Path key = UserPath.forReading(stream).toAbsolutePath().normalize();
+        if (!STREAM_CONTENTS.containsKey(key)) {
+            // Opening /dev/stdin fails if it is a socket or, as under sudo -u, another user's pipe.
+            try (InputStream opened = UserPath.isStandardInput(stream) ? null : Files.newInputStream(stream)) {
+                STREAM_CONTENTS.put(key, bytes(stream.toString(), opened == null ? System.in : opened, bytesMax));
+            }
+        }
+        return STREAM_CONTENTS.get(key).clone();
     }
 
     /**

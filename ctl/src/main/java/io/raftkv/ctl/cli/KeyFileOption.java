@@ -8,6 +8,7 @@ import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.disk.UserPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ public final class KeyFileOption {
         String variable = invocation.environment().getOrDefault(VARIABLE, "");
         return Optional.ofNullable(keyFile)
                 .or(() -> variable.isBlank() ? configured : Optional.of(TildeExpander.of(variable)))
-                .map(file -> file.toAbsolutePath().normalize());
+                .map(file -> UserPath.forReading(file).toAbsolutePath().normalize());
     }
 
     /**

@@ -2,6 +2,7 @@ package io.raftkv.ctl.base.context;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.disk.UserPath;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ public final class ContextStore {
                 explicitFile.or(() -> value(environment, "RAFTKVCTL_CONFIG").map(Path::of));
         if (single.isPresent()) {
             ContextFile file = ContextFile.loadIfExists(single.get());
-            return new ContextStore(file, List.of(file), environment, !Files.exists(single.get()));
+            return new ContextStore(file, List.of(file), environment, !Files.exists(UserPath.forReading(single.get())));
         }
         ContextFile user = ContextFile.loadIfExists(userFile(environment));
         List<ContextFile> layers = new ArrayList<>(List.of(user));

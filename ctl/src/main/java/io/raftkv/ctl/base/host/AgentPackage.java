@@ -2,6 +2,7 @@ package io.raftkv.ctl.base.host;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.disk.UserPath;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +47,9 @@ public record AgentPackage(Path path, AgentPackage.Kind kind) {
 
     /** @throws CtlException if the path is not an installable agent package */
     public static AgentPackage of(Path given) throws IOException {
-        Path path = given.toAbsolutePath().normalize();
+        Path path = UserPath.requireSeekable(given, "a package is read once for each host")
+                .toAbsolutePath()
+                .normalize();
         if (Files.isDirectory(path)) {
             if (Files.isExecutable(path.resolve("bin/raftkv-agent")) && Files.isDirectory(path.resolve("lib"))) {
                 return new AgentPackage(path, Kind.TREE);

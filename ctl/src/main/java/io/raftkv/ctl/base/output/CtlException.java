@@ -6,6 +6,7 @@ import io.raftkv.backup.BackupKeyException;
 import io.raftkv.backup.InsufficientSpaceException;
 import io.raftkv.backup.TargetNotCoveredException;
 import io.raftkv.disk.FileTooLargeException;
+import io.raftkv.disk.NotRegularFileException;
 import io.raftkv.snapshot.SnapshotInvalidException;
 import io.raftkv.wal.WalCorruptException;
 import java.io.IOException;
@@ -102,6 +103,7 @@ public class CtlException extends RuntimeException {
             return ExitCode.NOT_FOUND;
         }
         if (problem instanceof FileTooLargeException
+                || problem instanceof NotRegularFileException
                 || problem instanceof NotDirectoryException
                 || message.endsWith("Not a directory")) {
             return ExitCode.USAGE;

@@ -1,5 +1,10 @@
 package io.raftkv.ctl.base.output;
 
+import io.raftkv.disk.OutputFile;
+import io.raftkv.disk.OutputMode;
+import io.raftkv.disk.UserPath;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntSupplier;
 
@@ -12,6 +17,7 @@ public final class Output {
     private final Verbosity verbosity;
     private final Palette outPalette;
     private final Palette errPalette;
+    private volatile boolean stdoutIsFile;
 
     /** @param colors whether colors are allowed; they are used only on streams that are terminals */
     public Output(Console console, OutputFormat format, Verbosity verbosity, boolean colors) {
@@ -48,8 +54,23 @@ public final class Output {
         return verbosity == Verbosity.QUIET;
     }
 
+    /** Opens a file that the user has named. If it is stdout, later results go to stderr, apart from the data. */
+    public OutputFile openFile(Path path, OutputMode mode) throws IOException {
+        if (!UserPath.isStandardOutput(path)) {
+            return OutputFile.open(path, mode);
+        }
+        stdoutIsFile = true;
+        return OutputFile.of(path, console.out());
+    }
+
     /** Prints a result. */
     public void print(CommandReport report) {
+        if (stdoutIsFile) {
+            if (!isQuiet()) {
+                toStderr().print(report);
+            }
+            return;
+        }
         switch (format) {
             case JSON -> console.out().println(ResultSerializer.json(report.kind(), report.data(), false));
             case YAML -> console.out().print(ResultSerializer.yaml(report.kind(), report.data()));

@@ -25,6 +25,7 @@ import io.raftkv.ctl.feature.access.TokenCommand.TokenCreateCommand;
 import io.raftkv.ctl.feature.access.TokenCommand.TokenRevokeCommand;
 import io.raftkv.ctl.feature.access.TokenCommand.TokenRotateCommand;
 import io.raftkv.ctl.service.credentials.TokenPropagationStatus;
+import io.raftkv.disk.UserPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +88,7 @@ public final class TokenCommand extends GroupCommand {
 
         /** Returns the file for the secret, or {@code null} for standard output. */
         private Path file() {
-            return Path.of("-").equals(destination) ? null : destination;
+            return destination == null || UserPath.isStandardOutput(destination) ? null : destination;
         }
 
         /**

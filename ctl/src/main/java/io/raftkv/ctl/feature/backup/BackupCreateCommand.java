@@ -294,12 +294,6 @@ public final class BackupCreateCommand extends CtlCommand {
                     "'" + given + "' is a repository, not a file",
                     "--repo " + given + (given.contains("/") ? "" : "; or ./" + given + " for a file of that name"));
         }
-        if (given.equals("-")) {
-            throw new CtlException(
-                    ExitCode.USAGE,
-                    "a backup cannot be written to stdout, because it must be read back for verification",
-                    "specify a file");
-        }
         if (given.endsWith("/") && !Files.isDirectory(path)) {
             throw new CtlException(ExitCode.USAGE, "there is no directory " + path, "mkdir " + path);
         }

@@ -31,7 +31,7 @@ record PathDestination(Path archive, Optional<BackupKey> key, Output output) imp
      *
      * @param given the archive file, or a directory in which to create it
      */
-    static PathDestination of(Path given, Optional<BackupKey> key, Output output) {
+    static PathDestination of(Path given, Optional<BackupKey> key, Output output) throws IOException {
         Path path = given.toAbsolutePath().normalize();
         if (Files.isDirectory(path)) {
             String name = BackupWriter.rootDirectoryName(Clock.systemUTC().instant());
@@ -40,7 +40,7 @@ record PathDestination(Path archive, Optional<BackupKey> key, Output output) imp
         if (!Files.isDirectory(path.getParent())) {
             throw new CtlException(ExitCode.USAGE, "there is no directory " + path.getParent());
         }
-        return new PathDestination(path, key, output);
+        return new PathDestination(StagedArchive.resolve(given).normalize(), key, output);
     }
 
     @Override

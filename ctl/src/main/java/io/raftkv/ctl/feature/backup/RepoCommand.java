@@ -21,6 +21,7 @@ import io.raftkv.ctl.feature.backup.RepoCommand.RepoUnlockCommand;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLockFile;
 import io.raftkv.disk.LocalDisk;
+import io.raftkv.disk.UserPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -184,7 +185,7 @@ public final class RepoCommand extends GroupCommand {
         }
 
         private static BackupKey key(Path file) throws IOException {
-            if (Files.exists(file)) {
+            if (Files.exists(UserPath.requireSeekable(file, "every backup reads the key"))) {
                 return BackupKey.read(file);
             }
             new LocalDisk().createDirectories(file.getParent());

@@ -15,6 +15,7 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.feature.config.ConfigCommand.ConfigValidateCommand;
+import io.raftkv.disk.UserPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -58,7 +59,7 @@ public final class ConfigCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            if (!Files.isReadable(file)) {
+            if (!Files.isReadable(UserPath.forReading(file))) {
                 throw new NoSuchFileException(file.toString());
             }
             try {

@@ -17,9 +17,10 @@ import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.credentials.LocalCaRotator;
 import io.raftkv.ctl.service.kit.KitContext;
 import io.raftkv.ctl.service.kit.KitRepository;
-import io.raftkv.ctl.service.kit.PrivateFile;
 import io.raftkv.ctl.service.kit.RecoveryKit;
 import io.raftkv.disk.LocalDisk;
+import io.raftkv.disk.OutputFile;
+import io.raftkv.disk.OutputMode;
 import io.raftkv.tls.CertificateNames;
 import io.raftkv.tls.PemFiles;
 import io.raftkv.util.Sha256;
@@ -290,6 +291,6 @@ final class KitImport {
         if (!Files.isDirectory(file.getParent())) {
             CertificateAuthority.makeDirectory(file.getParent());
         }
-        new PrivateFile(file).write(content);
+        OutputFile.write(file, OutputMode.PRIVATE, content);
     }
 }

@@ -9,6 +9,7 @@ import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.keys.KeyRecord;
+import io.raftkv.util.Check;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -131,6 +132,7 @@ public final class ExportDecoder {
 
     /** @param rest the etcd response's fields other than its records */
     void endEtcdResponse(JsonNode rest, long records) {
+        Check.argument(!rest.has("key"), "the object has both a key and an etcd response's field 'kvs'");
         omittedByLimit = rest.path("more").asBoolean(false) ? rest.path("count").asLong(0) - records : 0;
     }
 

@@ -104,6 +104,8 @@ interface ImportRecordReader {
         private static final ObjectReader TREE =
                 Json.mapper().reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
+        private static final Set<String> ETCD_RESPONSE_FIELDS = Set.of("header", "count", "more");
+
         private final String name;
         private final JsonParser json;
         private final int linesBefore;
@@ -111,6 +113,7 @@ interface ImportRecordReader {
         private boolean inArray;
         private boolean inEtcdResponse;
         private long etcdRecordCount;
+        private ObjectNode fieldsBeforeRecords;
 
         private JsonRecordReader(String name, BufferedReader text, int linesBefore, ExportDecoder records)
                 throws IOException {
@@ -134,7 +137,7 @@ interface ImportRecordReader {
                         return null;
                     }
                     if (token == JsonToken.END_ARRAY && inEtcdResponse) {
-                        records.endEtcdResponse(fields(), etcdRecordCount);
+                        records.endEtcdResponse(fieldsBeforeRecords.setAll(fields()), etcdRecordCount);
                     } else if (token == (inArray ? JsonToken.END_ARRAY : JsonToken.START_ARRAY)) {
                         inArray = !inArray;
                     } else {
@@ -172,8 +175,13 @@ interface ImportRecordReader {
         /** @return {@code null} for an etcd response, whose records, if any, follow */
         private JsonNode readRecordOrEtcdHeader() throws IOException {
             ObjectNode fields = fields();
-            boolean isEmptyResponse = fields.size() == 1 && fields.has("header");
+            fieldsBeforeRecords = fields;
+            boolean isEmptyResponse = fields.has("header") && hasOnlyResponseFields(fields);
             return inEtcdResponse || isEmptyResponse ? null : fields;
+        }
+
+        private static boolean hasOnlyResponseFields(ObjectNode fields) {
+            return fields.properties().stream().allMatch(field -> ETCD_RESPONSE_FIELDS.contains(field.getKey()));
         }
 
         /** Reads fields up to the end of the object or the start of an etcd response's records. */
@@ -182,7 +190,10 @@ interface ImportRecordReader {
             ObjectNode fields = Json.mapper().createObjectNode();
             while (json.nextToken() == JsonToken.FIELD_NAME) {
                 String field = json.currentName();
-                if (json.nextToken() == JsonToken.START_ARRAY && field.equals("kvs") && fields.has("header")) {
+                if (json.nextToken() == JsonToken.START_ARRAY
+                        && field.equals("kvs")
+                        && !normalized(fields).has("key")
+                        && !normalized(fields).has("value")) {
                     inEtcdResponse = true;
                     etcdRecordCount = 0;
                     break;

@@ -29,10 +29,12 @@ import io.raftkv.ctl.feature.kv.KvCommand.KvPutCommand;
 import io.raftkv.ctl.service.keys.KeyPager;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import io.raftkv.ctl.service.keys.TtlSupportCheck;
+import io.raftkv.disk.OutputFile;
+import io.raftkv.disk.OutputMode;
 import io.raftkv.disk.TextFileReader;
+import io.raftkv.disk.UserPath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -111,7 +113,9 @@ public final class KvCommand extends GroupCommand {
                     .orElseGet(() -> invocation.client().read(key.bytes(), stale));
             int size = entry.value().length;
             if (file != null) {
-                Files.write(file, entry.value());
+                try (OutputFile target = invocation.output().openFile(file, OutputMode.PRIVATE_IF_NEW)) {
+                    target.commit(entry.value());
+                }
                 invocation.info(size + " bytes, revision " + entry.revision() + ", written to " + file);
                 return ExitCode.OK;
             }
@@ -230,7 +234,10 @@ public final class KvCommand extends GroupCommand {
                 if (value != null) {
                     throw new CtlException(ExitCode.USAGE, "specify a value or --file, not both");
                 }
-                return TextFileReader.bytes(file, SizeLimits.VALUE_BYTES_MAX);
+                return UserPath.isStandardInput(file)
+                        ? TextFileReader.bytes(
+                                "stdin", invocation.output().console().in(), SizeLimits.VALUE_BYTES_MAX)
+                        : TextFileReader.bytes(file, SizeLimits.VALUE_BYTES_MAX);
             }
             if (value != null && !value.equals("-")) {
                 return value.getBytes(StandardCharsets.UTF_8);

@@ -17,23 +17,24 @@ import io.raftkv.ctl.cli.KeyPrefixResolver;
 import io.raftkv.ctl.service.keys.KeyPager;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import io.raftkv.ctl.service.keys.LosslessUtf8;
+import io.raftkv.disk.OutputFile;
+import io.raftkv.disk.OutputMode;
+import io.raftkv.disk.UserPath;
 import io.raftkv.util.ErrorMessages;
-import java.io.BufferedOutputStream;
-import java.io.Closeable;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -95,13 +96,10 @@ final class KvExportCommand extends CtlCommand {
         KeyQuery query = KeyQuery.ofPrefix(
                 KeyPrefixResolver.choose(invocation, null, prefix), true, KeyPager.firstPageSize(true));
         KeyPager pages = new KeyPager(invocation.client(), query, 0);
-        boolean toStdout = directory == null && (file == null || file.equals("-"));
+
         Summary summary;
         try (ProgressBar progress = invocation.output().progress("export", 0)) {
-            summary = toStdout
-                    ? toNdjson(
-                            pages, NdjsonTarget.to(invocation.output().console().out()), progress)
-                    : directory != null ? toDirectory(pages, progress) : toFile(invocation, pages, progress);
+            summary = directory != null ? toDirectory(pages, progress) : toFile(invocation, pages, progress);
         }
         for (RejectedKey rejectedKey : summary.refused()) {
             invocation.warn(rejectedKey.key() + ": " + rejectedKey.reason());
@@ -118,34 +116,25 @@ final class KvExportCommand extends CtlCommand {
         String message = "exported " + summary.exported() + " keys"
                 + (summary.ofSessions() > 0 ? ", " + summary.ofSessions() + " skipped (attached to sessions)" : "")
                 + "  " + HumanSize.format(summary.bytes());
-        if (toStdout) {
-            invocation.info(message);
-        } else {
-            invocation.print(
-                    CommandReport.of("ExportSummary", summary).line(message).name(String.valueOf(summary.exported())));
-        }
+        invocation.print(
+                CommandReport.of("ExportSummary", summary).line(message).name(String.valueOf(summary.exported())));
         return summary.refused().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
     private Summary toFile(Invocation invocation, KeyPager pages, ProgressBar progress) throws IOException {
-        try (NdjsonTarget target = NdjsonTarget.file(TildeExpander.of(file));
-                InterruptHook ignored = InterruptHook.withMessage(invocation.output(), () -> {
-                    target.discard();
-                    return "interrupted: " + file + " was not written; run the command again";
-                })) {
-            Summary summary = toNdjson(pages, target, progress);
-            target.publish();
+        Path path = TildeExpander.of(file == null ? "-" : file);
+        String outcome = UserPath.isStream(path) ? "the export is incomplete" : file + " was not written";
+        try (OutputFile target = invocation.output().openFile(path, OutputMode.PRIVATE_IF_NEW);
+                InterruptHook ignored = InterruptHook.withMessage(
+                        invocation.output(), () -> "interrupted: " + outcome + "; run the command again")) {
+            Summary summary = copy(pages, progress, "keys", item -> {
+                String line = Json.mapper().writeValueAsString(item.toJson());
+                target.stream().write((TerminalEscaper.escapeMessage(line) + "\n").getBytes(StandardCharsets.UTF_8));
+                return Optional.empty();
+            });
+            target.commit();
             return summary;
         }
-    }
-
-    private static Summary toNdjson(KeyPager pages, NdjsonTarget target, ProgressBar progress) throws IOException {
-        Summary summary = copy(pages, progress, "keys", item -> {
-            target.write(item);
-            return Optional.empty();
-        });
-        target.flush();
-        return summary;
     }
 
     private Summary toDirectory(KeyPager pages, ProgressBar progress) throws IOException {
@@ -193,6 +182,8 @@ final class KvExportCommand extends CtlCommand {
      */
     public static final class DirectoryTarget {
         private static final int NAME_BYTES_MAX = 255;
+        private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
         private final Path root;
         private final String prefix;
@@ -248,70 +239,10 @@ final class KvExportCommand extends CtlCommand {
             }
             try {
                 Files.createDirectories(file.getParent());
-                Files.write(file, value);
+                Files.write(Files.createFile(file, OWNER_ONLY), value);
                 return Optional.empty();
             } catch (FileSystemException e) {
                 throw new IOException("cannot write " + file + ": " + ErrorMessages.reason(e), e);
-            }
-        }
-    }
-
-    /** Writes one JSON object per line. A file appears under its name only when it is complete. */
-    public static final class NdjsonTarget implements Closeable {
-        private final OutputStream out;
-        private final Path temporary;
-        private final Path file;
-
-        private NdjsonTarget(OutputStream out, Path temporary, Path file) {
-            this.out = out;
-            this.temporary = temporary;
-            this.file = file;
-        }
-
-        /** Returns a target that writes to the stream and leaves it open. */
-        public static NdjsonTarget to(OutputStream out) {
-            return new NdjsonTarget(out, null, null);
-        }
-
-        public static NdjsonTarget file(Path file) throws IOException {
-            Path temporary = file.resolveSibling(file.getFileName() + ".partial");
-            return new NdjsonTarget(
-                    new BufferedOutputStream(Files.newOutputStream(temporary), 1 << 16), temporary, file);
-        }
-
-        public void write(KeyRecord item) throws IOException {
-            String line = Json.mapper().writeValueAsString(item.toJson());
-            out.write(TerminalEscaper.escapeMessage(line).getBytes(StandardCharsets.UTF_8));
-            out.write('\n');
-        }
-
-        public void flush() throws IOException {
-            out.flush();
-        }
-
-        /** Fsyncs the file and renames it to its final name. */
-        public void publish() throws IOException {
-            out.close();
-            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                channel.force(true);
-            }
-            Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
-        }
-
-        /** Deletes the partial file during shutdown. Another thread may still be writing to it. */
-        public void discard() {
-            try {
-                Files.deleteIfExists(temporary);
-            } catch (IOException e) {
-                // The process is exiting, and the file's name marks it as partial.
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            if (temporary != null) {
-                out.close();
-                Files.deleteIfExists(temporary);
             }
         }
     }

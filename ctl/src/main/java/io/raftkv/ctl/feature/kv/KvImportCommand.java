@@ -16,6 +16,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.keys.FlagsSupportCheck;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import io.raftkv.ctl.service.keys.TtlSupportCheck;
+import io.raftkv.disk.UserPath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -221,7 +222,7 @@ final class KvImportCommand extends CtlCommand {
                 TtlSupportCheck.parseTtlOption("--lease-ttl", leaseTtl),
                 stripPrefix,
                 allowEmptyValues);
-        if (file == null || file.equals("-")) {
+        if (file == null || UserPath.isStandardInput(Path.of(file))) {
             if (file == null && invocation.output().console().inTerminal()) {
                 throw new CtlException(
                         ExitCode.USAGE, "nothing to import", "specify a file, --dir DIR, or - for stdin");

@@ -17,6 +17,8 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.PrometheusOptions;
 import io.raftkv.ctl.feature.monitor.MonitorCommand.MonitorCheckCommand;
 import io.raftkv.ctl.feature.monitor.MonitorCommand.MonitorGenerateCommand;
+import io.raftkv.disk.OutputFile;
+import io.raftkv.disk.OutputMode;
 import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -80,7 +82,7 @@ public final class MonitorCommand extends GroupCommand {
             for (Map.Entry<String, String> file : files.entrySet()) {
                 Path path = directory.resolve(file.getKey());
                 Files.createDirectories(path.getParent());
-                Files.writeString(path, file.getValue());
+                OutputFile.write(path, OutputMode.DEFAULT, file.getValue().getBytes(StandardCharsets.UTF_8));
             }
             List<String> names = List.copyOf(files.keySet());
             CommandReport report = CommandReport.of("MonitoringFiles", new GeneratedFiles(directory.toString(), names));

@@ -15,9 +15,8 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.cli.PrometheusOptions;
 import io.raftkv.ctl.cli.RepositoryOption;
-import io.raftkv.disk.AtomicFile;
-import io.raftkv.disk.LocalDisk;
-import io.raftkv.util.ErrorMessages;
+import io.raftkv.disk.OutputFile;
+import io.raftkv.disk.OutputMode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -103,9 +102,22 @@ public final class ReportCommand extends CtlCommand {
     }
 
     private ExitCode report(Invocation invocation) throws IOException {
+        try (OutputFile page = html == null ? null : openPage(invocation)) {
+            return report(invocation, Optional.ofNullable(page));
+        }
+    }
+
+    private OutputFile openPage(Invocation invocation) throws IOException {
+        if (Files.isDirectory(html)) {
+            throw new CtlException(ExitCode.USAGE, "--html: " + html + " is a directory", "--html report.html");
+        }
+        return invocation.output().openFile(html, OutputMode.DEFAULT);
+    }
+
+    private ExitCode report(Invocation invocation, Optional<OutputFile> page) throws IOException {
         TimeRange period = period();
         Duration maxAge = OptionValueParser.parse("--max-backup-age", () -> HumanDuration.parse(maxBackupAge));
-        Optional<Path> page = Optional.ofNullable(html).map(ReportCommand::target);
+
         Optional<PrometheusEndpoint> server = prometheus.server(invocation);
         ReportData reportData;
         try (ProgressBar progress =
@@ -137,11 +149,11 @@ public final class ReportCommand extends CtlCommand {
                     reportData.zone(), invocation.output().format()));
         }
         if (page.isPresent()) {
-            new AtomicFile(new LocalDisk(), page.get())
-                    .write(HtmlReportRenderer.render(maintenanceReport, reportData)
+            page.get()
+                    .commit(HtmlReportRenderer.render(maintenanceReport, reportData)
                             .getBytes(StandardCharsets.UTF_8));
             if (!silent) {
-                invocation.info("HTML report: " + page.get());
+                invocation.info("HTML report: " + html);
             }
         }
         return maintenanceReport.exitCode();
@@ -153,23 +165,6 @@ public final class ReportCommand extends CtlCommand {
         TimeRange requested = TimeRange.parse(since, null, DEFAULT_PERIOD, now, ZoneId.systemDefault());
         return new TimeRange(
                 Collections.max(List.of(requested.since(), now.minus(HistoryResolution.HOUR.retention()))), now);
-    }
-
-    /** Resolves the file to replace, so that symbolic links and devices are never overwritten. */
-    private static Path target(Path given) {
-        Path file = given.toAbsolutePath();
-        if (given.toString().equals("-") || (Files.exists(file) && !Files.isRegularFile(file))) {
-            throw new CtlException(ExitCode.USAGE, "--html: " + given + " is not a regular file", "--html report.html");
-        }
-        try {
-            file = Files.exists(file) ? file.toRealPath() : file;
-        } catch (IOException e) {
-            throw new CtlException(ExitCode.USAGE, "--html: " + ErrorMessages.of(e), null, e);
-        }
-        if (!Files.isDirectory(file.getParent())) {
-            throw new CtlException(ExitCode.NOT_FOUND, "--html: there is no directory " + file.getParent());
-        }
-        return file;
     }
 
     private ExitCode signOff(Invocation invocation) throws IOException {

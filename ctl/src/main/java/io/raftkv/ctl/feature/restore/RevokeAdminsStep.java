@@ -10,8 +10,9 @@ import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.kit.PrivateFile;
 import io.raftkv.disk.LocalDisk;
+import io.raftkv.disk.OutputFile;
+import io.raftkv.disk.OutputMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,8 +67,10 @@ record RevokeAdminsStep(Invocation invocation, String operation, String bootstra
                 }
             }
             new LocalDisk().createDirectories(file().getParent());
-            new PrivateFile(file())
-                    .write(Json.bytes(new Progress(
+            OutputFile.write(
+                    file(),
+                    OutputMode.PRIVATE,
+                    Json.bytes(new Progress(
                             operation,
                             seen.values().stream()
                                     .sorted(RestoredToken.ADMINS_FIRST)

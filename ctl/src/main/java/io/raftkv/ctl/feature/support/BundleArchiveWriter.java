@@ -3,21 +3,16 @@ package io.raftkv.ctl.feature.support;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.TarHeaderEncoder;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.disk.LocalDisk;
-import io.raftkv.disk.TemporaryDirectory;
+import io.raftkv.disk.OutputFile;
 import io.raftkv.util.ErrorMessages;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -37,19 +32,12 @@ final class BundleArchiveWriter implements Closeable {
 
     private final Path path;
     private final Instant createdAt;
-    private final TemporaryDirectory tempDirectory;
-    private final Path tempFile;
+    private final OutputFile file;
 
     private BundleArchiveWriter(Path path, Instant createdAt) throws IOException {
         this.path = path;
         this.createdAt = createdAt;
-        this.tempDirectory = TemporaryDirectory.createIn(path.getParent(), new LocalDisk(), "." + NAME_PREFIX);
-        try {
-            this.tempFile = Files.createTempFile(tempDirectory.path(), null, null);
-        } catch (IOException e) {
-            tempDirectory.close();
-            throw e;
-        }
+        this.file = OutputFile.create(path);
     }
 
     /**
@@ -68,9 +56,6 @@ final class BundleArchiveWriter implements Closeable {
                     "specify an existing directory, or a file such as bundle.tar.gz");
         }
         try {
-            if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-                throw new FileAlreadyExistsException(path.toString());
-            }
             return new BundleArchiveWriter(path, now);
         } catch (IOException e) {
             throw failure(path, e);
@@ -89,13 +74,11 @@ final class BundleArchiveWriter implements Closeable {
      */
     long write(Map<String, String> files) {
         try {
-            try (FileChannel channel = FileChannel.open(tempFile, StandardOpenOption.WRITE);
-                    GZIPOutputStream out = new GZIPOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES)) {
+            ByteArrayOutputStream archive = new ByteArrayOutputStream();
+            try (GZIPOutputStream out = new GZIPOutputStream(archive, BUFFER_BYTES)) {
                 writeTar(files, out);
-                out.finish();
-                channel.force(true);
             }
-            publish();
+            file.commit(archive.toByteArray());
             return Files.size(path);
         } catch (IOException e) {
             throw failure(path, e);
@@ -113,16 +96,6 @@ final class BundleArchiveWriter implements Closeable {
         out.write(new byte[2 * TarHeaderEncoder.BLOCK_BYTES]);
     }
 
-    /** Gives the archive its final name. A hard link never replaces a file, even one that is created concurrently. */
-    private void publish() throws IOException {
-        try {
-            Files.createLink(path, tempFile);
-        } catch (FileSystemException existsOrUnsupported) {
-            Files.move(tempFile, path);
-        }
-        new LocalDisk().syncDirectory(path.getParent());
-    }
-
     private static CtlException failure(Path path, IOException problem) {
         ExitCode code =
                 problem instanceof FileAlreadyExistsException ? ExitCode.REFUSED : CtlException.exitCodeOf(problem);
@@ -135,6 +108,6 @@ final class BundleArchiveWriter implements Closeable {
 
     @Override
     public void close() throws IOException {
-        tempDirectory.close();
+        file.close();
     }
 }

@@ -8,7 +8,11 @@ import io.raftkv.backup.BackupKeyException;
 import io.raftkv.backup.KitEncryption;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.disk.OutputFile;
+import io.raftkv.disk.OutputMode;
 import io.raftkv.disk.TextFileReader;
+import io.raftkv.disk.UserPath;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,6 +59,12 @@ public record KitFile(Path path) {
                     "the kit would exceed " + HumanSize.format(TextFileReader.SMALL_BYTES_MAX),
                     "move unrelated files out of the CA directory");
         }
-        new PrivateFile(path).write(stored);
+        UserPath.requireReplaceable(path, "the kit's location is recorded");
+        try {
+            OutputFile.write(path, OutputMode.PRIVATE_IF_NEW, stored);
+        } catch (IOException e) {
+            throw new CtlException(
+                    ExitCode.NOT_WRITABLE, "cannot write " + path + ": " + ErrorMessages.reason(e), null, e);
+        }
     }
 }

@@ -417,4 +417,18 @@ final class ImportedFileTest {
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
         assertThat(run.err()).contains(advice);
     }
+
+    @Test
+    void shouldReadAnEtcdResponseWithItsFieldsInAnyOrder() throws Exception {
+        CtlRun reordered = run("kv", "import", input("37-etcd-fields-reordered.json"));
+        CtlRun limited = given(
+                "{\"more\":true,\"count\":3,\"kvs\":[{\"mod_revision\":2,\"value\":\"dg==\",\"key\":\"bA==\"}],\"header\":{}}",
+                "kv",
+                "import",
+                "-");
+
+        assertThat(reordered.code()).as(reordered.err()).isEqualTo(ExitCode.OK);
+        assertThat(cluster.value("k")).isEqualTo("v");
+        assertThat(limited.err()).contains("2 keys are missing from the export");
+    }
 }

@@ -91,8 +91,8 @@ final class ReportCommandTest {
             CtlRun.Setup setup = CtlRun.with(home).endpoints(cluster.endpoints());
 
             assertThat(setup.run("report", "--done", "dogs").err()).contains("there is no item 'dogs'", "docs");
-            assertThat(setup.run("report", "--html", home.toString()).err()).contains("is not a regular file");
-            assertThat(setup.run("report", "--html", home + "/no/r.html").err()).contains("there is no directory");
+            assertThat(setup.run("report", "--html", home.toString()).err()).contains("is a directory");
+            assertThat(setup.run("report", "--html", home + "/no/r.html").err()).contains("no such file or directory");
             assertThat(cluster.node(1).requests()).isEmpty();
         }
     }

@@ -1,0 +1,114 @@
+package io.raftkv.disk;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Determines what a path on a command line refers to. Besides a regular file, it can be a symbolic link, a pipe, a
+ * device, an open descriptor such as {@code /dev/stdout}, or {@code -} for a standard stream.
+ */
+public final class UserPath {
+
+    private static final Path STANDARD_STREAM = Path.of("-");
+    private static final Path STANDARD_INPUT = Path.of("/dev/stdin");
+    private static final Pattern DESCRIPTOR = Pattern.compile("(?:/proc/\\d+(?:/task/\\d+)?|/dev)/fd/(\\d{1,9})");
+
+    /** The limit of the Linux kernel. */
+    private static final int LINKS_MAX = 40;
+
+    private UserPath() {}
+
+    /** Returns a path that can be opened for reading, which is {@code /dev/stdin} for {@code -}. */
+    public static Path forReading(Path path) {
+        return path.equals(STANDARD_STREAM) ? STANDARD_INPUT : path;
+    }
+
+    public static boolean isStandardInput(Path path) {
+        return path.equals(STANDARD_STREAM) || descriptor(path).equals(Optional.of(0));
+    }
+
+    public static boolean isStandardOutput(Path path) {
+        return path.equals(STANDARD_STREAM) || descriptor(path).equals(Optional.of(1));
+    }
+
+    /**
+     * Returns whether the path must be written sequentially instead of being replaced. That includes a descriptor of a
+     * regular file, which the shell may have opened for appending.
+     */
+    public static boolean isStream(Path path) {
+        return isSpecial(path) || descriptor(path).isPresent();
+    }
+
+    /**
+     * Checks the path of a file that is read more than once. A missing file is left for the caller to report.
+     *
+     * @param reason explains why a pipe is not sufficient
+     */
+    public static Path requireSeekable(Path path, String reason) throws NotRegularFileException {
+        if (isSpecial(path)) {
+            throw new NotRegularFileException(path, reason);
+        }
+        return path;
+    }
+
+    /**
+     * Returns the absolute path to rename a new version of the file to. Symbolic links are followed, even if their
+     * target does not exist yet.
+     *
+     * @param reason explains why a pipe is not sufficient
+     */
+    public static Path requireReplaceable(Path path, String reason) throws IOException {
+        if (isStream(path)) {
+            throw new NotRegularFileException(path, reason);
+        }
+        return followLinks(path);
+    }
+
+    static Path followLinks(Path path) throws IOException {
+        try {
+            // The kernel refuses to follow another user's link in a directory such as /tmp (fs.protected_symlinks).
+            if (Files.readAttributes(path, BasicFileAttributes.class).isDirectory()) {
+                throw new FileSystemException(path.toString(), null, "this is a directory, not a file");
+            }
+        } catch (NoSuchFileException toBeCreated) {
+            // The last link, if any, names the file to create.
+        }
+        Path target = path.toAbsolutePath();
+        for (int links = 0; links < LINKS_MAX && Files.isSymbolicLink(target); links++) {
+            target = target.resolveSibling(Files.readSymbolicLink(target));
+        }
+        return target;
+    }
+
+    static boolean isSpecial(Path path) {
+        return path.equals(STANDARD_STREAM)
+                || (Files.exists(path) && !Files.isRegularFile(path) && !Files.isDirectory(path));
+    }
+
+    /** Returns the number of the file descriptor that the path or one of its links names. */
+    private static Optional<Integer> descriptor(Path path) {
+        try {
+            Path link = path.toAbsolutePath();
+            for (int links = 0; links < LINKS_MAX && Files.isSymbolicLink(link); links++) {
+                Matcher name = DESCRIPTOR.matcher(link.getParent()
+                        .toRealPath()
+                        .resolve(link.getFileName())
+                        .toString());
+                if (name.matches()) {
+                    return Optional.of(Integer.valueOf(name.group(1)));
+                }
+                link = link.resolveSibling(Files.readSymbolicLink(link));
+            }
+            return Optional.empty();
+        } catch (IOException inaccessible) {
+            return Optional.empty(); // opening the path reports the cause
+        }
+    }
+}
