@@ -12,7 +12,7 @@ public final class TokenSource {
     /**
      * Creates a token source.
      *
-     * @param reread returns the currently stored token, or empty if it can be read only once
+     * @param reread returns the currently stored token, if there is one
      */
     public TokenSource(Optional<String> token, Supplier<Optional<String>> reread) {
         this.token = token;
