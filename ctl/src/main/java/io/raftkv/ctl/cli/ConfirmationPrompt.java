@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Shows a plan and asks the operator to confirm it. */
 public final class ConfirmationPrompt {
@@ -18,6 +19,7 @@ public final class ConfirmationPrompt {
     private final Invocation invocation;
     private final ChangeOptions options;
     private final boolean showConsequences;
+    private ClusterProtection protection;
 
     public ConfirmationPrompt(Invocation invocation, ChangeOptions options) {
         this(invocation, options, false);
@@ -44,26 +46,39 @@ public final class ConfirmationPrompt {
      * @throws CtlException if the operator declines or cannot be prompted
      */
     public boolean confirm(Plan plan) throws IOException {
-        Context context = invocation.context();
-        return confirm(plan, context.isProtected() ? context.name() : null);
+        return confirm(withAddressing(plan), protection().requiredName().orElse(null));
+    }
+
+    private ClusterProtection protection() {
+        if (protection == null) {
+            protection = ClusterProtection.of(invocation);
+        }
+        return protection;
+    }
+
+    private Plan withAddressing(Plan plan) {
+        return plan.withConsequences(Stream.concat(protection().notes().stream(), plan.consequences().stream())
+                .toList());
     }
 
     /** Confirms a plan that the command line does not determine, and shows it even if it was confirmed in advance. */
     boolean confirmAndShow(Plan plan) throws IOException {
         if (!options.dryRun() && (options.yes() || options.confirm().isPresent() || !invocation.canPrompt())) {
-            show(plan, invocation.output());
+            show(withAddressing(plan), invocation.output());
         }
         return confirm(plan);
     }
 
     /** Confirms a rolling change. If the change causes an outage, the user must type the cluster's name. */
     public boolean permitsRolling(Plan plan, RollingUpdatePlan rolling) throws IOException {
-        return rolling.outageAccepted() ? confirm(plan, rolling.cluster()) : confirm(plan);
+        return rolling.outageAccepted()
+                ? confirm(withAddressing(plan), protection().requiredName().orElse(rolling.cluster()))
+                : confirm(plan);
     }
 
-    /** Confirms a routine change, prompting only if the context is protected. */
+    /** Confirms a routine change, prompting only if the cluster is protected. */
     public boolean confirmIfProtected(Plan plan) throws IOException {
-        if (invocation.context().isProtected() || options.dryRun()) {
+        if (protection().requiredName().isPresent() || options.dryRun()) {
             return confirm(plan);
         }
         return true;
@@ -99,7 +114,7 @@ public final class ConfirmationPrompt {
         if (!invocation.canPrompt()) {
             throw new CtlException(
                     ExitCode.CONFIRMATION_NEEDED,
-                    plan.title() + ": confirmation is required, but input is not interactive",
+                    plan.title() + ": confirmation is required, but input is not interactive" + addressing(),
                     requiredName == null ? "--yes, or --dry-run to see the plan" : "--confirm " + requiredName);
         }
         show(plan, output);
@@ -112,8 +127,13 @@ public final class ConfirmationPrompt {
             throw new CtlException(
                     ExitCode.CONFIRMATION_NEEDED,
                     "--confirm is '" + options.confirm().orElseThrow() + "', but the name to confirm is '"
-                            + requiredName + "'");
+                            + requiredName + "'" + addressing());
         }
+    }
+
+    /** Explains a name that differs from the context's, for errors that appear without the plan. */
+    private String addressing() {
+        return protection == null || protection.notes().isEmpty() ? "" : "; " + String.join("; ", protection.notes());
     }
 
     /** Compares the names after normalization, because a cluster ID may be typed in uppercase. */

@@ -12,7 +12,6 @@ import io.raftkv.ctl.base.output.OutputFormat;
 import io.raftkv.disk.TextEncodingException;
 import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -39,6 +38,9 @@ public final class GlobalOptions {
             "--ca",
             "--cert",
             "--key");
+    static final String ENDPOINTS_OPTION = "--endpoints";
+
+    private static final String ENDPOINTS_VARIABLE = "RAFTKVCTL_ENDPOINTS";
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
     @Option(
@@ -231,7 +233,7 @@ public final class GlobalOptions {
             variables.put("RAFTKVCTL_CONTEXT", chosen.name());
         }
         if (endpoints != null || contextName != null) {
-            variables.put("RAFTKVCTL_ENDPOINTS", String.join(",", explicitEndpoints()));
+            variables.put(ENDPOINTS_VARIABLE, String.join(",", explicitEndpoints()));
         }
         if (configFile != null) {
             variables.put("RAFTKVCTL_CONFIG", configFile.toAbsolutePath().toString());
@@ -249,7 +251,7 @@ public final class GlobalOptions {
     /**
      * Resolves the effective context. Flags override the environment, which overrides files. A context named by a flag
      * keeps its endpoints unless another flag overrides them. Endpoints without a context name form an ad hoc context
-     * with no stored token, inventory or protection.
+     * with no stored token or inventory. See also {@link ClusterProtection}.
      */
     Context context(Map<String, String> environment) {
         Context chosen = chosenContext(environment);
@@ -289,12 +291,22 @@ public final class GlobalOptions {
         return urls.map(list -> Context.of(Context.AD_HOC_NAME, list)).orElseGet(store::current);
     }
 
+    /** Returns the name of the option or variable that supplies the endpoints, or empty if a context does. */
+    Optional<String> endpointsOverride(Map<String, String> environment) {
+        if (endpoints != null) {
+            return Optional.of(ENDPOINTS_OPTION);
+        }
+        boolean fromVariable = contextName == null
+                && !environment.getOrDefault(ENDPOINTS_VARIABLE, "").isBlank();
+        return fromVariable ? Optional.of(ENDPOINTS_VARIABLE) : Optional.empty();
+    }
+
     private Optional<List<String>> urls(Map<String, String> environment) {
         if (endpoints != null) {
             return Optional.of(explicitEndpoints());
         }
-        String text = environment.getOrDefault("RAFTKVCTL_ENDPOINTS", "");
-        return text.isBlank() ? Optional.empty() : Optional.of(urls("RAFTKVCTL_ENDPOINTS", text));
+        String text = environment.getOrDefault(ENDPOINTS_VARIABLE, "");
+        return text.isBlank() ? Optional.empty() : Optional.of(urls(ENDPOINTS_VARIABLE, text));
     }
 
     private static List<String> urls(String origin, String text) {
@@ -318,12 +330,9 @@ public final class GlobalOptions {
         return context.tokenFile().map(GlobalOptions::readToken);
     }
 
-    /** Returns the same token, with a way to read its file again. A pipe is read only once. */
+    /** Returns the same token, with a way to read its file again.  */
     TokenSource tokenSource(Context context, Map<String, String> environment) {
-        Optional<Path> file = tokenFile(environment).or(context::tokenFile);
-        return new TokenSource(
-                token(context, environment),
-                () -> file.filter(Files::isRegularFile).flatMap(regular -> token(context, environment)));
+        return new TokenSource(token(context, environment), () -> token(context, environment));
     }
 
     /** Returns the token file from the flag or the environment, which overrides the context's file. */

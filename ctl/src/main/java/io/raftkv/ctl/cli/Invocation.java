@@ -11,9 +11,9 @@ import io.raftkv.ctl.base.cluster.HeldLease;
 import io.raftkv.ctl.base.cluster.HostRecorder;
 import io.raftkv.ctl.base.cluster.NodeAddressSelector;
 import io.raftkv.ctl.base.cluster.NodeStatus;
-import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextStore;
+import io.raftkv.ctl.base.context.LearnedClusterIds;
 import io.raftkv.ctl.base.context.NoContextSelectedException;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostConnector;
@@ -34,8 +34,6 @@ import io.raftkv.ctl.service.credentials.SelectedContext;
 import io.raftkv.ctl.service.history.HistoryClient;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
@@ -43,7 +41,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Holds the resources for one run of a command, such as its context, client and output. The context and connections are
@@ -66,6 +63,7 @@ public final class Invocation implements Closeable {
     private Duration timeoutOverride;
     private volatile ClusterStatus lastStatus;
     private boolean driftReported;
+    private boolean contextIsUnstored;
 
     public Invocation(
             ExtensionRegistry registry, GlobalOptions options, Map<String, String> environment, Output output) {
@@ -81,6 +79,7 @@ public final class Invocation implements Closeable {
         nested.context = context;
         nested.parentCommand = parentCommand;
         nested.anyCluster = anyCluster;
+        nested.contextIsUnstored = contextIsUnstored;
         return nested;
     }
 
@@ -176,17 +175,14 @@ public final class Invocation implements Closeable {
 
     /**
      * Reads the context and its credentials again and replaces the {@link #client}, for long-running commands. The
-     * command stays with its context, even if the user has selected another one since. If a file is unusable or is a
-     * pipe, which can be read only once, the previous settings remain.
+     * command stays with its context, even if the user has selected another one since. If a file is unusable, the
+     * previous settings remain.
      */
     public void reconnect() {
         Context previous = context();
         AgentClient previousClient = client();
         addresses = new NodeAddressSelector();
         client = previousClient.withTimeout(timeout()); // the copy accepts a new epoch
-        if (credentialFiles().anyMatch(file -> Files.exists(file) && !Files.isRegularFile(file))) {
-            return;
-        }
         try {
             if (!options.context(environment).name().equals(previous.name())) {
                 options.selectContext(previous.name());
@@ -200,17 +196,11 @@ public final class Invocation implements Closeable {
         }
     }
 
-    private Stream<Path> credentialFiles() {
-        ClientTlsFiles tls = context().tls();
-        return Stream.of(
-                        options.tokenFile(environment).or(context()::tokenFile), tls.ca(), tls.certificate(), tls.key())
-                .flatMap(Optional::stream);
-    }
-
     /** Switches to a context that is not stored in any file. */
     public void useContext(Context unstored) {
         reloadContext();
         context = unstored;
+        contextIsUnstored = true;
         lastStatus = null;
     }
 
@@ -393,6 +383,47 @@ public final class Invocation implements Closeable {
         return status != null ? status : clusterProbe().collect();
     }
 
+    /** Returns the ID of the cluster at the endpoints. Sends a request only if none has been sent yet. */
+    Optional<String> identifyCluster() {
+        if (lastStatus == null && client().cluster().isEmpty()) {
+            try {
+                client().version();
+            } catch (CtlException failed) {
+                // An error response has the ID too, and the command's own request reports any other failure.
+            }
+        }
+        return respondingClusterId();
+    }
+
+    private Optional<String> respondingClusterId() {
+        ClusterStatus status = lastStatus;
+        Optional<ClusterTag> tag = client == null ? Optional.empty() : client.cluster();
+        if (tag.isPresent()) {
+            return Optional.of(tag.get().clusterId());
+        }
+        return status == null ? Optional.empty() : Optional.ofNullable(status.clusterId());
+    }
+
+    /** Records which cluster has responded at a stored context's own endpoints, and warns if that has changed. */
+    void learnClusterId() {
+        Optional<String> id = respondingClusterId();
+        if (id.isEmpty()
+                || context == null
+                || context.clusterId().isPresent()
+                || context.name().equals(Context.LOCAL.name())
+                || contextIsUnstored
+                || anyCluster
+                || options.endpointsOverride(environment).isPresent()) {
+            return;
+        }
+        Optional<String> previous = LearnedClusterIds.of(environment).learn(context, id.get());
+        if (previous.isPresent()) {
+            warn("context " + context.name() + " now leads to cluster " + id.get() + " instead of " + previous.get()
+                    + ". If you have not replaced the cluster, check the endpoints: raftkvctl context show "
+                    + context.name());
+        }
+    }
+
     /** Warns once if the latest probe found that the context is out of date. */
     public void warnIfContextOutdated() {
         ClusterStatus status = lastStatus;
@@ -451,6 +482,7 @@ public final class Invocation implements Closeable {
     @Override
     public void close() {
         closeActions.forEach(Runnable::run);
+        learnClusterId();
         if (client != null) {
             client.close();
         }

@@ -80,7 +80,11 @@ public record Context(
 
     /** Returns a copy that accepts any cluster at the same endpoints. */
     public Context withoutClusterId() {
-        return new Context(name, isProtected, Optional.empty(), endpoints, tokenFile, tls, nodes, prometheus);
+        return withClusterId(Optional.empty());
+    }
+
+    public Context withClusterId(Optional<String> id) {
+        return new Context(name, isProtected, id, endpoints, tokenFile, tls, nodes, prometheus);
     }
 
     public Context withTls(ClientTlsFiles files) {
