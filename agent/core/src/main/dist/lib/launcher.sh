@@ -15,6 +15,14 @@ case "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
     *) tmpdir_option=-Djava.io.tmpdir=$temporary_directory ;;
 esac
 
+# systemd and cron keep a comment after a value. Java would take it for the name of a class.
+case " ${JAVA_OPTS:-}" in
+    *' #'*)
+        echo "$program: JAVA_OPTS contains a comment: put the comment on a line of its own" >&2
+        exit 1
+        ;;
+esac
+
 colors=
 [ "${TERM:-}" != dumb ] || colors=-Dpicocli.ansi=false
 
@@ -53,6 +61,10 @@ find_java() { # OVERRIDE-JAVA-HOME
             inspect_java "$other"
             [ "${major:-0}" -lt 17 ] || java=$other version=$major java_home=$runtime
         done
+    fi
+    if [ -n "${JAVA_HOME:-}" ] && ! command -v "$java" >/dev/null 2>&1; then
+        echo "$program: JAVA_HOME is '$JAVA_HOME', which has no executable bin/java: correct JAVA_HOME, or unset it" >&2
+        exit 1
     fi
     if ! command -v "$java" >/dev/null 2>&1; then
         echo "$program: no Java found: install a Java runtime, version 17 or later, or set JAVA_HOME" >&2

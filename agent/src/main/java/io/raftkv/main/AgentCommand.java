@@ -119,6 +119,10 @@ final class AgentCommand implements Callable<Integer> {
         // On a busy machine, seconds pass before the node handles signals itself.
         StopSignal.handle(signal ->
                 FatalExit.logAndHalt(() -> err.println(signal.startupAbortedMessage()), signal.immediateExitCode()));
+        if (!printSettings) {
+            EnvironmentFileReader.mistakes(Optional.ofNullable(config), System.getenv())
+                    .forEach(mistake -> err.println("warning: " + mistake));
+        }
         LoadedConfig loaded;
         try {
             loaded = validate ? ConfigLoader.check(sources()) : ConfigLoader.load(sources());

@@ -86,6 +86,15 @@ final class LaunchersTest {
                 .contains("jdk/bin/java is too old: install Java 17 or later");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"src/main/dist/bin/raftkv-agent", "../ctl/src/main/dist/bin/raftkvctl"})
+    void shouldNameAWrongJavaHomeAndACommentInTheOptions(Path launcher) throws Exception {
+        assertThat(start(launcher, Map.of("JAVA_HOME", "/opt/removed-jdk"), "#!/bin/sh\n", List.of(), 1))
+                .contains("JAVA_HOME is '/opt/removed-jdk'");
+        assertThat(start(launcher, Map.of("JAVA_OPTS", "-Xmx2g # since May"), "#!/bin/sh\n", List.of(), 1))
+                .contains("JAVA_OPTS contains a comment");
+    }
+
     /** The kernel shows a batch process as 3 and an idle one as 5, in the 41st field. */
     @ParameterizedTest
     @CsvSource({"--other, 3", "--idle, 5"})

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Locates the {@code raftkv-agent} binary on this machine. */
 public final class AgentBinaryLocator {
-    private static final String VARIABLE = "RAFTKV_AGENT";
+    public static final String VARIABLE = "RAFTKV_AGENT";
     private static final String NAME = "raftkv-agent";
 
     private AgentBinaryLocator() {}

@@ -11,6 +11,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.ExecutableSearch;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -83,8 +85,11 @@ final class BackupScheduleInstallCommand extends CtlCommand {
             names = "--program",
             paramLabel = "FILE",
             defaultValue = "/usr/bin/raftkvctl",
-            description = "Path of the executable that the schedule runs.")
+            description = "Path of the executable that the schedule runs (default: this executable, or ${DEFAULT-VALUE}"
+                    + " with --dir).")
     private Path program;
+
+    private ScheduleInstallation installation;
 
     @Option(
             names = "--metrics-dir",
@@ -118,6 +123,10 @@ final class BackupScheduleInstallCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         requireCompatibleOptions(invocation);
+        installation = schedule.isForThisMachine()
+                ? ScheduleInstallation.current(invocation.environment())
+                : ScheduleInstallation.PACKAGED;
+        program = isGiven("--program") ? program : installation.program();
         schedule.repository().location(invocation); // a missing repository has its own advice
         if (invocation.environment().containsKey("SUDO_USER")
                 && invocation.context().equals(Context.LOCAL)) {
@@ -252,7 +261,8 @@ final class BackupScheduleInstallCommand extends CtlCommand {
     }
 
     private SchedulePreflight preflight(Invocation invocation) {
-        return new SchedulePreflight(invocation.hosts().thisMachine(), schedule.cron() ? user : "root");
+        return new SchedulePreflight(
+                invocation.hosts().thisMachine(), schedule.cron() ? user : "root", installation.environment());
     }
 
     /**
@@ -260,6 +270,12 @@ final class BackupScheduleInstallCommand extends CtlCommand {
      * belong to another user.
      */
     private void runPreflight(Invocation invocation, BackupSchedule backups, ScheduleCredentials access) {
+        if (schedule.cron()
+                && Stream.of("cron", "crond")
+                        .allMatch(name -> ExecutableSearch.find(name, BackupSchedule.CRON_PATH)
+                                .isEmpty())) {
+            invocation.warn("no cron daemon is installed on this machine; the schedule does not run without one");
+        }
         requireDirectory("--metrics-dir", metricsDirectory, "no metrics would be written");
         requireDirectory("--drill-dir", drill.directory, "every drill would fail");
         SchedulePreflight preflight = preflight(invocation);
@@ -430,7 +446,9 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                         user,
                         List.of(commandLine)));
             });
-            return planned;
+            return planned.stream()
+                    .map(job -> job.withEnvironment(installation.environment()))
+                    .toList();
         } catch (IllegalArgumentException e) {
             throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
         }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -21,8 +22,9 @@ import java.util.Set;
  * Tests a schedule's commands on this machine before they run unattended.
  *
  * @param user the user that will run the schedule
+ * @param environment the variables that the schedule sets
  */
-record SchedulePreflight(Host machine, String user) {
+record SchedulePreflight(Host machine, String user, Map<String, String> environment) {
     private static final String ROOT = "root";
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -112,6 +114,7 @@ record SchedulePreflight(Host machine, String user) {
             commandLine.addAll(List.of("runuser", "-u", user, "--"));
         }
         commandLine.addAll(List.of("env", "-i", "PATH=" + BackupSchedule.CRON_PATH));
+        environment.forEach((name, value) -> commandLine.add(name + "=" + value));
         commandLine.addAll(command);
         CommandOutcome outcome;
         try {

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
  * @param user the user that runs the commands; used only by cron
  * @param commands the argument lists to run in order, even after a failure, because when a full disk fails the backup,
  *     only the subsequent prune frees space for the next one
+ * @param environment the variables to set for the commands
  */
 public record BackupSchedule(
         ScheduledJobKind purpose,
@@ -31,7 +32,8 @@ public record BackupSchedule(
         String name,
         String when,
         String user,
-        List<List<String>> commands) {
+        List<List<String>> commands,
+        Map<String, String> environment) {
     /** The flags for scheduled commands, which run without a terminal. */
     public static final List<String> UNATTENDED_FLAGS = List.of("--quiet", "--no-input");
 
@@ -80,8 +82,32 @@ public record BackupSchedule(
                 Check.argument(QUOTABLE.matcher(word).matches(), "'%s' cannot be written into a schedule", word);
             }
             String program = command.get(0);
-            Check.argument(PLAIN.matcher(program).matches(), "'%s' cannot be written into a schedule", program);
+            Check.argument(
+                    PLAIN.matcher(program.replace(" ", "")).matches(),
+                    "'%s' cannot be written into a schedule",
+                    program);
         }
+        for (String value : environment.values()) {
+            Check.argument(
+                    QUOTABLE.matcher(value).matches() && !value.contains("\""),
+                    "'%s' cannot be written into a schedule",
+                    value);
+        }
+    }
+
+    public BackupSchedule(
+            ScheduledJobKind purpose,
+            RepositoryIdentity repository,
+            Optional<RepositoryIdentity> copiedTo,
+            String name,
+            String when,
+            String user,
+            List<List<String>> commands) {
+        this(purpose, repository, copiedTo, name, when, user, commands, Map.of());
+    }
+
+    public BackupSchedule withEnvironment(Map<String, String> variables) {
+        return new BackupSchedule(purpose, repository, copiedTo, name, when, user, commands, variables);
     }
 
     /** Returns the cluster that an existing unit or crontab backs up, or empty for an unrelated file. */
@@ -132,6 +158,19 @@ public record BackupSchedule(
         return GENERATED_HEADER
                 + repository.commentLine()
                 + copiedTo.map(owner -> COPIED_TO + owner.commentLine()).orElse("");
+    }
+
+    private String environmentForSystemd() {
+        return environment.entrySet().stream()
+                .map(variable -> "Environment=\"" + variable.getKey() + "="
+                        + variable.getValue().replace("%", "%%") + "\"\n")
+                .collect(Collectors.joining());
+    }
+
+    private String environmentForCron() {
+        return environment.entrySet().stream()
+                .map(variable -> variable.getKey() + "=\"" + variable.getValue() + "\"\n")
+                .collect(Collectors.joining());
     }
 
     private static String forSystemd(List<String> command) {
@@ -203,7 +242,8 @@ public record BackupSchedule(
                 .append("\nWants=network-online.target\nAfter=network-online.target\nOnFailure=")
                 .append(failureService())
                 .append(
-                        "\n\n[Service]\nType=oneshot\nUMask=0077\nTimeoutStopSec=infinity\nCPUWeight=10\nIOSchedulingClass=idle\n");
+                        "\n\n[Service]\nType=oneshot\nUMask=0077\nTimeoutStopSec=infinity\nCPUWeight=10\nIOSchedulingClass=idle\n")
+                .append(environmentForSystemd());
         for (int i = 0; i < commands.size(); i++) {
             run.append(i == 0 ? "ExecStart=" : "ExecStopPost=")
                     .append(forSystemd(commands.get(i)))
@@ -232,7 +272,7 @@ public record BackupSchedule(
 
     /**
      * Returns the crontab. The commands print nothing on success and one line on failure, which goes to syslog as well as to
-     * cron, because cron discards it on a host without mail.
+     * cron, because cron discards it on a host without mail. Without a syslog daemon, logger must stay silent too.
      */
     public String cron() {
         List<String> runs = new ArrayList<>();
@@ -244,7 +284,8 @@ public record BackupSchedule(
                         + " or a systemd timer (without --cron)",
                 line.length(),
                 CRON_LINE_MAX);
-        return header() + "PATH=" + CRON_PATH + "\nLOG=\"logger -s -p daemon.err -t raftkv-backup\"\n" + line + "\n";
+        return header() + "PATH=" + CRON_PATH + "\n" + environmentForCron()
+                + "LOG=\"logger -s --socket-errors=off -p daemon.err -t raftkv-backup\"\n" + line + "\n";
     }
 
     /**
@@ -256,6 +297,7 @@ public record BackupSchedule(
         return header() + "[Unit]\nDescription=RaftKV " + description
                 + "\nWants=network-online.target\nAfter=network-online.target remote-fs.target\nStartLimitIntervalSec=0\n"
                 + "\n[Service]\nType=exec\nUMask=0077\nRestart=always\nRestartSec=10\nKillMode=mixed\n"
+                + environmentForSystemd()
                 + commands.stream()
                         .map(command -> "ExecStart=" + forSystemd(command) + "\n")
                         .collect(Collectors.joining())
