@@ -20,6 +20,7 @@ import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLock;
 import io.raftkv.ctl.service.repository.RetentionDecision;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -90,6 +91,11 @@ final class BackupPruneCommand extends CtlCommand {
                 return ExitCode.OK;
             }
             prune.execute(decisions, entry -> deleted.add(entry.id()));
+            try {
+                prune.updateMirror();
+            } catch (IOException e) {
+                invocation.warn("the copies of the catalog entries were not updated: " + ErrorMessages.of(e));
+            }
             invocation.print(report(opened, decisions, deleted));
         }
         return ExitCode.OK;

@@ -47,10 +47,7 @@ public final class BackupPruner {
             BackupRetentionPolicy policy, Set<String> clusters, Optional<HistoryPoint> live) throws IOException {
         return decide(
                 (entries, present, pinned) -> {
-                    entries.forEach(entry -> entry.keptUntil()
-                            .filter(clock.instant()::isBefore)
-                            .ifPresent(until ->
-                                    pinned.put(entry.id(), "the final backup before a restore, kept until " + until)));
+                    pinned.putAll(RetentionEvaluator.finalBackups(entries, clock.instant()));
                     return RetentionEvaluator.evaluate(entries, present, histories(entries, live), policy, pinned);
                 },
                 clusters);
@@ -161,6 +158,12 @@ public final class BackupPruner {
         }
         new RepositorySpaceReserve(repository.storage()).reserve();
         return toDelete.isEmpty();
+    }
+
+    /** Completes the {@link CatalogMirror}. Call it after {@link #decide}, which rejects an incomplete catalog. */
+    public void updateMirror() throws IOException {
+        lock.requireHeld();
+        repository.mirror().synchronize(repository.catalog().entries());
     }
 
     private void delete(CatalogEntry entry, Consumer<CatalogEntry> deleted) throws IOException {

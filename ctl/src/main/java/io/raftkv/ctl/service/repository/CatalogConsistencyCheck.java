@@ -20,6 +20,7 @@ public final class CatalogConsistencyCheck {
     private static final Set<String> REPOSITORY_FILES = Set.of(
             RepositoryMarker.FILE_NAME,
             Catalog.DIRECTORY,
+            CatalogMirror.DIRECTORY,
             Repository.LAST_RUN,
             Repository.LAST_DRILLS,
             SuccessionFile.NAME,

@@ -47,6 +47,7 @@ import java.util.UUID;
  * @param extraAfter for an {@linkplain ExtraFullBackupPolicy extra full backup}, the ID of the last regular full backup;
  *     otherwise {@code null}
  * @param finalBefore for the final backup of the data that a restore replaced, that operation's ID; otherwise {@code null}
+ * @param purposeUnknown true if the entry was rebuilt from the archive alone; otherwise {@code null}
  */
 public record CatalogEntry(
         String id,
@@ -75,7 +76,9 @@ public record CatalogEntry(
         Lineage lineage,
         ArchiveTimes times,
         String extraAfter,
-        String finalBefore) {
+        String finalBefore,
+        Boolean purposeUnknown) {
+
     /** Pruning keeps a final backup for this long, regardless of the retention rules. */
     public static final Duration FINAL_BACKUP_RETENTION = Duration.ofDays(7);
 
@@ -144,6 +147,7 @@ public record CatalogEntry(
                 null,
                 read.manifest().map(BackupManifest::lineage).orElse(null),
                 read.times().existingAt(verifiedMillis),
+                null,
                 null,
                 null);
     }
@@ -262,11 +266,18 @@ public record CatalogEntry(
     /** Marks an extra full backup. The merge level keeps every version from counting it toward {@code --keep-last}. */
     public CatalogEntry asExtraAfter(BackupId regular) {
         return with(
-                verification, drill, deletingSinceMillis, MergePolicy.FINAL_LEVEL, fullReason, regular.value(), null);
+                verification,
+                drill,
+                deletingSinceMillis,
+                MergePolicy.FINAL_LEVEL,
+                fullReason,
+                regular.value(),
+                null,
+                null);
     }
 
     public CatalogEntry asFinalBefore(String operation) {
-        return with(verification, drill, deletingSinceMillis, mergeLevel, fullReason, null, operation);
+        return with(verification, drill, deletingSinceMillis, mergeLevel, fullReason, null, operation, null);
     }
 
     /** Copies the fields that state why the original was created, which its archive does not record. */
@@ -278,7 +289,26 @@ public record CatalogEntry(
                 original.mergeLevel,
                 original.fullReason,
                 original.extraAfter,
-                original.finalBefore);
+                original.finalBefore,
+                original.purposeUnknown);
+    }
+
+    /**
+     * Completes an entry that was created from its archive alone.
+     *
+     * @param recorded the backup's earlier entry, if any copy of it has survived
+     */
+    public CatalogEntry rebuiltWith(Optional<CatalogEntry> recorded) {
+        return recorded.filter(this::describesSameBackup)
+                .map(old -> withPurposeOf(old)
+                        .withDrill(old.drill)
+                        .withVerification(old.failedReplay() ? old.verification : verification))
+                .orElseGet(() -> with(verification, null, null, null, null, null, null, true));
+    }
+
+    /** Returns whether this may be a final backup, an archive of continuous backup, or a backup whose drill has failed. */
+    public boolean hasUnknownPurpose() {
+        return Boolean.TRUE.equals(purposeUnknown);
     }
 
     /** Returns whether this is a final backup. It holds data that an operator chose to replace, so it is never "latest". */
@@ -299,7 +329,7 @@ public record CatalogEntry(
 
     private CatalogEntry with(
             BackupCheckResult verified, BackupCheckResult drilled, Long deleting, Integer level, String reason) {
-        return with(verified, drilled, deleting, level, reason, extraAfter, finalBefore);
+        return with(verified, drilled, deleting, level, reason, extraAfter, finalBefore, purposeUnknown);
     }
 
     private CatalogEntry with(
@@ -309,7 +339,8 @@ public record CatalogEntry(
             Integer level,
             String reason,
             String regularFullBackup,
-            String restore) {
+            String restore,
+            Boolean unknown) {
         return new CatalogEntry(
                 id,
                 archive,
@@ -337,6 +368,7 @@ public record CatalogEntry(
                 lineage,
                 times,
                 regularFullBackup,
-                restore);
+                restore,
+                unknown);
     }
 }

@@ -12,10 +12,7 @@ import java.time.Clock;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/**
- * Repairs the catalog from the archives, which are never modified. A recreated entry loses its record of the last
- * drill.
- */
+/** Repairs the catalog from the archives, which are never modified, and from the {@link CatalogMirror}. */
 public final class CatalogRebuilder {
     private final Repository repository;
     private final RepositoryLock lock;
@@ -97,13 +94,22 @@ public final class CatalogRebuilder {
             VerifiedBackup read = new BackupVerifier(disk, key).verify(file, progress);
             StoredArchive stored = StoredArchive.read(file, archive, BackupVerifier.keyIdOf(file), ignored -> {});
             lock.requireHeld();
-            repository.put(CatalogEntry.of(id, stored, read, clock.millis()));
+            Optional<CatalogEntry> recorded = repository.intactEntry(id);
+            CatalogEntry entry = CatalogEntry.of(id, stored, read, clock.millis())
+                    .rebuiltWith(
+                            recorded.isPresent()
+                                    ? recorded
+                                    : repository.mirror().read(id));
+            repository.put(entry);
             repository.applyObjectLock(id.value());
             return new CatalogRepairResult(
                     repositoryIssue,
                     true,
                     "verified and added to the catalog, up to index "
-                            + read.last().index());
+                            + read.last().index()
+                            + (entry.hasUnknownPurpose()
+                                    ? "; its purpose is unknown, so pruning keeps it until newer backups satisfy every rule"
+                                    : ""));
         } catch (BackupInvalidException e) {
             return new CatalogRepairResult(repositoryIssue, false, "not repaired: " + e.reason());
         } finally {
@@ -114,6 +120,7 @@ public final class CatalogRebuilder {
     private CatalogRepairResult removeEntry(RepositoryIssue repositoryIssue, BackupId id) throws IOException {
         lock.requireHeld();
         repository.storage().delete(Catalog.DIRECTORY + "/" + id + Repository.SUFFIX);
+        repository.mirror().delete(id.value());
         return new CatalogRepairResult(repositoryIssue, true, "its archive is missing: removed from the catalog");
     }
 }

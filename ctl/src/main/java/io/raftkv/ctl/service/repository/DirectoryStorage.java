@@ -350,7 +350,8 @@ public final class DirectoryStorage implements RepositoryStorage {
                 chownToDirectoryOwner(path);
             }
         }
-        for (String subdirectory : List.of(Catalog.DIRECTORY, INCOMING, RepositoryLock.DIRECTORY)) {
+        for (String subdirectory :
+                List.of(Catalog.DIRECTORY, CatalogMirror.DIRECTORY, INCOMING, RepositoryLock.DIRECTORY)) {
             Path path = directory.resolve(subdirectory);
             if (IS_ROOT && disk.isDirectory(path)) {
                 chownToDirectoryOwner(path);

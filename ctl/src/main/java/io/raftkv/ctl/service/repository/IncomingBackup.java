@@ -27,6 +27,7 @@ public final class IncomingBackup implements AutoCloseable {
         this.lock = lock;
         this.id = id;
         this.encrypted = encrypted;
+        lock.discardOnInterrupt(this);
     }
 
     static IncomingBackup begin(
@@ -170,8 +171,12 @@ public final class IncomingBackup implements AutoCloseable {
 
     /** Deletes temporary files whose writer was killed before renaming them. */
     private static void deleteTemporaryFiles(Repository repository, Instant now) throws IOException {
-        for (String directory :
-                List.of("", Catalog.DIRECTORY + "/", DirectoryStorage.INCOMING + "/", RepositoryLock.DIRECTORY + "/")) {
+        for (String directory : List.of(
+                "",
+                Catalog.DIRECTORY + "/",
+                CatalogMirror.DIRECTORY + "/",
+                DirectoryStorage.INCOMING + "/",
+                RepositoryLock.DIRECTORY + "/")) {
             for (StorageItem item : repository.storage().list(directory)) {
                 boolean old = item.modified().plus(repository.times().expiry()).isBefore(now);
                 if (old && DirectoryStorage.isTemporary(item.name())) {
@@ -190,11 +195,7 @@ public final class IncomingBackup implements AutoCloseable {
         Optional<String> archive = publishedArchive(repository, id);
         Optional<byte[]> pending =
                 archive.isPresent() ? storage.read(pendingEntryName(archive.get())) : Optional.empty();
-        try {
-            return pending.isPresent() ? Optional.of(Repository.decode(id, pending.get())) : Optional.empty();
-        } catch (CorruptCatalogException corrupt) {
-            return Optional.empty();
-        }
+        return Repository.decodeIfIntact(id, pending);
     }
 
     /** Returns the name of the pending entry, which is stored and discarded with the staged archive. */
@@ -258,6 +259,12 @@ public final class IncomingBackup implements AutoCloseable {
 
     private CatalogEntry publish(CatalogEntry entry, Optional<BackupChain> chain) throws IOException {
         repository.storage().uploadStaged(archive());
+        return publishUploaded(entry, chain);
+    }
+
+    /** Excludes {@link #close}, which another thread calls after Ctrl-C. */
+    private synchronized CatalogEntry publishUploaded(CatalogEntry entry, Optional<BackupChain> chain)
+            throws IOException {
         repository.storage().put(pendingEntryName(archive()), CatalogCodec.encode(entry));
         lock.requireHeld();
         repository.storage().publish(archive());
@@ -305,12 +312,15 @@ public final class IncomingBackup implements AutoCloseable {
      * so that the backup is not lost.
      */
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
         lock.stopKeepAlive(markerName(id));
-        if (pendingEntry(repository, id).isPresent()) {
-            return;
+        try {
+            if (pendingEntry(repository, id).isEmpty()) {
+                repository.storage().discard(archive());
+                repository.storage().delete(markerName(id));
+            }
+        } finally {
+            lock.forget(this);
         }
-        repository.storage().discard(archive());
-        repository.storage().delete(markerName(id));
     }
 }

@@ -200,6 +200,23 @@ public final class Repository {
         return entry;
     }
 
+    static Optional<CatalogEntry> decodeIfIntact(BackupId id, Optional<byte[]> stored) {
+        try {
+            return stored.isEmpty() ? Optional.empty() : Optional.of(decode(id, stored.get()));
+        } catch (CorruptCatalogException corrupt) {
+            return Optional.empty();
+        }
+    }
+
+    /** Reads one backup's catalog entry. Returns empty if it is missing or corrupt. */
+    Optional<CatalogEntry> intactEntry(BackupId id) throws IOException {
+        return decodeIfIntact(id, storage.read(Catalog.DIRECTORY + "/" + id + SUFFIX));
+    }
+
+    CatalogMirror mirror() {
+        return new CatalogMirror(storage);
+    }
+
     /** Parses the ID from a catalog entry's file name. Returns empty for other files. */
     static Optional<BackupId> entryId(String fileName) {
         return Optional.of(fileName)
@@ -228,16 +245,10 @@ public final class Repository {
 
     /** Returns whether a backup is still in the catalog and verified. Reads only that backup's entry. */
     public boolean isStillVerified(CatalogEntry entry) throws IOException {
-        Optional<byte[]> stored = storage.read(Catalog.DIRECTORY + "/" + entry.id() + SUFFIX);
-        if (stored.isEmpty()) {
-            return false;
-        }
-        try {
-            CatalogEntry current = decode(entry.backupId(), stored.get());
-            return current.sha256().equals(entry.sha256()) && current.isVerified() && !current.isBeingDeleted();
-        } catch (CorruptCatalogException corrupt) {
-            return false;
-        }
+        return intactEntry(entry.backupId())
+                .filter(current ->
+                        current.sha256().equals(entry.sha256()) && current.isVerified() && !current.isBeingDeleted())
+                .isPresent();
     }
 
     /** Returns the entries whose whole chain is verified, oldest first. */
@@ -548,6 +559,11 @@ public final class Repository {
     }
 
     void put(CatalogEntry entry) throws IOException {
+        if (entry.isBeingDeleted()) {
+            mirror().delete(entry.id());
+        } else {
+            mirror().put(entry);
+        }
         storage.put(Catalog.DIRECTORY + "/" + entry.id() + SUFFIX, CatalogCodec.encode(entry));
     }
 

@@ -3,6 +3,7 @@ package io.raftkv.ctl.service.repository;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
@@ -11,12 +12,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +42,9 @@ public final class RepositoryLock implements AutoCloseable {
     private static final Duration FOLLOW_WAIT = Duration.ofMinutes(1);
     private static final long BACK_OFF_MILLIS = 200;
 
+    /** Limits the delay after Ctrl-C if the storage hangs. The next command removes whatever remains. */
+    private static final Duration INTERRUPT_CLEANUP_TIMEOUT = Duration.ofSeconds(5);
+
     private final RepositoryStorage storage;
     private final RepositoryLockTiming times;
     private final RepositoryLockHolder holder;
@@ -46,6 +54,11 @@ public final class RepositoryLock implements AutoCloseable {
     private volatile long lastRefreshNanos = System.nanoTime();
     private volatile boolean lost;
     private Runnable onRelease = () -> {};
+
+    /** The unfinished backups that were begun under this lock. */
+    private final Set<IncomingBackup> incoming = ConcurrentHashMap.newKeySet();
+
+    private InterruptHook interruptHook;
 
     private RepositoryLock(
             RepositoryStorage storage, RepositoryLockTiming times, RepositoryLockHolder holder, String name) {
@@ -83,6 +96,7 @@ public final class RepositoryLock implements AutoCloseable {
             if (conflictingLock.isEmpty()) {
                 RepositoryLock lock = new RepositoryLock(storage, times, holder, name);
                 lock.startHeartbeat();
+                lock.interruptHook = InterruptHook.run(lock::releaseOnInterrupt);
                 return lock;
             }
             storage.delete(name);
@@ -230,6 +244,33 @@ public final class RepositoryLock implements AutoCloseable {
         heartbeatFiles.remove(file);
     }
 
+    /** Has the backup discarded if the process is interrupted before {@link #forget}. */
+    void discardOnInterrupt(IncomingBackup backup) {
+        incoming.add(backup);
+    }
+
+    void forget(IncomingBackup backup) {
+        incoming.remove(backup);
+    }
+
+    /** Removes this process's files while it exits. Its other threads can no longer publish or delete anything. */
+    private void releaseOnInterrupt() {
+        lost = true;
+        FutureTask<Void> cleanup = new FutureTask<>(() -> {
+            for (IncomingBackup backup : incoming) {
+                backup.close();
+            }
+            close();
+            return null;
+        });
+        DaemonThreads.start("repository-cleanup", cleanup);
+        try {
+            cleanup.get(INTERRUPT_CLEANUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException | InterruptedException unfinished) {
+            // The files are stale once this process has exited.
+        }
+    }
+
     RepositoryLockHolder holder() {
         return holder;
     }
@@ -276,7 +317,11 @@ public final class RepositoryLock implements AutoCloseable {
         synchronized (this) {
             heartbeatFiles.clear();
         }
-        storage.delete(name);
+        try {
+            storage.delete(name);
+        } finally {
+            interruptHook.close();
+        }
         onRelease.run();
     }
 }

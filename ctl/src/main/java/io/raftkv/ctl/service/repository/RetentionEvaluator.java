@@ -2,6 +2,7 @@ package io.raftkv.ctl.service.repository;
 
 import io.raftkv.api.cluster.HistoryPoint;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,6 +26,9 @@ import java.util.stream.Stream;
  *
  * <p>Archives from continuous backup are kept back to the start of the oldest period of the last, hourly or daily rule.
  * Extra full backups never shorten that period, and final backups count toward no rule.
+ *
+ * <p>A backup of {@linkplain CatalogEntry#hasUnknownPurpose unknown purpose} could have changed the decision on any older
+ * backup. It is therefore kept with all older backups for as long as any of them is kept.
  */
 final class RetentionEvaluator {
     /** Bounds the repository's growth while continuous backup can create nothing but full backups. */
@@ -41,6 +45,22 @@ final class RetentionEvaluator {
                 .filter(history -> history.tip().isPresent())
                 .distinct()
                 .toList();
+    }
+
+    /** Returns the reason to keep each backup that is, or may be, a recent final backup. */
+    static Map<String, String> finalBackups(List<CatalogEntry> entries, Instant now) {
+        Map<String, String> pinned = new HashMap<>();
+        for (CatalogEntry entry : entries) {
+            Instant until = Instant.ofEpochMilli(entry.createdMillis()).plus(CatalogEntry.FINAL_BACKUP_RETENTION);
+            if (now.isBefore(until)
+                    && (entry.undoesRestore() || (entry.hasUnknownPurpose() && entry.parent() == null))) {
+                pinned.put(
+                        entry.id(),
+                        (entry.undoesRestore() ? "the" : "possibly the") + " final backup before a restore, kept until "
+                                + until);
+            }
+        }
+        return pinned;
     }
 
     /**
@@ -69,6 +89,7 @@ final class RetentionEvaluator {
                 (id, reason) -> reasons.getOrDefault(id, new ArrayList<>()).add(reason));
         keepUnavailable(entries, present, reasons);
         keepAncestors(entries, reasons);
+        histories.forEach(history -> keepAroundUnknownPurposes(history.filter(entries), chains, reasons));
         keepChainEnds(present, reasons);
         return newestFirst(entries).stream()
                 .map(entry -> decision(entry, reasons.get(entry.id())))
@@ -136,6 +157,31 @@ final class RetentionEvaluator {
         }
     }
 
+    /** Keeps all or none of the backups up to the newest one that depends on a backup of unknown purpose. */
+    private static void keepAroundUnknownPurposes(
+            List<CatalogEntry> newestFirst, BackupChainResolver chains, Map<String, List<String>> reasons) {
+        List<List<String>> uncertain = newestFirst.stream()
+                .dropWhile(entry -> !dependsOnUnknownPurpose(chains, entry))
+                .map(entry -> reasons.get(entry.id()))
+                .toList();
+        if (uncertain.stream().anyMatch(own -> !own.isEmpty())) {
+            uncertain.stream()
+                    .filter(List::isEmpty)
+                    .forEach(
+                            own -> own.add(
+                                    "the catalog was rebuilt without its records, and newer backups do not satisfy every rule yet"));
+        }
+    }
+
+    private static boolean dependsOnUnknownPurpose(BackupChainResolver chains, CatalogEntry entry) {
+        return chains.chain(entry.id()).map(BackupChain::archives).orElse(List.of(entry)).stream()
+                .anyMatch(CatalogEntry::hasUnknownPurpose);
+    }
+
+    private static boolean mayBeContinuous(CatalogEntry entry) {
+        return entry.mergeLevel() != null || entry.hasUnknownPurpose();
+    }
+
     /**
      * Keeps the archive that links a kept backup to the next kept full backup, so that pruning opens no gap between
      * them.
@@ -174,11 +220,14 @@ final class RetentionEvaluator {
             BackupRetentionPolicy policy,
             Map<String, List<String>> reasons) {
         CatalogEntry verified = newestFirst.stream()
-                .filter(entry -> isVerified(chains, entry))
+                .filter(entry -> isVerified(chains, entry) && !dependsOnUnknownPurpose(chains, entry))
                 .findFirst()
                 .orElse(null);
         if (verified == null) {
-            newestFirst.forEach(entry -> reasons.get(entry.id()).add("no backup of its branch is verified"));
+            String reason = newestFirst.stream().anyMatch(entry -> isVerified(chains, entry))
+                    ? "its branch has had no full backup since the catalog was rebuilt"
+                    : "no backup of its branch is verified";
+            newestFirst.forEach(entry -> reasons.get(entry.id()).add(reason));
             return;
         }
         reasons.get(verified.id()).add("the newest verified backup");
@@ -209,12 +258,12 @@ final class RetentionEvaluator {
      * a restore can have writes that continuous backup never received.
      */
     private static void keepRecoveryWindow(List<CatalogEntry> newestFirst, Map<String, List<String>> reasons) {
-        if (newestFirst.stream().allMatch(entry -> entry.mergeLevel() == null)) {
+        if (newestFirst.stream().noneMatch(RetentionEvaluator::mayBeContinuous)) {
             return;
         }
         List<CatalogEntry> lastOfBranch = new ArrayList<>();
         for (CatalogEntry entry : newestFirst) {
-            if (entry.mergeLevel() != null) {
+            if (mayBeContinuous(entry)) {
                 reasons.get(entry.id()).add("in the recovery window");
             } else if (lastOfBranch.stream().noneMatch(entry::sharesLogWith)) {
                 lastOfBranch.add(entry);
@@ -229,7 +278,7 @@ final class RetentionEvaluator {
         int remaining = 0;
         for (int at = newestFirst.size() - 1; at >= 0; at--) {
             CatalogEntry entry = newestFirst.get(at);
-            if (entry.mergeLevel() != null) {
+            if (mayBeContinuous(entry)) {
                 remaining = FULL_BACKUPS_PER_GAP;
             } else if (entry.fullReason() != null && remaining > 0) {
                 remaining--;

@@ -170,8 +170,8 @@ final class BackupFailuresIT {
         } while (create.code() != ExitCode.OK);
 
         assertThat(refused).isBetween(3, 12);
-        assertThat(kept).isEqualTo(1);
-        assertThat(run("repo", "check").out()).isEqualTo("2 backups, no problems\n");
+        assertThat(kept).as("no space for the entry, and for its copy").isEqualTo(2);
+        assertThat(run("repo", "check").out()).isEqualTo("3 backups, no problems\n");
     }
 
     /** When nothing can be written any more, this is the way out. */

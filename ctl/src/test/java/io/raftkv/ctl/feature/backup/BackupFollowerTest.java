@@ -341,7 +341,7 @@ final class BackupFollowerTest {
             List<String> requests = s3.takeRequests();
             assertThat(requests)
                     .filteredOn(request -> request.matches("(PUT|POST|LIST) .*"))
-                    .hasSizeLessThan(12 * 2 * UNTIL_MERGE);
+                    .hasSizeLessThan(13 * 2 * UNTIL_MERGE);
             assertThat(requests).hasSizeLessThan(50 * 2 * UNTIL_MERGE);
         }
     }

@@ -8,11 +8,14 @@ import io.raftkv.backup.RestoreTarget;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.repository.BackupChain;
+import io.raftkv.ctl.service.repository.BackupCheckResult;
 import io.raftkv.ctl.service.repository.BackupRetentionPolicy;
 import io.raftkv.ctl.service.repository.BackupSelector;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.CheaperBase;
+import io.raftkv.ctl.service.repository.InMemoryCatalog;
 import io.raftkv.ctl.service.repository.Successor;
+import io.raftkv.ctl.service.repository.VerificationLevel;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,7 +55,8 @@ final class ForkedHistoryPropertyTest {
         REHEARSAL_BACKUP,
         REHEARSAL_PRUNE,
         CLOCK_JUMP,
-        PRUNE
+        PRUNE,
+        CATALOG_REBUILD
     }
 
     private int timesRestored;
@@ -130,6 +134,7 @@ final class ForkedHistoryPropertyTest {
                 }
                 case REHEARSAL_PRUNE -> rehearsal.ifPresent(this::prune);
                 case PRUNE -> prune(production);
+                case CATALOG_REBUILD -> checkRebuild();
             }
             revertIsHidden &= !repository.hasBackupOf(production.volume.head());
         }
@@ -196,6 +201,30 @@ final class ForkedHistoryPropertyTest {
                         .as("branches after %s", events)
                         .hasSize(1);
             }
+        }
+
+        /** Loses the catalog and any share of its copies, with final backups, gaps and failed drills among the entries. */
+        private void checkRebuild() {
+            InMemoryCatalog before = repository.catalog.map(entry -> switch (random.nextInt(12)) {
+                case 0 -> entry.parent() == null && entry.mergeLevel() == null ? entry.asFinalBefore("9f2c") : entry;
+                case 1 -> entry.parent() == null ? entry.withFullReason("a gap") : entry;
+                case 2 -> entry.withDrill(new BackupCheckResult(0, false, VerificationLevel.RESTORED, "it failed"));
+                default -> entry;
+            });
+            double lostCopies = List.of(0.0, 0.1, 0.5, 1.0).get(random.nextInt(4));
+            InMemoryCatalog rebuilt = before.map(
+                    entry -> entry.rebuiltWith(Optional.of(entry).filter(copy -> random.nextDouble() >= lostCopies)));
+            int[] counts = new int[5];
+            IntStream.rangeClosed(0, random.nextInt(2))
+                    .forEach(rule -> counts[random.nextInt(5)] = 1 + random.nextInt(3));
+            BackupRetentionPolicy policy =
+                    new BackupRetentionPolicy(counts[0], counts[1], counts[2], counts[3], counts[4]);
+            Optional<HistoryPoint> live = Optional.of(production.point());
+            Instant now = repository.now().plus(Duration.ofDays(random.nextInt(10)));
+
+            assertThat(rebuilt.kept(policy, live, now))
+                    .as("the backups that '%s' keeps after %s", policy.describe(), events)
+                    .containsAll(before.kept(policy, live, now));
         }
 
         private void checkRestores(Optional<HistoryPoint> live) {

@@ -85,6 +85,7 @@ final class ModelRepository {
                 point.lineage(),
                 times(entriesAfter(follows, end), millis + skewMillis).existingAt(millis),
                 null,
+                null,
                 null);
         endsById.put(id, end);
         CatalogEntry stored = purpose.apply(entry);

@@ -8,6 +8,7 @@ import io.raftkv.api.Json;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.ctl.testing.FakeCluster;
+import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -123,6 +124,7 @@ final class RepositoryCommandTest {
                         "incoming",
                         "last-run.json",
                         "locks",
+                        "metadata",
                         "raftkv-repository.json",
                         "spare-room");
         assertThat(names(repo.resolve("incoming"))).isEmpty();
@@ -534,5 +536,36 @@ final class RepositoryCommandTest {
                                 home.resolve("new").toString())
                         .err())
                 .contains("in the future");
+    }
+
+    @Test
+    void shouldKeepBackupsOfUnknownPurposeUntilTheyCanNoLongerBeFinalBackups() throws Exception {
+        init();
+        backUp();
+        backUp();
+        new LocalDisk().deleteTree(repo.resolve("catalogue"));
+        new LocalDisk().deleteTree(repo.resolve("metadata"));
+
+        assertThat(run("repo", "check", "--rebuild", "--yes").out()).contains("its purpose is unknown");
+        backUp();
+
+        assertThat(run("backup", "prune", "--keep-last", "1", "--yes").out()).contains("possibly the final backup");
+        assertThat(run("backup", "list", "-o", "name").outLines()).hasSize(3);
+    }
+
+    @Test
+    void shouldCopyTheEntriesOfEarlierVersionsWhenPruning() throws Exception {
+        init();
+        backUp();
+        String newest = backUp();
+        new LocalDisk().deleteTree(repo.resolve("metadata"));
+        run("backup", "prune", "--keep-last", "2", "--yes");
+        new LocalDisk().deleteTree(repo.resolve("catalogue"));
+        run("repo", "check", "--rebuild", "--yes");
+
+        run("backup", "prune", "--keep-last", "1", "--yes");
+
+        assertThat(run("backup", "list", "-o", "name").outLines()).containsExactly(newest);
+        assertThat(repo.resolve("metadata").toFile().list()).containsExactly(newest + ".json");
     }
 }

@@ -79,6 +79,7 @@ final class KeyHistoryPlanTest {
                         null,
                         times,
                         null,
+                        null,
                         null));
         return id;
     }

@@ -41,6 +41,7 @@ final class CatalogEntryFixtures {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 
@@ -81,6 +82,7 @@ final class CatalogEntryFixtures {
                 bytes,
                 last,
                 "test",
+                null,
                 null,
                 null,
                 null,

@@ -167,6 +167,7 @@ final class ClockFaultsTest {
                 null,
                 recordsTimes ? new ArchiveTimes(stamp, stamp, 0, nodeMillis, nodeMillis) : null,
                 null,
+                null,
                 null));
         return id.value();
     }

@@ -103,6 +103,7 @@ final class GeneratedHistory {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 }

@@ -2,6 +2,7 @@ package io.raftkv.ctl.service.repository;
 
 import io.raftkv.api.cluster.HistoryPoint;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,5 +48,27 @@ public final class InMemoryCatalog {
                 .filter(decision -> !decision.kept())
                 .map(RetentionDecision::entry)
                 .forEach(entries::remove);
+    }
+
+    /** Returns a copy whose entries have been changed. */
+    public InMemoryCatalog map(UnaryOperator<CatalogEntry> change) {
+        InMemoryCatalog copy = new InMemoryCatalog();
+        entries.stream().map(change).forEach(copy::add);
+        copy.successions = successions;
+        return copy;
+    }
+
+    /** Returns the IDs of the backups that pruning would keep. */
+    public List<String> kept(BackupRetentionPolicy policy, Optional<HistoryPoint> live, Instant now) {
+        return RetentionEvaluator.evaluate(
+                        entries(),
+                        entries(),
+                        RetentionEvaluator.histories(tree(), live),
+                        policy,
+                        RetentionEvaluator.finalBackups(entries(), now))
+                .stream()
+                .filter(RetentionDecision::kept)
+                .map(decision -> decision.entry().id())
+                .toList();
     }
 }
