@@ -177,7 +177,7 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
         if (recorded.aborting()) {
             throw conflict(recorded);
         }
-        takeOver(recorded, adoption, onConfirmed).map(kind::report).ifPresent(invocation::print);
+        takeOver(recorded, adoption, onConfirmed).map(kind::conclude).ifPresent(invocation::print);
     }
 
     /** Resumes an operation with only the inventory as input. Returns empty after a dry run. */
@@ -186,6 +186,35 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
             throw conflict(recorded);
         }
         return takeOver(recorded, adoption(recorded), () -> {});
+    }
+
+    /** See {@link OperationKind#concludeElsewhere}. The record must be on a host, where only root can write it. */
+    public List<String> conclude(Operation done) throws IOException {
+        Optional<OperationKind> kind = invocation.findKind(done).filter(OperationKind::startsEpoch);
+        if (kind.isEmpty() || options.dryRun()) {
+            return List.of();
+        }
+        Operation verified;
+        try {
+            Operation onHost = hostRecord(done)
+                    .filter(copy -> !copy.begun().parameters().isEmpty())
+                    .orElseThrow(() -> Adoption.mismatch(done, "no reachable host has its parameters"));
+            Adoption adoption = adoption(done);
+            Adoption.require(onHost.state(false) == OperationState.DONE, done, "its outcome on the hosts");
+            Adoption.require(adoption.missingInput(onHost).isEmpty(), done, "its inputs");
+            verified = onHost.withParameters(adoption.parameters(onHost));
+        } catch (CtlException unverified) {
+            invocation.output().verbose(unverified.getMessage());
+            invocation.warn("this machine cannot verify the record of operation " + done.id()
+                    + ", so it has not recorded the operation or created a final backup in any repository; "
+                    + done.begun().operator().describe() + " can do that: raftkvctl op resume " + done.id());
+            return List.of();
+        }
+        return kind.get().concludeElsewhere(verified);
+    }
+
+    private Optional<Operation> hostRecord(Operation recorded) {
+        return catalog().readHosts(invocation.context().nodes()).copyOf(recorded);
     }
 
     /** Rolls an operation back with only the inventory as input. Returns empty after a dry run. */
@@ -239,9 +268,7 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
     private Operation adopt(OperationKind kind, Operation recorded, Adoption adoption) throws IOException {
         if (kind.startsEpoch()) {
             Adoption.require(
-                    catalog()
-                            .readHosts(invocation.context().nodes())
-                            .copyOf(recorded)
+                    hostRecord(recorded)
                             .filter(copy -> copy.begun().equals(recorded.begun()))
                             .isPresent(),
                     recorded,

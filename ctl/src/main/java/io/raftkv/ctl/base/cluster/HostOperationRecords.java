@@ -114,7 +114,7 @@ public record HostOperationRecords(Host host, Path dataDirectory, String holder)
 
     private void write(String file, List<Operation> operations) {
         byte[] lines = operations.stream()
-                .map(operation -> Json.text(OperationRecord.of(operation, null)) + "\n")
+                .map(operation -> Json.text(OperationRecord.forHost(operation)) + "\n")
                 .collect(Collectors.joining())
                 .getBytes(StandardCharsets.UTF_8);
         run(command(WRITE, file, Integer.toString(lines.length), Integer.toString(RECORDS_MAX))

@@ -22,6 +22,17 @@ public interface OperationKind extends ProcedureKind {
         return report(done);
     }
 
+    /**
+     * Repeats the closing work in this machine's repositories after another machine, which may not reach them, has
+     * finished an operation that {@linkplain #startsEpoch starts an epoch}. Changes nothing on the hosts, and warns of
+     * work that remains.
+     *
+     * @return lines for the report
+     */
+    default List<String> concludeElsewhere(Operation done) {
+        return List.of();
+    }
+
     /** Returns advice on how to continue, if the operation was only one phase of its command. */
     default Optional<String> continuation(Operation done) {
         return Optional.empty();

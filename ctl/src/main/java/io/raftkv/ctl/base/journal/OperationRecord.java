@@ -36,6 +36,11 @@ public record OperationRecord(int v, String cluster, List<JournalRecord> journal
                                 .isEmpty()));
     }
 
+    /** Returns a host's record, which keeps the parameters, so that any administrator can complete the closing work. */
+    public static OperationRecord forHost(Operation operation) {
+        return new OperationRecord(VERSION, null, sanitize(operation.toRecords(), true));
+    }
+
     /** Returns a smaller record, from which the operation can be shown and abandoned, but not taken over. */
     public OperationRecord summary() {
         return new OperationRecord(v, cluster, sanitize(journal, false));

@@ -5,6 +5,7 @@ import io.raftkv.ctl.base.cluster.FindingSeverity;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.cli.Invocation;
@@ -121,12 +122,9 @@ final class HostChecks {
                 id,
                 "the disk is filling up and contains data that was set aside: " + each,
                 "operations keep a node's previous data, and it is not deleted automatically",
-                host.byHand()
-                                .apply("rm -r "
-                                        + (oldest.matches("[\\w./:-]+")
-                                                ? oldest
-                                                : "'" + oldest.replace("'", "'\\''") + "'"))
-                        + "   # deletes the oldest copy; first make sure that it is no longer needed",
+                host.byHand().apply("raftkv-agent offline backup --whole-log " + PosixQuoting.argument(oldest) + " -")
+                        + " >set-aside.tar.gz && raftkvctl backup verify set-aside.tar.gz"
+                        + "   # the oldest copy may hold writes that are in no backup; delete it only after this has succeeded",
                 "DataDiskFillsIn4Hours"));
     }
 

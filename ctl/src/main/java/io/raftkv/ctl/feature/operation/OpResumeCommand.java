@@ -26,6 +26,7 @@ import picocli.CommandLine.Mixin;
             "Resume an interrupted operation from its first incomplete step.",
             "For another administrator's operation, the plan is rebuilt from your inventory and must be confirmed. If that"
                     + " operation needs a new host, a package, settings or a recovery kit, repeat its command instead.",
+            "For a finished restore or recovery, it completes the work in your repositories, such as the final backup.",
             "Exits with code 4 if there is no such operation, 6 if it was aborted, or 9 if a process is still"
                     + " running it. Once resumed, the operation uses the exit codes of the command that started it."
         },
@@ -53,6 +54,9 @@ final class OpResumeCommand extends SingleOperationCommand {
                     return Optional.empty();
                 }
             }
+            if (change.dryRun() && operation.state(false) == OperationState.DONE) {
+                return Optional.of(alreadyDone(invocation, operation));
+            }
             return Optional.of(report(invocation, runner.resume(kind, open)));
         }
     }
@@ -63,18 +67,26 @@ final class OpResumeCommand extends SingleOperationCommand {
                 new OperationCatalog(invocation).require(id),
                 invocation.context().nodes());
         if (recorded.state(false) == OperationState.DONE) {
-            invocation.success("operation " + id + " is already done");
-            return Optional.of(OperationFormatter.of(ListedOperation.ended(recorded)));
+            CommandReport report = alreadyDone(invocation, recorded);
+            takeover.conclude(recorded).forEach(report::line);
+            return Optional.of(report);
         }
         recorded.requireOpen();
         return takeover.resume(recorded).map(done -> report(invocation, done));
     }
 
+    private CommandReport alreadyDone(Invocation invocation, Operation done) {
+        invocation.success("operation " + id + " is already done");
+        return OperationFormatter.of(ListedOperation.ended(done));
+    }
+
     private static CommandReport report(Invocation invocation, Operation done) {
-        if (done.ended().orElseThrow().elsewhere()) {
-            return OperationFormatter.of(ListedOperation.ended(done));
-        }
         OperationKind kind = invocation.kindOf(done);
+        if (done.ended().orElseThrow().elsewhere()) {
+            CommandReport report = OperationFormatter.of(ListedOperation.ended(done));
+            kind.concludeElsewhere(done).forEach(report::line);
+            return report;
+        }
         CommandReport report = kind.conclude(done);
         OperationFormatter.parentAdvice(done).or(() -> kind.continuation(done)).ifPresent(report::line);
         return report;

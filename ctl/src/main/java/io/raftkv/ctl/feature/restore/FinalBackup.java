@@ -89,19 +89,32 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
         invocation.info(
                 "The restore is complete. Backing up the old data; if you interrupt this, continue with: raftkvctl op resume "
                         + done.id());
-        SetAsideLogs logs = SetAsideLogs.of(Parallel.map(setAside(), this::readPosition).stream()
-                .flatMap(Optional::stream)
-                .toList());
+        Optional<HistoryPoint> serving = Optional.ofNullable(restore.origin().replaced());
+        SetAsideLogs logs = SetAsideLogs.of(
+                Parallel.map(setAside(), this::readPosition).stream()
+                        .flatMap(Optional::stream)
+                        .toList(),
+                serving);
+        for (Survivor other : logs.others()) {
+            invocation.warn("the old data of " + other.node() + " belongs to epoch " + other.epoch() + " of cluster "
+                    + other.clusterId() + ", and is in no final backup; to back it up, " + manualBackup(other));
+        }
+        if (logs.members().isEmpty() && serving.isEmpty() && !logs.others().isEmpty()) {
+            invocation.warn(
+                    "there is no final backup, because the nodes' old data differs, and no leader reported which data was current");
+            return Optional.empty();
+        }
         if (logs.members().isEmpty()) {
-            throw new CtlException(ExitCode.NOT_FOUND, "no node has readable old data");
+            throw new CtlException(ExitCode.NOT_FOUND, "no node has readable old data of the cluster that was serving");
         }
         Survivor newest = logs.members().get(0);
-        Optional<FinalBackupTarget> target = FinalBackupTarget.select(
-                invocation, restore, HistoryPoint.startOfEpoch(newest.clusterId(), newest.epoch()), done.id());
+        Optional<FinalBackupTarget> target =
+                FinalBackupTarget.select(invocation, restore, SetAsideLogs.epochOf(newest), done.id());
         if (target.isEmpty()) {
-            invocation.warn("there is no final backup, because " + NO_TARGET + "; to create one, run this as root on "
-                    + newest.node() + ": raftkv-agent offline backup --whole-log "
-                    + PosixQuoting.argument(directoryOf(newest).toString()) + " before-restore.tar.gz");
+            invocation.warn("there is no final backup, because " + NO_TARGET
+                    + ". Any administrator who reaches such a repository can"
+                    + " create it, and record the restore there: raftkvctl op resume " + done.id() + "; or "
+                    + manualBackup(newest));
             return Optional.empty();
         }
         Optional<StoredFinalBackup> earlier = target.get().find();
@@ -114,7 +127,13 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
                         .flatMap(CatalogEntry::keptUntil)
                         .map(Instant::toString)
                         .orElse(null),
-                logs.reachesEveryAcknowledgedWrite(stored.last())));
+                logs.reachesEveryAcknowledgedWrite(stored.last()),
+                logs.members().stream().map(Survivor::node).sorted().toList()));
+    }
+
+    private String manualBackup(Survivor member) {
+        return "run this as root on " + member.node() + ": raftkv-agent offline backup --whole-log "
+                + PosixQuoting.argument(directoryOf(member).toString()) + " before-restore.tar.gz";
     }
 
     private Optional<Survivor> readPosition(RestoreDestination place) {

@@ -98,7 +98,9 @@ public final class RebuildOperation implements OperationKind {
                 parameters,
                 operation.id(),
                 Optional.empty(),
-                List.of(RestoreOperation.describeKept(parameters.restore().point())));
+                List.of(
+                        RestoreOperation.describeKept(parameters.restore().point()),
+                        RestoreOperation.describeLost(parameters.restore())));
         if (operation.ended().isEmpty()) {
             new HostStateCheck(invocation, operation.id(), parameters.restore().places()).requireRestorable();
         }
@@ -225,6 +227,13 @@ public final class RebuildOperation implements OperationKind {
         new RestoreOperation(invocation).cleanUp(parameters.restore(), done);
         kitSteps(parameters, done.id()).forEach(KitFilesStep::cleanUp);
         provisioner.cleanUp(parameters.provisioning(), done.id());
+    }
+
+    @Override
+    public List<String> concludeElsewhere(Operation done) {
+        new SuccessionRecorder(invocation, done)
+                .afterRestore(done.parameters(RebuildParameters.class).restore());
+        return List.of();
     }
 
     @Override

@@ -242,4 +242,10 @@ public final class RecoverOperation implements OperationKind {
                 .recordLost(done.parameters(RecoveryParameters.class).lost());
         new SuccessionRecorder(invocation, done).afterRecovery(done.parameters(RecoveryParameters.class));
     }
+
+    @Override
+    public List<String> concludeElsewhere(Operation done) {
+        new SuccessionRecorder(invocation, done).afterRecovery(done.parameters(RecoveryParameters.class));
+        return List.of();
+    }
 }

@@ -54,7 +54,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
         RestorePointSummary point = subject.point();
         Optional<ReplacedState> existing = ReplacedState.ofCluster(status, local, point.index(), Instant.now());
         List<String> notes = new ArrayList<>(existing.map(state -> state.describeLoss(subject))
-                .orElse(List.of("LOST: everything written after that point. The amount is unknown, because no"
+                .orElse(List.of("LOST: " + point.laterWrites(Instant.now()) + ". The amount is unknown, because no"
                         + " node responds and no log is readable from this machine")));
         if (mayHaveLocks(invocation, status)) {
             notes.add("a lock acquired after that point may be granted to a second holder before the first"
@@ -239,7 +239,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                 return List.of("LOST: all current data, which is from an older epoch than the backup; " + words);
             }
             if (epoch == null || epoch != subject.epoch()) {
-                return List.of("LOST: everything written in the cluster's newer epoch, which started after that point; "
+                return List.of("LOST: " + point.laterWrites(Instant.now()) + ", including the cluster's newer epoch; "
                         + words);
             }
             long entries = Math.max(0, lastIndex - point.index());

@@ -34,7 +34,8 @@ record RestoreAdoption(Context context, Cluster cluster, Function<NodeEntry, Str
         RestoreDestination first =
                 RestoreDestination.adopt(restore.places(), check).get(0);
         check.require(
-                recorded.aborting() || isUnpacked(first, cluster, check), "the unpacked backup on " + first.node());
+                recorded.aborting() || recorded.ended().isPresent() || isUnpacked(first, cluster, check),
+                "the unpacked backup on " + first.node());
         String config = restore.bootstrapConfig();
         check.require(
                 config == null || config.equals(configFile.apply(check.entry(first.node()))), "the file " + config);

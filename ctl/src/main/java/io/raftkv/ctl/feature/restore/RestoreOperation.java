@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.restore;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.Json;
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.ctl.base.client.RejoinAdvice;
@@ -92,7 +93,8 @@ public final class RestoreOperation implements OperationKind {
     public Procedure rebuild(Operation operation) throws IOException {
         invocation.allowAnyCluster();
         RestoreParameters parameters = operation.parameters(RestoreParameters.class);
-        Procedure procedure = procedure(parameters, operation.id(), Optional.empty(), List.of());
+        Procedure procedure =
+                procedure(parameters, operation.id(), Optional.empty(), List.of(describeLost(parameters)));
         if (parameters.cluster() != null && operation.ended().isEmpty()) {
             hostCheck(parameters, operation.id()).requireRestorable();
         }
@@ -363,6 +365,16 @@ public final class RestoreOperation implements OperationKind {
         return "KEPT: the state at index " + point.index() + ", " + point.stamp() + ": " + extent(point);
     }
 
+    /** Describes the loss for an operation that has begun, when the replaced cluster may no longer be running. */
+    static String describeLost(RestoreParameters parameters) {
+        RestorePointSummary point = parameters.point();
+        HistoryPoint replaced = parameters.origin().replaced();
+        return replaced == null || replaced.clusterId().equals(point.clusterId())
+                ? "LOST: " + point.laterWrites(Instant.now())
+                : "LOST: all data of ANOTHER CLUSTER, " + replaced.clusterId() + "; the backup is from "
+                        + point.clusterId();
+    }
+
     private static String extent(RestorePointSummary point) {
         String keys = point.keyCount() == 1 ? "1 key" : point.keyCount() + " keys";
         if (point.logEntries() == 0) {
@@ -414,13 +426,22 @@ public final class RestoreOperation implements OperationKind {
 
     @Override
     public CommandReport conclude(Operation done) {
+        return report(done, finalBackup(done));
+    }
+
+    @Override
+    public List<String> concludeElsewhere(Operation done) {
+        invocation.allowAnyCluster();
+        new SuccessionRecorder(invocation, done).afterRestore(done.parameters(RestoreParameters.class));
+        return finalBackup(done).map(RestoreUndo::describe).stream().toList();
+    }
+
+    private Optional<RestoreUndo> finalBackup(Operation done) {
         RestoreParameters parameters = done.parameters(RestoreParameters.class);
         Duration limit = Collections.max(List.of(FinalBackup.TIME_LIMIT, invocation.timeout()));
-        return report(
-                done,
-                parameters.cluster() == null
-                        ? Optional.empty()
-                        : new FinalBackup(invocation, parameters, done).create(limit));
+        return parameters.cluster() == null
+                ? Optional.empty()
+                : new FinalBackup(invocation, parameters, done).create(limit);
     }
 
     @Override
@@ -462,10 +483,16 @@ public final class RestoreOperation implements OperationKind {
         report.line(
                 parameters.cluster() == null
                         ? "  next: start the agent"
-                        : "  next: raftkvctl health; delete the data that was set aside once you are sure"
-                                + " that it is no longer needed");
+                        : "  next: raftkvctl health" + (aside.isEmpty() ? "" : "; " + setAsideAdvice(undo)));
         undo.ifPresent(available -> report.line("  ", available.describe()));
         return report;
+    }
+
+    private static String setAsideAdvice(Optional<RestoreUndo> undo) {
+        return undo.filter(RestoreUndo::complete)
+                .map(backup -> "the final backup is verified, so you can delete the data that was set aside on "
+                        + String.join(", ", backup.nodes()))
+                .orElse("keep the data that was set aside, because no verified backup is known to contain all of it");
     }
 
     /** Only warns on failure, because the restore itself has succeeded. */

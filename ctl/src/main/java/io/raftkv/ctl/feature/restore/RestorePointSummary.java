@@ -3,8 +3,10 @@ package io.raftkv.ctl.feature.restore;
 import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupManifest;
 import io.raftkv.backup.RestorePoint;
+import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.CatalogEntry;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
@@ -72,5 +74,13 @@ record RestorePointSummary(
 
     public String stamp() {
         return Instant.ofEpochMilli(stampMillis).toString();
+    }
+
+    /** Describes the writes that a restore to this point loses. */
+    String laterWrites(Instant now) {
+        Duration age = Duration.ofSeconds(
+                Duration.between(Instant.ofEpochMilli(stampMillis), now).toSeconds());
+        return "everything written after " + stamp()
+                + (age.isNegative() ? "" : ", " + HumanDuration.format(age) + " ago");
     }
 }

@@ -447,7 +447,7 @@ final class DoctorChecksTest {
     }
 
     @Test
-    void shouldListOldDirectoriesAndSuggestDeletingOne() {
+    void shouldListOldDirectoriesAndAdviseABackupBeforeDeletingOne() {
         Map<String, String> host =
                 Map.of("old1", "864000 2048 /srv/my data.backup.1", "old2", "7200 1024 /srv/my data.removed.2");
 
@@ -455,7 +455,9 @@ final class DoctorChecksTest {
                 .get(0);
 
         assertThat(old.evidence()).contains(".backup.1 (2.0MiB, 10d old)", ".removed.2 (1.0MiB, 2h old)");
-        assertThat(old.remedy()).startsWith("ssh node1 rm -r '/srv/my data.backup.1'   #");
+        assertThat(old.remedy())
+                .startsWith(
+                        "ssh node1 raftkv-agent offline backup --whole-log '/srv/my data.backup.1' - >set-aside.tar.gz && raftkvctl backup verify");
     }
 
     @Test

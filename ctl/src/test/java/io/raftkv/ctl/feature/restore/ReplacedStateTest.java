@@ -84,7 +84,8 @@ final class ReplacedStateTest {
         assertThat(of(Map.of("node1", log("node1", 2, 120))).orElseThrow().describeLoss(backupUpTo(100)))
                 .singleElement()
                 .asString()
-                .startsWith("LOST: everything written in the cluster's newer epoch");
+                .startsWith("LOST: everything written after ")
+                .contains(" ago, including the cluster's newer epoch");
     }
 
     @Test

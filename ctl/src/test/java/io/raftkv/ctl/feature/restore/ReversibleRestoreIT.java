@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +46,8 @@ final class ReversibleRestoreIT {
 
         assertThat(keys()).containsExactly("backed-up");
         assertThat(restore.out()).contains("to undo this restore (pruning keeps the final backup until ");
+        new LocalDisk().deleteTree(home.resolve("repository/catalogue"));
+        ctl.succeed("repo", "check", "--rebuild", "--yes");
         ctl.succeed("backup", "prune", "--keep-last", "1", "--yes");
         assertThat(Json.mapper()
                         .readTree(ctl.succeed("backup", "list", "-o", "json").out())
@@ -67,7 +70,7 @@ final class ReversibleRestoreIT {
 
     @Test
     @Tag("weekly-processes")
-    void shouldWarnIfTheFinalBackupFailsAndCreateItOnResume() throws IOException {
+    void shouldWarnIfTheFinalBackupFailsAndLetAnyAdministratorCreateIt() throws IOException {
         start(2);
         ctl.succeed("repo", "init", home + "/repository", "--name", "main");
         ctl.succeed("backup", "create");
@@ -80,9 +83,14 @@ final class ReversibleRestoreIT {
 
         String operation = ctl.operations().get(0);
         assertThat(restore.err()).contains("the final backup failed", "to try again: raftkvctl op resume " + operation);
-        assertThat(restore.out()).doesNotContain("to undo");
+        assertThat(restore.out()).contains("keep the data that was set aside").doesNotContain("to undo");
         Files.delete(incoming);
         Files.createDirectory(incoming);
+        CtlRun colleague = CtlRun.with(home)
+                .environment("XDG_STATE_HOME", home + "/colleague")
+                .environment("RAFTKV_AGENT", KillableCtl.AGENT + "/bin/raftkv-agent")
+                .run("op", "resume", operation);
+        assertThat(colleague.out()).as(colleague.err()).contains("to undo");
         CtlRun resumed = ctl.succeed("op", "resume", operation);
         assertThat(resumed.out()).as(resumed.err()).contains("to undo");
         assertThat(ctl.succeed("op", "resume", operation).out()).isEqualTo(resumed.out());
@@ -103,6 +111,39 @@ final class ReversibleRestoreIT {
 
         assertThat(restore.out()).contains("(the final backup is kept until you delete it)");
         assertThat(keys()).containsExactly("backed-up", "later");
+    }
+
+    @Test
+    @Tag("release-processes")
+    void shouldBackUpTheServingClusterAndNameANodeWithARehearsalsData() throws IOException {
+        start(3);
+        String archive = home + "/backup.tar.gz";
+        ctl.succeed("backup", "create", archive);
+        ctl.succeed("node", "stop", "node3", "--yes");
+        ctl.succeed("kv", "put", "later", "2");
+        ctl.succeed("playground", "start", "--nodes", "1", "--name", "rehearsal");
+        try {
+            ctl.succeed("restore", "run", archive, "--new-cluster-id", "--context", "rehearsal", "--yes");
+            ctl.succeed("node", "stop", "node1", "--context", "rehearsal", "--yes", "--accept-outage");
+            new LocalDisk().deleteTree(dataDirectory("playground", 2));
+            Files.move(dataDirectory("rehearsal", 0), dataDirectory("playground", 2));
+        } finally {
+            ctl.ctl("playground", "stop", "--name", "rehearsal");
+        }
+
+        CtlRun restore = ctl.succeed("restore", "run", archive, "--context", "playground", "--yes");
+
+        assertThat(restore.err()).contains("the old data of node3 belongs to epoch");
+        assertThat(restore.out()).contains("set aside on node1, node2\n");
+        undo(restore);
+        assertThat(keys()).containsExactly("backed-up", "later");
+    }
+
+    private Path dataDirectory(String context, int node) throws IOException {
+        return Path.of(Json.mapper()
+                .readTree(ctl.succeed("context", "show", context, "-o", "json").out())
+                .findValuesAsText("data_dir")
+                .get(node));
     }
 
     private CtlRun undo(CtlRun restore) {

@@ -2,8 +2,10 @@ package io.raftkv.ctl.feature.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.command.LogPosition;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +28,8 @@ final class SetAsideLogsTest {
     @Test
     void shouldPreferTheLaterTermToTheLongerLog() {
         SetAsideLogs logs = SetAsideLogs.of(
-                List.of(member("node1", 1, 4, 900), member("node2", 1, 5, 800), member("node3", 1, 5, 799)));
+                List.of(member("node1", 1, 4, 900), member("node2", 1, 5, 800), member("node3", 1, 5, 799)),
+                Optional.empty());
 
         assertThat(logs.members()).extracting(Survivor::node).containsExactly("node2", "node3", "node1");
         assertThat(logs.reachesEveryAcknowledgedWrite(new LogPosition(5, 799))).isTrue();
@@ -36,8 +39,21 @@ final class SetAsideLogsTest {
     @Test
     void shouldNotClaimEveryWriteIfTheUnreadVotersFormAMajority() {
         SetAsideLogs logs = SetAsideLogs.of(
-                List.of(member("node1", 2, 5, 800), member("learner", 2, 5, 800), member("node2", 1, 3, 10)));
+                List.of(member("node1", 2, 5, 800), member("learner", 2, 5, 800), member("node2", 1, 3, 10)),
+                Optional.empty());
 
         assertThat(logs.reachesEveryAcknowledgedWrite(new LogPosition(5, 800))).isFalse();
+    }
+
+    @Test
+    void shouldIgnoreARehearsalsNewerEpochAndNotGuessWithoutALeader() {
+        List<Survivor> found =
+                List.of(member("node1", 1, 5, 800), member("node2", 1, 5, 800), member("node3", 2, 1, 10));
+
+        SetAsideLogs logs = SetAsideLogs.of(found, Optional.of(HistoryPoint.startOfEpoch("cluster", 1)));
+
+        assertThat(logs.members()).extracting(Survivor::node).containsExactlyInAnyOrder("node1", "node2");
+        assertThat(logs.others()).extracting(Survivor::node).containsExactly("node3");
+        assertThat(SetAsideLogs.of(found, Optional.empty()).members()).isEmpty();
     }
 }
