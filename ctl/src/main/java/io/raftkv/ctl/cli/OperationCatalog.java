@@ -17,6 +17,7 @@ import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.journal.LockedOperation;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.OperationStore;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.journal.StoredOperation;
 import io.raftkv.ctl.base.output.CtlException;
@@ -88,7 +89,9 @@ public record OperationCatalog(Invocation invocation) {
                     .filter(OperationCatalog::isAdministrator)
                     .map(agent -> new SharedOperations(
                             new ClusterOperationRecords(agent).list(),
-                            OperationClaim.of(agent.lease()).stream().toList()));
+                            OperationClaim.of(agent.lease(), OperationRunner.store(invocation.environment())::owner)
+                                    .stream()
+                                    .toList()));
         } catch (CtlException e) {
             invocation.output().verbose("the cluster's operation records were not read: " + e.getMessage());
             return Optional.empty();
@@ -117,10 +120,12 @@ public record OperationCatalog(Invocation invocation) {
 
     List<HostOperationRecords> hostRecords(List<NodeEntry> nodes) {
         OperatorIdentity self = OperatorIdentity.of(invocation.environment());
-        String holder = self.user() + "@" + self.host() + ":"
-                + OperationRunner.store(invocation.environment()).directory();
+        OperationStore store = OperationRunner.store(invocation.environment());
         return nodes.stream()
-                .map(node -> new HostOperationRecords(invocation.hosts().host(node), node.dataDirectory(), holder))
+                .map(node -> new HostOperationRecords(
+                        invocation.hosts().host(node),
+                        node.dataDirectory(),
+                        self.user() + "@" + self.host() + " journal " + store.owner()))
                 .toList();
     }
 

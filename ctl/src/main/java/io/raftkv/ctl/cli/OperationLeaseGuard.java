@@ -61,7 +61,7 @@ final class OperationLeaseGuard implements StepGuard, AutoCloseable {
             invocation.clusterProbe().collect(); // makes the client try unresponsive nodes last
         }
         Duration timeout = invocation.explicitTimeout().orElse(RECLAIM_TIMEOUT);
-        held = HeldLease.reclaim(invocation.client().withTimeout(timeout), operation);
+        held = HeldLease.reclaim(invocation.client().withTimeout(timeout), operation, owner());
         held.ifPresent(invocation::useLease);
     }
 
@@ -102,12 +102,18 @@ final class OperationLeaseGuard implements StepGuard, AutoCloseable {
         // Use a separate client, because a client caches the epoch it has seen and a restore starts a new one.
         AgentClient fresh = invocation.client().withTimeout(acquireTimeout());
         try {
-            HeldLease lease = hostsLocked ? HeldLease.inherit(fresh, operation) : HeldLease.reacquire(fresh, operation);
+            HeldLease lease = hostsLocked
+                    ? HeldLease.inherit(fresh, operation, owner())
+                    : HeldLease.reacquire(fresh, operation, owner());
             held = Optional.of(lease);
             invocation.useLease(lease);
         } catch (CtlException e) {
             continueWithoutLease(e);
         }
+    }
+
+    private String owner() {
+        return OperationRunner.store(invocation.environment()).owner();
     }
 
     private static boolean isLeaseLost(CtlException e) {

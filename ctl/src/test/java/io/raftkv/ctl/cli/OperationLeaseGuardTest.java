@@ -133,9 +133,10 @@ final class OperationLeaseGuardTest {
             throw new Killed();
         });
         assertThatThrownBy(this::carryOut).isInstanceOf(Killed.class);
-        String self = System.getProperty("user.name") + "@"
-                + java.net.InetAddress.getLocalHost().getHostName();
-        cluster.lease().heldBy(self + " pid 1", "Change everything (operation 9f2c)");
+        cluster.lease()
+                .heldBy(
+                        "alice@ops1 pid 1 journal " + operationRunner.store().owner(),
+                        "Change everything (operation 9f2c)");
         actions.set(1, () -> {});
         process();
 
@@ -153,9 +154,10 @@ final class OperationLeaseGuardTest {
             throw new Killed();
         };
         assertThatThrownBy(this::carryOut).isInstanceOf(Killed.class);
-        String self = System.getProperty("user.name") + "@"
-                + java.net.InetAddress.getLocalHost().getHostName();
-        cluster.lease().heldBy(self + " pid 1", "Change everything (operation 9f2c)");
+        cluster.lease()
+                .heldBy(
+                        "alice@ops1 pid 1 journal " + operationRunner.store().owner(),
+                        "Change everything (operation 9f2c)");
         process();
 
         try (LockedOperation open = operationRunner.store().open(ID, message -> {})) {
@@ -166,7 +168,10 @@ final class OperationLeaseGuardTest {
         assertThat(cluster.lease().isHeld()).isFalse();
 
         // The abort itself was killed when it was over but for the lease.
-        cluster.lease().heldBy(self + " pid 2", "Change everything (operation 9f2c)");
+        cluster.lease()
+                .heldBy(
+                        "alice@ops1 pid 2 journal " + operationRunner.store().owner(),
+                        "Change everything (operation 9f2c)");
         process();
         try (LockedOperation open = operationRunner.store().open(ID, message -> {})) {
             operationRunner.abort(new Kind(), open);
@@ -180,9 +185,10 @@ final class OperationLeaseGuardTest {
             throw new Killed();
         });
         assertThatThrownBy(this::carryOut).isInstanceOf(Killed.class);
-        String self = System.getProperty("user.name") + "@"
-                + java.net.InetAddress.getLocalHost().getHostName();
-        cluster.lease().heldBy(self + " pid 1", "Change everything (operation aaaa)");
+        cluster.lease()
+                .heldBy(
+                        "alice@ops1 pid 1 journal " + operationRunner.store().owner(),
+                        "Change everything (operation aaaa)");
         process();
 
         assertThatThrownBy(this::resume).hasMessageContaining("operation aaaa");

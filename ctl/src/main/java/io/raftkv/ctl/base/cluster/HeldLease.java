@@ -8,8 +8,6 @@ import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.DaemonThreads;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -52,7 +50,8 @@ public final class HeldLease implements AutoCloseable {
      * @throws CtlException with exit code 9 if another operation holds the lease
      */
     public static HeldLease take(AgentClient client, String operation) {
-        return take(client, operation, (holder, text) -> holder.equals(LeaseHolder.self()) && text.equals(operation));
+        String self = LeaseHolder.self();
+        return take(client, self, operation, (holder, text) -> holder.equals(self) && text.equals(operation));
     }
 
     /**
@@ -60,19 +59,26 @@ public final class HeldLease implements AutoCloseable {
      * necessary. The caller holds the journal lock, so that process has exited.
      *
      * @param operation the operation's description, including its ID
+     * @param owner identifies the state directory that has the journal
      */
-    public static HeldLease reacquire(AgentClient client, String operation) {
+    public static HeldLease reacquire(AgentClient client, String operation, String owner) {
         return take(
-                client, operation, (holder, text) -> LeaseHolder.isSameUserAndHost(holder) && text.equals(operation));
+                client,
+                LeaseHolder.self(owner),
+                operation,
+                (holder, text) -> LeaseHolder.belongsTo(holder, owner) && text.equals(operation));
     }
 
     /**
      * Acquires the lease for a journaled operation, taking it over from any machine that ran the same operation. The caller
      * holds the {@link HostLeases}, so that machine has stopped. A cluster that a rollback restarts still has its lease.
      */
-    public static HeldLease inherit(AgentClient client, String operation) {
+    public static HeldLease inherit(AgentClient client, String operation, String owner) {
         return take(
-                client, operation, (holder, text) -> OperationClaim.idIn(text).equals(OperationClaim.idIn(operation)));
+                client,
+                LeaseHolder.self(owner),
+                operation,
+                (holder, text) -> OperationClaim.idIn(text).equals(OperationClaim.idIn(operation)));
     }
 
     /**
@@ -81,22 +87,23 @@ public final class HeldLease implements AutoCloseable {
      *
      * @return empty if there is no such lease or no agent can report it
      */
-    public static Optional<HeldLease> reclaim(AgentClient client, String operation) {
+    public static Optional<HeldLease> reclaim(AgentClient client, String operation, String owner) {
         try {
             LeaseResponse existing = LeaseAdminClient.read(client);
             boolean ours = existing.held()
                     && operation.equals(existing.operation())
-                    && LeaseHolder.isSameUserAndHost(existing.holder());
-            return ours ? Optional.of(reacquire(client, operation)) : Optional.empty();
+                    && LeaseHolder.belongsTo(existing.holder(), owner);
+            return ours ? Optional.of(reacquire(client, operation, owner)) : Optional.empty();
         } catch (CtlException ignored) {
             return Optional.empty();
         }
     }
 
-    private static HeldLease take(AgentClient client, String operation, BiPredicate<String, String> isOurs) {
+    private static HeldLease take(
+            AgentClient client, String self, String operation, BiPredicate<String, String> isOurs) {
         OptionalLong lease;
         try {
-            lease = OptionalLong.of(acquire(client, operation, isOurs));
+            lease = OptionalLong.of(acquire(client, self, operation, isOurs));
         } catch (AgentException e) {
             if (e.errorCode() != ErrorCode.UNKNOWN_PATH) {
                 throw e;
@@ -116,8 +123,7 @@ public final class HeldLease implements AutoCloseable {
      *
      * @param isOurs tests the holder and the operation of a lease that may be taken over
      */
-    private static long acquire(AgentClient client, String operation, BiPredicate<String, String> isOurs) {
-        String self = LeaseHolder.self();
+    private static long acquire(AgentClient client, String self, String operation, BiPredicate<String, String> isOurs) {
         Long takeOver = null;
         for (int attempt = 1; ; attempt++) {
             try {
@@ -201,36 +207,6 @@ public final class HeldLease implements AutoCloseable {
                 client().releaseLease();
             } catch (CtlException ignored) {
                 // The change is complete, and the next operation waits at most one TTL.
-            }
-        }
-    }
-
-    /** Builds the name that identifies this process as a lease holder. */
-    static final class LeaseHolder {
-        private LeaseHolder() {}
-
-        /**
-         * Returns the user, host and PID, such as {@code alice@ops1 pid 4711}, so that others can check whether the
-         * holder is alive.
-         */
-        static String self() {
-            return prefix() + ProcessHandle.current().pid();
-        }
-
-        /** Returns whether the holder is a current or earlier process of this user on this host. */
-        static boolean isSameUserAndHost(String holder) {
-            return holder.startsWith(prefix());
-        }
-
-        private static String prefix() {
-            return System.getProperty("user.name") + "@" + host() + " pid ";
-        }
-
-        private static String host() {
-            try {
-                return InetAddress.getLocalHost().getHostName();
-            } catch (UnknownHostException e) {
-                return "unknown-host";
             }
         }
     }

@@ -4,7 +4,6 @@ import io.raftkv.api.cluster.LeaderResponse;
 import io.raftkv.api.cluster.LeaseRequest;
 import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.ctl.base.client.AgentClient;
-import io.raftkv.ctl.base.cluster.HeldLease.LeaseHolder;
 import io.raftkv.ctl.base.output.CtlException;
 import java.time.Duration;
 

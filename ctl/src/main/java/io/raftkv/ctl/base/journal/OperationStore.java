@@ -4,6 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.host.ProcessIdentity;
 import io.raftkv.ctl.base.journal.JournalRecord.Begun;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.disk.AtomicFile;
 import io.raftkv.disk.Disk;
 import java.io.Closeable;
 import java.io.IOException;
@@ -33,6 +34,7 @@ import java.util.stream.Collectors;
 public final class OperationStore {
     private static final String JOURNAL = ".journal";
     private static final String LOCK = ".lock";
+    private static final String OWNER = "owner";
 
     private final Disk disk;
     private final Path directory;
@@ -89,6 +91,27 @@ public final class OperationStore {
             if (!disk.exists(journal(id)) && !disk.exists(lock(id))) {
                 return id;
             }
+        }
+    }
+
+    /**
+     * Returns the random ID that identifies this store as the owner of leases. The user and host names are not enough,
+     * because two workstations can have the same names.
+     */
+    public String owner() {
+        AtomicFile file = new AtomicFile(disk, directory.resolve(OWNER));
+        String fresh = String.format(Locale.ROOT, "%08x", random.nextInt());
+        try {
+            if (!disk.exists(file.path())) {
+                try (OperationLock ignored = lockDirectory()) {
+                    if (!disk.exists(file.path())) {
+                        file.write(fresh.getBytes(StandardCharsets.US_ASCII));
+                    }
+                }
+            }
+            return new String(file.readWithoutSync().orElseThrow(), StandardCharsets.US_ASCII).strip();
+        } catch (IOException unusableDirectory) {
+            return fresh; // A user who cannot write a journal owns no lease.
         }
     }
 

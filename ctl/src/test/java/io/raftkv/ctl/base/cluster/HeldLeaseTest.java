@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.ctl.base.client.AgentClient;
-import io.raftkv.ctl.base.cluster.HeldLease.LeaseHolder;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the takeover of a lease while the responding agent lags behind the leader. */
 final class HeldLeaseTest {
+    private static final String OWNER = "3f9a01c2";
     private static final String OPERATION = "Recover (operation 5af4)";
 
     @Test
@@ -22,16 +22,17 @@ final class HeldLeaseTest {
         try (FakeCluster cluster = FakeCluster.of(1);
                 AgentClient client = AgentClient.of(
                         Context.of("test", List.of(cluster.endpoints())), Optional.empty(), Duration.ofSeconds(30))) {
-            cluster.lease().heldBy(LeaseHolder.self() + "0", OPERATION);
+            cluster.lease().heldBy("alice@ops1 pid 1 journal " + OWNER, OPERATION);
             cluster.lease().lagFor(Integer.MAX_VALUE);
-            try (HeldLease lease = HeldLease.reacquire(client, OPERATION)) {
+            try (HeldLease lease = HeldLease.reacquire(client, OPERATION, OWNER)) {
                 lease.requireValid();
-                assertThat(cluster.lease().holder().holder()).isEqualTo(LeaseHolder.self());
+                assertThat(cluster.lease().holder().holder()).isEqualTo(LeaseHolder.self(OWNER));
             }
 
-            cluster.lease().heldBy("eva@elsewhere pid 7", OPERATION);
+            cluster.lease().heldBy(LeaseHolder.self("another-workstation"), OPERATION);
             cluster.lease().lagFor(2);
-            assertThatThrownBy(() -> HeldLease.reacquire(client, OPERATION)).hasMessageContaining("eva@elsewhere");
+            assertThatThrownBy(() -> HeldLease.reacquire(client, OPERATION, OWNER))
+                    .hasMessageContaining("another-workstation");
         }
     }
 }

@@ -90,9 +90,13 @@ final class Deployment {
     }
 
     /** Sets up a second administrator as the team runbook does, with copies of the packages and the kit. */
-    Workstation addAdministrator(String member) throws Exception {
-        Workstation second = workstation.createSecond("*.deb lab.kit passphrase");
+    Workstation addAdministrator(Colleague colleague, String member) throws Exception {
+        Workstation second = workstation.createSecond(colleague, "*.deb lab.kit passphrase");
         second.require("raftkvctl kit import lab.kit --passphrase-file passphrase");
+        if (colleague == Colleague.NO_REPOSITORY) {
+            second.require(
+                    "sed -i '/^repositories:/,/^[a-z]/{/^[a-z]/!d}; /^repositories:/d' .config/raftkvctl/config.yaml");
+        }
         second.require("raftkvctl login --host " + member);
         return second;
     }

@@ -56,7 +56,8 @@ final class MachineLossRun {
         if (procedure != Procedure.TOTAL_LOSS) { // That procedure has just created a kit.
             deployment.createKit();
         }
-        Workstation second = deployment.addAdministrator(scene.target());
+        Colleague kind = Colleague.of(procedure);
+        Workstation second = deployment.addAdministrator(kind, scene.target());
         scene.loseHosts();
         CommandResult result = first.runUntil(scene.command(), point::await);
         assertThat(result.wasKilled()).as("the command was killed: %s", result).isTrue();
@@ -66,15 +67,41 @@ final class MachineLossRun {
                 () -> !second.queryJson("raftkvctl op list --unfinished")
                         .findValuesAsText("state")
                         .contains("running"));
+        String operation = first.query("raftkvctl op list --unfinished -o name").strip();
+        if (kind == Colleague.SAME_NAMES) {
+            continueWhileTheFirstAborts(second, operation);
+        }
         IncidentResponder colleague = new IncidentResponder(scene, second, repetitions, List.of());
         colleague.followDoctor();
         ClusterView finished = deployment.view(second);
         assertThat(procedure.hasTakenEffect(scene, finished))
                 .as("doctor has led the second administrator to the end of the procedure, in %s", finished)
                 .isTrue();
+        if (kind == Colleague.NO_REPOSITORY) {
+            assertThat(first.require("raftkvctl op resume " + operation).output())
+                    .contains("to undo this restore");
+            assertThat(first.query("raftkvctl doctor")).doesNotContain("BACKUP_FORK");
+        }
         reconnectFirstWorkstation(finished);
         verify();
         return "killed after " + result.completedSteps() + " steps, " + colleague.summary();
+    }
+
+    /** The first workstation must not take the second's lease for its own. It may also be too late, and be refused. */
+    private void continueWhileTheFirstAborts(Workstation second, String operation) throws Exception {
+        second.runUntil(scene.command(), process -> {
+            Await.that(
+                    "the second workstation holds the lease",
+                    LEASE_TIMEOUT,
+                    () -> !process.isAlive()
+                            || first.queryJson("raftkvctl op list --unfinished")
+                                    .findValuesAsText("state")
+                                    .contains("running"));
+            String abort = first.query("raftkvctl op abort " + operation + " --yes --timeout 3s 2>&1; echo exit $?");
+            first.note(abort);
+            assertThat(abort).containsPattern("exit 9|(?s)already.*exit 6");
+            Workstation.awaitExit(process);
+        });
     }
 
     /** The first workstation's outdated journal must neither redo nor undo the finished work. */

@@ -28,7 +28,7 @@ final class Workstation {
     private final Lab lab;
     private final Path transcript;
     private final List<CommandResult> results;
-    private final boolean second;
+    private final Optional<Colleague> second;
 
     /** Blocks until a running command is to be killed, or has exited. */
     @FunctionalInterface
@@ -37,20 +37,20 @@ final class Workstation {
     }
 
     Workstation(Lab lab, Path transcript) {
-        this(lab, transcript, new ArrayList<>(), false);
+        this(lab, transcript, new ArrayList<>(), Optional.empty());
     }
 
-    private Workstation(Lab lab, Path transcript, List<CommandResult> results, boolean second) {
+    private Workstation(Lab lab, Path transcript, List<CommandResult> results, Optional<Colleague> second) {
         this.lab = lab;
         this.transcript = transcript;
         this.results = results;
         this.second = second;
     }
 
-    /** Returns a shell with another host name and a new home directory, which has copies of the given files. */
-    Workstation createSecond(String files) throws Exception {
+    /** Returns a shell with a new home directory, which has copies of the given files. */
+    Workstation createSecond(Colleague colleague, String files) throws Exception {
         require("rm -rf /home/second && mkdir /home/second && cp -a .ssh " + files + " /home/second");
-        return new Workstation(lab, transcript, results, true);
+        return new Workstation(lab, transcript, results, Optional.of(colleague));
     }
 
     CommandResult run(String command) throws Exception {
@@ -82,7 +82,7 @@ final class Workstation {
     }
 
     CommandResult runUntil(String command, KillPoint killPoint) throws Exception {
-        note((second ? "ops2$ " : "$ ") + command);
+        note((second.isPresent() ? "ops2$ " : "$ ") + command);
         Path output = file("/root/output");
         Files.deleteIfExists(output);
         Process process = lab.start(output, shell(command));
@@ -105,8 +105,18 @@ final class Workstation {
     }
 
     private String[] shell(String command) {
-        return second
-                ? new String[] {"exec", HOST, "unshare", "--mount", "--uts", "bash", "second-workstation", command}
+        return second.isPresent()
+                ? new String[] {
+                    "exec",
+                    HOST,
+                    "unshare",
+                    "--mount",
+                    "--uts",
+                    "bash",
+                    "second-workstation",
+                    second.get().name(),
+                    command
+                }
                 : new String[] {"exec", HOST, "bash", "-c", command};
     }
 
