@@ -2,6 +2,7 @@ package io.raftkv.ctl.testing;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.JoinRequest;
+import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.api.node.DrainResponse;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeProgress;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -425,7 +427,8 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
 
     @Override
     public AgentBinaryReport inspect(String mark) {
-        throw new UnsupportedOperationException();
+        return new AgentBinaryReport(
+                new AgentBinaryInfo("1." + mark + ".0", mark, Map.of(), Map.of(), Map.of()), List.of());
     }
 
     @Override

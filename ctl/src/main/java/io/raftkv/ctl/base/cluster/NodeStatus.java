@@ -137,6 +137,11 @@ public record NodeStatus(
         return diskFreeBytes != null && diskFreeBytes < diskReserveBytes;
     }
 
+    /** Returns whether less than twice the reserve is free, at which point the node stops keeping its WAL for backups. */
+    public boolean lacksDiskHeadroom() {
+        return diskFreeBytes != null && diskFreeBytes / 2 < diskReserveBytes;
+    }
+
     public boolean hasTimedOut() {
         return describeOutage().startsWith(TIMED_OUT);
     }

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -109,18 +110,31 @@ public final class CompactCommand extends CtlCommand {
                 .filter(node -> AgentVersions.isOlder(node.version(), PURGING_VERSION))
                 .map(NodeStatus::id)
                 .toList();
-        if (older.size() < nodes.size()) {
-            consequences.add("the WAL that incremental backups need is kept until their next backup");
+        List<String> lowOnDisk = nodes.stream()
+                .filter(NodeStatus::lacksDiskHeadroom)
+                .map(NodeStatus::id)
+                .toList();
+        List<String> dropping =
+                Stream.concat(older.stream(), lowOnDisk.stream()).distinct().toList();
+        if (dropping.size() < nodes.size()) {
+            consequences.add("the WAL that incremental backups need is kept until their next backup"
+                    + (dropping.isEmpty() ? "" : ", except on " + String.join(", ", dropping)));
+        }
+        if (!lowOnDisk.isEmpty()) {
+            consequences.add("nodes that are low on disk space (" + String.join(", ", lowOnDisk)
+                    + ") delete the WAL that incremental backups need");
         }
         if (!older.isEmpty()) {
             consequences.add("agents before " + PURGING_VERSION + " (" + String.join(", ", older)
                     + ") can leave deleted values behind, and delete the WAL that incremental backups need");
+        }
+        if (!dropping.isEmpty()) {
             consequences.addAll(recoveryGaps(
                     invocation,
                     status.nodes().stream()
                             .filter(NodeStatus::isMember)
                             .map(NodeStatus::id)
-                            .allMatch(older::contains)));
+                            .allMatch(dropping::contains)));
         }
         return new Plan(
                 "Compact " + invocation.context().name(),
@@ -141,7 +155,7 @@ public final class CompactCommand extends CtlCommand {
         }
     }
 
-    /** Describes the changes that incremental backups still need from the WAL that older agents delete. */
+    /** Describes the changes that incremental backups still need from the WAL that some nodes delete. */
     private static List<String> recoveryGaps(Invocation invocation, boolean allNodes) {
         String gap = "a gap in the recovery window" + (allNodes ? "" : " unless another node still has their WAL");
         try {

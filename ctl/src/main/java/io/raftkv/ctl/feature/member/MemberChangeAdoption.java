@@ -11,15 +11,21 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Takes over another administrator's membership change. A new host and the deletion of data must be named on the command
  * line, and the new host's package and configuration are planned again.
  *
  * @param request the repeated command, or empty for {@code op resume} and {@code op abort}
+ * @param raftAddress reads a node's Raft address from its host
  */
 record MemberChangeAdoption(
-        Context context, Cluster cluster, Optional<MemberChangeRequest> request, InstallationPlanner planner)
+        Context context,
+        Cluster cluster,
+        Optional<MemberChangeRequest> request,
+        InstallationPlanner planner,
+        Function<NodeEntry, String> raftAddress)
         implements Adoption {
     /** Plans the installation on a host, which may have been done in part. */
     @FunctionalInterface
@@ -72,6 +78,11 @@ record MemberChangeAdoption(
                                 && entry.http().equals(node.place().http()),
                         "the addresses " + node.address() + " and "
                                 + node.place().http()));
+        check.require(
+                namedHost().isPresent()
+                        || check.recorded().aborting()
+                        || raftAddress.apply(entry).equals(node.address()),
+                "the address " + node.address());
         String aside = check.setAsidePath(entry, node.aside());
         return new JoiningNode(
                 MemberLocation.of(entry),

@@ -9,6 +9,7 @@ import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.StepState;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
@@ -17,6 +18,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.cli.OperationTakeover;
 import io.raftkv.ctl.cli.UpdateInventoryStep;
+import io.raftkv.ctl.service.config.NodeStartupConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -56,7 +58,11 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
                 request,
                 (host, replaced, checksum) -> new MemberChangePlanner(
                                 invocation, MemberChangePlanner.statusAfterElection(invocation))
-                        .replanInstallation(host, replaced, checksum));
+                        .replanInstallation(host, replaced, checksum),
+                entry -> RebuildPlanner.address(
+                        NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), entry),
+                        entry,
+                        invocation.latestStatus().member(entry.id())));
     }
 
     /** See {@link OperationTakeover#finishUnfinished}. */
@@ -183,8 +189,8 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         List<Step> steps = rebuild(operation).steps();
         for (int i = 0; i < steps.size(); i++) {
             if (steps.get(i) instanceof MemberRemovalStep removal
-                    && operation.steps().get(i).mayHaveActed()
-                    && isRemoved(removal)) {
+                    && (operation.steps().stream().skip(i + 1L).anyMatch(StepState::mayHaveActed)
+                            || (operation.steps().get(i).mayHaveActed() && isRemoved(removal)))) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "cannot roll back after '" + removal.description() + "'; nothing was changed",

@@ -8,6 +8,7 @@ import io.raftkv.config.EffectiveSetting;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.AgentVersions;
+import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.ManagedNode;
@@ -585,5 +586,26 @@ final class MemberChangePlanner {
                 + (entry.ssh().isPresent() ? invocation.hosts().manualCommand(entry, stop) : stop));
         remarks.add("the host of " + entry.id() + " is not changed");
         return new LeavingNode(entry.id(), null, null, false, false);
+    }
+
+    /** A rebuild stops the node before removing it, so the other voters must be a quorum of the current membership. */
+    static void requireQuorumWhileStopped(ClusterStatus status, NodeStatus node) {
+        String id = node.id();
+        Quorum quorum = new Quorum(status.voters());
+        if (node.isAnsweringVoter() && !quorum.isReachedBy(status.others(id, NodeStatus::isAnsweringVoter))) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the cluster would lose quorum while " + id + " is stopped: it needs " + quorum.majority()
+                            + " of its " + quorum.voters() + " voters",
+                    "remove the node while it is running: raftkvctl remove " + id + "; then: raftkvctl replace " + id);
+        }
+    }
+
+    /** Repeats that check just before a step stops the node. Without a leader, the effect on the quorum is unknown. */
+    static void requireQuorumToStop(Cluster cluster, ManagedNode node) {
+        if (!node.service().status().isDown()) {
+            ClusterStatus status = MemberChangeSteps.statusWithLeader(cluster);
+            status.member(node.id()).ifPresent(member -> requireQuorumWhileStopped(status, member));
+        }
     }
 }

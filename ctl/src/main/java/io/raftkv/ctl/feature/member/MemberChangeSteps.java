@@ -135,16 +135,16 @@ record MemberChangeSteps(
             steps.add(install(joiningNode, Purpose.JOIN));
         }
         if (joiningNode.aside() != null) {
-            steps.add(new SetAsideStep(
-                            id
-                                    + (joiningNode.hasOldData()
-                                            ? ": set its old data aside as " + joiningNode.aside()
-                                            : ": prepare its empty data directory"),
-                            cluster,
-                            node,
-                            location,
-                            joiningNode.ran())
-                    .guardedFor(Purpose.JOIN)
+            steps.add(new CheckedSetAsideStep(new SetAsideStep(
+                                    id
+                                            + (joiningNode.hasOldData()
+                                                    ? ": set its old data aside as " + joiningNode.aside()
+                                                    : ": prepare its empty data directory"),
+                                    cluster,
+                                    node,
+                                    location,
+                                    joiningNode.ran())
+                            .guardedFor(Purpose.JOIN))
                     .describedAs(id
                             + (joiningNode.hasOldData()
                                     ? ": stop the service and move the old data to " + joiningNode.aside()
@@ -349,7 +349,7 @@ record MemberChangeSteps(
         }
     }
 
-    private static void requireQuorum(Cluster cluster, String id) {
+    static void requireQuorum(Cluster cluster, String id) {
         ClusterStatus clusterStatus = cluster.status();
         clusterStatus.node(id).ifPresent(node -> MemberChangePlanner.requireQuorum(clusterStatus, node));
     }
@@ -378,6 +378,7 @@ record MemberChangeSteps(
 
         @Override
         public void requireReady() {
+            MemberChangePlanner.requireQuorumToStop(cluster, node);
             requireQuorum(cluster, node.id());
         }
 
@@ -398,7 +399,7 @@ record MemberChangeSteps(
     }
 
     /** @throws CtlException if there is no leader to report the members */
-    private static ClusterStatus statusWithLeader(Cluster cluster) {
+    static ClusterStatus statusWithLeader(Cluster cluster) {
         Timeouts timeouts = cluster.timeouts();
         QuorumWatch watch = new QuorumWatch(cluster);
         return timeouts.poll(

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.member;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
-import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ManagedNode;
@@ -33,7 +32,7 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
         NodeEntry entry = NodeArgument.entry(invocation.context(), id);
         Optional<NodeStatus> member = status.member(id);
         member.ifPresent(each -> MemberChangePlanner.requireQuorum(status, each));
-        member.ifPresent(this::requireQuorumWhileStopped);
+        member.ifPresent(each -> MemberChangePlanner.requireQuorumWhileStopped(status, each));
         ManagedNode node = invocation.cluster().node(entry);
         Optional<ServiceStatus> service = requireUsableHost(entry, node);
         if (service.isEmpty()) {
@@ -99,19 +98,6 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
             throw e.isUnreachable()
                     ? new HostException(e.problem(), e.getMessage(), e.remedy().orElse("check the host") + newHost)
                     : e;
-        }
-    }
-
-    /** A rebuild stops the node before removing it, so the other voters must be a quorum of the current membership. */
-    private void requireQuorumWhileStopped(NodeStatus node) {
-        String id = node.id();
-        Quorum quorum = new Quorum(status.voters());
-        if (node.isAnsweringVoter() && !quorum.isReachedBy(status.others(id, NodeStatus::isAnsweringVoter))) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    "the cluster would lose quorum while " + id + " is stopped: it needs " + quorum.majority()
-                            + " of its " + quorum.voters() + " voters",
-                    "remove the node while it is running: raftkvctl remove " + id + "; then: raftkvctl replace " + id);
         }
     }
 
@@ -188,7 +174,7 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
      * Returns the Raft address for the node's next start. Its configuration takes precedence over the cluster's record,
      * because the node may have moved.
      */
-    private static String address(NodeStartupConfig next, NodeEntry entry, Optional<NodeStatus> member) {
+    static String address(NodeStartupConfig next, NodeEntry entry, Optional<NodeStatus> member) {
         String listenAddress = next.next().value("raft.raft_addr").orElse(":7000");
         return next.next()
                 .value("raft.advertise_addr")

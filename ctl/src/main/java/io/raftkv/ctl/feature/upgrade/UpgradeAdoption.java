@@ -1,6 +1,8 @@
 package io.raftkv.ctl.feature.upgrade;
 
+import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.ctl.base.cluster.Cluster;
+import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.cluster.RecordCheck;
 import io.raftkv.ctl.base.context.Context;
@@ -64,6 +66,22 @@ record UpgradeAdoption(Context context, Cluster cluster, Optional<AgentPackage> 
             check.require(software.stage(agent.get(), COPY_TIMEOUT).equals(recorded.to()), "the package");
         } else if (!check.recorded().aborting()) {
             check.require(hasRun.test(recorded.to()), "the previous version of " + recorded.node());
+        }
+        // A rollback shows no versions, and the newer binary may be the one that fails.
+        if (!check.recorded().aborting()) {
+            AgentBinaryInfo next = software.inspect(recorded.to()).program();
+            check.require(next.version().equals(recorded.version()), "the version " + recorded.version());
+            String running = software.isInstalled(recorded.to())
+                    ? software.previous()
+                            .map(previous ->
+                                    software.inspect(previous).program().version())
+                            .orElse(null)
+                    : cluster.status()
+                            .node(recorded.node())
+                            .map(NodeStatus::version)
+                            .orElse(null);
+            return new BinaryReplacement(
+                    recorded.node(), from, recorded.to(), running, next.version(), next.revision());
         }
         return new BinaryReplacement(
                 recorded.node(),

@@ -3,10 +3,12 @@ package io.raftkv.ctl.feature.upgrade;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
+import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentInstaller;
+import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Operation;
@@ -22,6 +24,7 @@ import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 
@@ -198,6 +201,7 @@ public final class UpgradeOperation implements OperationKind {
 
         @Override
         public void prepare(String node) {
+            requireReadable(node, parameters.of(node).to());
             software(node).awaitPackageManager(parameters.of(node).to(), PACKAGE_LOCK_TIMEOUT);
         }
 
@@ -209,6 +213,35 @@ public final class UpgradeOperation implements OperationKind {
         @Override
         public boolean isRolledBack(String node) {
             return software(node).isInstalled(parameters.of(node).from());
+        }
+
+        @Override
+        public void prepareRollback(String node) {
+            try {
+                requireReadable(node, parameters.of(node).from());
+            } catch (HostException broken) {
+                invocation.warn("the formats of " + node + "'s previous version are unknown: " + broken.getMessage());
+            }
+        }
+
+        /**
+         * Checks the formats again before the node is stopped, because a client may have raised them since the plan was
+         * made. For a node that is down, another member reports the features that the cluster uses.
+         */
+        private void requireReadable(String node, String checksum) {
+            AgentBinaryInfo next = software(node).inspect(checksum).program();
+            List<NodeStatus> up = invocation.cluster().status().members().stream()
+                    .filter(NodeStatus::isUp)
+                    .toList();
+            Optional<NodeStatus> own =
+                    up.stream().filter(member -> member.id().equals(node)).findFirst();
+            if (own.isPresent()) {
+                UpgradePreflight.compareFormats(
+                        node, invocation.agentOf(own.get()).version(), next, new HashMap<>());
+            } else if (!up.isEmpty()) {
+                DowngradeBarrier.requireNone(
+                        node, invocation.agentOf(up.get(0)).version(), next::canRead, "raftkv-agent " + next.version());
+            }
         }
 
         @Override

@@ -55,4 +55,7 @@ public interface NodeUpdate {
     default void onLoggedError(CtlException error) {
         throw error;
     }
+
+    /** Checks, while the node is still running, that its change can be rolled back. */
+    default void prepareRollback(String node) {}
 }

@@ -181,6 +181,7 @@ record RollingUpdateStep(
 
     private void restore(ProgressListener listener) {
         if (!edit.isRolledBack(id())) {
+            edit.prepareRollback(id());
             stop(listener);
             listener.note("rolling back the node");
             edit.rollBack(id());

@@ -20,4 +20,17 @@ final class CompactCommandTest {
             assertThat(run.err()).contains("node1: deleted values may remain", "upgrade the node");
         }
     }
+
+    @Test
+    void shouldWarnThatANodeBelowItsDiskReserveDeletesTheWal(@TempDir Path home) throws IOException {
+        try (FakeCluster cluster = FakeCluster.of(1)) {
+            cluster.node(1).diskFreeBytes(1);
+
+            assertThat(CtlRun.with(home)
+                            .endpoints(cluster.endpoints())
+                            .run("compact", "--dry-run")
+                            .out())
+                    .contains("nodes that are low on disk space (node1) delete the WAL");
+        }
+    }
 }

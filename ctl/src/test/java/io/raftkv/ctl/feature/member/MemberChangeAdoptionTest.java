@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.config.ConfigEdit;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A second administrator finishes membership changes on a simulated cluster. */
 final class MemberChangeAdoptionTest {
@@ -62,7 +64,11 @@ final class MemberChangeAdoptionTest {
 
     private Adoption adoption(Invocation invocation, Optional<MemberChangeRequest> request) {
         return new MemberChangeAdoption(
-                invocation.context(), cluster, request, (host, replaced, checksum) -> INSTALLATION);
+                invocation.context(),
+                cluster,
+                request,
+                (host, replaced, checksum) -> INSTALLATION,
+                node -> node.id() + ":7000");
     }
 
     private void repeat(TwoAdministrators team) {
@@ -91,6 +97,52 @@ final class MemberChangeAdoptionTest {
                 List.of());
     }
 
+    private static MemberChangeParameters rebuild(TwoAdministrators team) {
+        NodeEntry node = team.inventory().get(1);
+        JoiningNode rebuilt =
+                new JoiningNode(MemberLocation.of(node), "node2:7000", "b2", aside(node), true, false, true, 0, null);
+        return new MemberChangeParameters(FIRST, SimulatedCluster.ID, List.of(rebuilt), List.of(), List.of());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotStopAVoterThatTheQuorumHasComeToNeed(boolean abort) throws IOException {
+        try (TwoAdministrators team = team()) {
+            team.interrupt(rebuild(team), new Loss(1, false));
+            cluster.node("node3").down();
+
+            assertThatThrownBy(abort ? () -> abortAsSecond(team) : team::resumeAsSecond)
+                    .hasMessageContaining("would lose quorum");
+            assertThat(cluster.node("node2").isUp()).isTrue();
+        }
+    }
+
+    @Test
+    void shouldNotPutBackADirectoryThatAnotherOperationSetAside() throws IOException {
+        try (TwoAdministrators team = team()) {
+            team.interrupt(rebuild(team), new Loss(1, true));
+            cluster.node("node2").setStartGuard(new StartGuard(StartGuard.Purpose.JOIN, "0a0a0a0a"));
+
+            assertThatThrownBy(() -> abortAsSecond(team)).hasMessageContaining("was not put back");
+        }
+    }
+
+    @Test
+    void shouldTakeARebuiltNodesAddressFromItsHost() throws IOException {
+        try (TwoAdministrators team = team()) {
+            team.interrupt(rebuild(team), new Loss(1, false));
+            team.alterRecord("node2:7000", "elsewhere:7000");
+
+            assertThatThrownBy(team::resumeAsSecond).hasMessageContaining("the address elsewhere:7000");
+        }
+    }
+
+    private static void abortAsSecond(TwoAdministrators team) {
+        team.as(
+                TwoAdministrators.SECOND,
+                invocation -> TwoAdministrators.takeover(invocation).abort(TwoAdministrators.recorded(invocation)));
+    }
+
     @Test
     void shouldFinishAReplacementAfterEachStep() {
         forEachLoss(9, loss -> {
@@ -114,12 +166,7 @@ final class MemberChangeAdoptionTest {
     void shouldFinishARebuildAfterEachStep() {
         forEachLoss(5, loss -> {
             try (TwoAdministrators team = team()) {
-                NodeEntry node = team.inventory().get(1);
-                JoiningNode rebuilt = new JoiningNode(
-                        MemberLocation.of(node), "node2:7000", "b2", aside(node), true, false, true, 0, null);
-                team.interrupt(
-                        new MemberChangeParameters(FIRST, SimulatedCluster.ID, List.of(rebuilt), List.of(), List.of()),
-                        loss);
+                team.interrupt(rebuild(team), loss);
 
                 team.resumeAsSecond();
 

@@ -45,7 +45,7 @@ final class UpgradeAdoptionTest {
                 new UpgradeParameters(
                         plan.toJson(),
                         plan.ids().stream()
-                                .map(id -> new BinaryReplacement(id, "1", "2", "1.3.0", "1.4.0", "abc"))
+                                .map(id -> new BinaryReplacement(id, "1", "2", "1.1.0", "1.2.0", "2"))
                                 .toList(),
                         null,
                         null,
@@ -100,6 +100,7 @@ final class UpgradeAdoptionTest {
     @ParameterizedTest
     @CsvSource({
         "\"to\":\"2\", \"to\":\"3\"",
+        "1.2.0, 1.3.0",
         "\"from\":\"1\", \"from\":\"../../tmp/x\"",
         "\"outage_accepted\":false, \"outage_accepted\":true"
     })
