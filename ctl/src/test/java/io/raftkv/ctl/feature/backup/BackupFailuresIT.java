@@ -171,7 +171,7 @@ final class BackupFailuresIT {
 
         assertThat(refused).isBetween(3, 12);
         assertThat(kept).as("no space for the entry, and for its copy").isEqualTo(2);
-        assertThat(run("repo", "check").out()).isEqualTo("3 backups, no problems\n");
+        assertThat(run("repo", "check").out()).isEqualTo("2 backups, no problems\n");
     }
 
     /** When nothing can be written any more, this is the way out. */
