@@ -166,8 +166,8 @@ final class RestoreAdoptionTest {
                 } else {
                     team.resumeAsSecond();
                     team.assertFinished(7);
+                    assertThat(team.output()).containsSubsequence("PLAN  Resume", "LOST: ");
                 }
-
                 assertInNewEpoch();
                 assertThat(Path.of(places.get(0).data(), "snapshots")).isNotEmptyDirectory();
                 places.forEach(

@@ -91,13 +91,16 @@ final class Deployment {
 
     /** Sets up a second administrator as the team runbook does, with copies of the packages and the kit. */
     Workstation addAdministrator(Colleague colleague, String member) throws Exception {
-        Workstation second = workstation.createSecond(colleague, "*.deb lab.kit passphrase");
+        Workstation second =
+                workstation.createSecond(colleague, "*.deb lab.kit passphrase .config/raftkvctl/tokens/lab");
         second.require("raftkvctl kit import lab.kit --passphrase-file passphrase");
         if (colleague == Colleague.NO_REPOSITORY) {
             second.require(
                     "sed -i '/^repositories:/,/^[a-z]/{/^[a-z]/!d}; /^repositories:/d' .config/raftkvctl/config.yaml");
         }
-        second.require("raftkvctl login --host " + member);
+        // A login on a host would replace the first administrator's token if the names are the same.
+        second.require(
+                "raftkvctl login " + (colleague == Colleague.SAME_NAMES ? "--token-file lab" : "--host " + member));
         return second;
     }
 
