@@ -187,6 +187,7 @@
                 <include>io/raftkv/linearizability/**</include>
                 <include>io/raftkv/it/clients/**</include>
                 <include>io/raftkv/it/cluster/**</include>
+                <include>io/raftkv/node/bootstrap/ModeledStart*</include>
                 <include>io/raftkv/released/**</include>
               </includes>
             </configuration>

@@ -2857,6 +2857,9 @@ components:
           type: string
           description: A decimal number that increases with each start.
         draining: {type: boolean}
+        standalone:
+          type: boolean
+          description: Whether `raft.enabled` is false.
 
     StoreStats:
       type: object
@@ -2919,6 +2922,10 @@ components:
         log_entries: {type: integer, format: int64}
         voters: {type: integer, format: int32}
         nonvoters: {type: integer, format: int32}
+        log_voters:
+          type: array
+          items: {type: string}
+          description: The voters' Raft addresses at the end of this node's log, whether or not that entry is committed.
         tolerates:
           type: integer
           format: int32

@@ -35,6 +35,7 @@ public final class HistoryRecorder {
     private static final Logger log = LoggerFactory.getLogger(HistoryRecorder.class);
 
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+    private static final String ATTEMPT_FILE = "starting";
     private static final String BOOT = "boot";
     private static final String MEMBER_KEY = "member_key";
     private static final Set<String> LIFECYCLE_EVENTS = Set.of(
@@ -92,6 +93,33 @@ public final class HistoryRecorder {
     }
 
     /**
+     * Marks a service's start as unfinished until its outcome is recorded. A marker that is still there belongs to a process
+     * that could record nothing, for example because it ran out of memory.
+     */
+    public void recordAttempt() {
+        cacheDirectory.map(directory -> directory.resolve(ATTEMPT_FILE)).ifPresent(marker -> {
+            try {
+                if (Files.exists(marker)) {
+                    new HistoryRecorder(dataDirectory, cacheDirectory)
+                            .recordStartFailure(
+                                    Files.getLastModifiedTime(marker).toInstant(),
+                                    "reason",
+                                    "it exited before it could record the reason");
+                }
+                Files.writeString(marker, "");
+            } catch (IOException e) {
+                log.debug("the start cannot be marked", e);
+            }
+        });
+    }
+
+    /** Removes the marker of {@link #recordAttempt}. */
+    public void endAttempt() {
+        cacheDirectory.ifPresent(
+                directory -> directory.resolve(ATTEMPT_FILE).toFile().delete());
+    }
+
+    /**
      * Starts recording once the agent is serving. Nothing is written earlier, because a file would make an empty data
      * directory look used.
      *
@@ -129,9 +157,14 @@ public final class HistoryRecorder {
      * service with a cache directory.
      */
     public void recordStartFailure(AgentExitCode exitCode, String reason) {
+        endAttempt();
+        recordStartFailure(Instant.now(), "exit_code", exitCode.value(), "reason", reason);
+    }
+
+    private void recordStartFailure(Instant time, Object... details) {
         if (cacheDirectory.isPresent()) {
-            HistoryEvent event = HistoryEvent.of(
-                    Instant.now(), HistoryEvent.NOT_STARTED, "exit_code", exitCode.value(), "reason", reason);
+            HistoryEvent event = HistoryEvent.of(time, HistoryEvent.NOT_STARTED, details);
+            String reason = event.details().get("reason");
             startThread(() -> {
                 tasks.clear();
                 Optional<HistoryEvent> last =
@@ -287,9 +320,8 @@ public final class HistoryRecorder {
         return all.subList(first, all.size());
     }
 
-    /** Returns a hash of the cluster ID and the node ID, which would take too much of an event's 256 bytes. */
     private static String memberKey(NodeIdentity self) {
-        return Integer.toHexString((self.clusterId() + "/" + self.nodeId()).hashCode());
+        return HistoryEvent.memberKey(self.clusterId().toString(), self.nodeId());
     }
 
     private void writeMinute() throws IOException {

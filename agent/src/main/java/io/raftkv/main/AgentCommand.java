@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.config.ConfigLoader;
+import io.raftkv.config.ConfigProblem;
 import io.raftkv.config.ConfigSources;
 import io.raftkv.config.EnvironmentFileReader;
 import io.raftkv.config.InvalidConfigException;
@@ -127,13 +128,15 @@ final class AgentCommand implements Callable<Integer> {
         try {
             loaded = validate ? ConfigLoader.check(sources()) : ConfigLoader.load(sources());
         } catch (InvalidConfigException e) {
-            e.problems().forEach(problem -> err.println("raftkv-agent: " + problem));
             if (!validate && !printSettings) {
+                ConfigProblem last = e.problems().get(e.problems().size() - 1);
+                ExitLog.write(last.cause(), last.file());
                 // The problems quote the configuration, which callers with the monitor role may not read.
                 historyDirectory()
                         .ifPresent(cache -> new HistoryRecorder(cache, Optional.of(cache))
                                 .recordStartFailure(AgentExitCode.FAILURE, "the configuration is invalid"));
             }
+            e.problems().forEach(problem -> err.println("raftkv-agent: " + problem));
             return AgentExitCode.FAILURE.value();
         }
         if (validate) {

@@ -1,6 +1,7 @@
 package io.raftkv.main;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.StopCause;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.InvalidConfigException;
 import io.raftkv.config.LoadedConfig;
@@ -63,9 +64,11 @@ final class AgentProcess {
         StopSignal.handle(this::onStopSignal);
         loaded.warnings().forEach(warning -> log.warn("configuration: {}", warning));
         thread("raftkv-long-start", this::monitorStartup);
+        historyRecorder.recordAttempt();
         try {
             agent = Agent.start(loaded, throwaway, build, historyRecorder, fatalHandler);
         } catch (StartRefusedException e) {
+            ExitLog.write(e.stopCause(), config.storage().dataDir(), e.dataOwner());
             return failStartup(err, "refused to start: " + e.getMessage());
         } catch (IOException | RuntimeException e) {
             StopSignal stop = stopRequest.get();
@@ -73,6 +76,8 @@ final class AgentProcess {
                 return reportExit(err, stop.startupAbortedMessage(e), stop.exitCode());
             }
             log.debug("start failed", e);
+            ExitLog.write(
+                    ExitLog.causeOf(e, StopCause.UNKNOWN), config.storage().dataDir());
             return failStartup(
                     err,
                     "cannot start: "
@@ -81,6 +86,8 @@ final class AgentProcess {
             // Only the signal handler interrupts this thread.
             StopSignal stop = stopRequest.get();
             return reportExit(err, stop.startupAbortedMessage(), stop.exitCode());
+        } finally {
+            historyRecorder.endAttempt();
         }
         if (stopRequest.get() != null) {
             // Startup completed because the signal found nothing to interrupt.

@@ -1,6 +1,7 @@
 package io.raftkv.main;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.StopCause;
 import io.raftkv.history.HistoryRecorder;
 import io.raftkv.raft.EngineHangsException;
 import io.raftkv.statemachine.KeySpaceException;
@@ -28,19 +29,26 @@ final class FatalErrorHandler implements Consumer<Throwable> {
     /** The category of a failure, which determines the exit code and remedy. */
     private enum FailureKind {
         DISK(
+                StopCause.DISK_FAILED,
                 AgentExitCode.FATAL,
                 "check the disk that holds the data directory (dmesg, df, mount). When the disk works"
                         + " again, start the node: acknowledged writes are in its log. If it does not start, it"
                         + " logs the reason"),
         HANG(
+                StopCause.HUNG,
                 AgentExitCode.HUNG,
                 "start the node again, and keep this log: the thread dump at its end shows why the agent hung"),
-        BUG(AgentExitCode.FATAL, "start the node again, and keep this log: it shows a bug in raftkv-agent");
+        BUG(
+                StopCause.BUG,
+                AgentExitCode.FATAL,
+                "start the node again, and keep this log: it shows a bug in raftkv-agent");
 
+        private final StopCause stopCause;
         private final AgentExitCode exitCode;
         private final String remedy;
 
-        FailureKind(AgentExitCode exitCode, String remedy) {
+        FailureKind(StopCause stopCause, AgentExitCode exitCode, String remedy) {
+            this.stopCause = stopCause;
             this.exitCode = exitCode;
             this.remedy = remedy;
         }
@@ -101,6 +109,7 @@ final class FatalErrorHandler implements Consumer<Throwable> {
             if (kind == FailureKind.HANG) {
                 ThreadDumper.capture().forEach(log::error);
             }
+            ExitLog.write(ExitLog.causeOf(cause, kind.stopCause), dataDirectory);
             log.error(
                     "fatal error, the agent stops now error=\"{}\" remedy=\"{}\" at=\"{}\"",
                     describe(cause),

@@ -129,6 +129,7 @@ final class LocalNodeService implements NodeService {
     public StatsResponse stats() {
         return statsCollector.stats(
                 engine.status(),
+                engine.loggedMembership(),
                 state.get(),
                 view.leader(),
                 view.failureTolerance(),

@@ -422,6 +422,7 @@ public final class RunningNode implements AutoCloseable {
                 leases);
         StatsCollector statsCollector = new StatsCollector(
                 self,
+                !config.raft().enabled(),
                 config.storage().dataDir(),
                 parts.wal().wal(),
                 parts.walCounters(),

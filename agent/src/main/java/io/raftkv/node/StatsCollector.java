@@ -17,6 +17,8 @@ import io.raftkv.api.node.WalStats;
 import io.raftkv.command.StateHeader;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.raft.EngineStatus;
+import io.raftkv.raft.Membership;
+import io.raftkv.raft.PeerAddress;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotManifest;
@@ -40,6 +42,7 @@ public final class StatsCollector {
     private static final String SNAPSHOT_PREFIX = "snapshot-";
 
     private final NodeIdentity self;
+    private final boolean standalone;
     private final Path dataDirectory;
     private final Wal wal;
     private final WalCounters walCounters;
@@ -50,6 +53,7 @@ public final class StatsCollector {
 
     StatsCollector(
             NodeIdentity self,
+            boolean standalone,
             Path dataDirectory,
             Wal wal,
             WalCounters walCounters,
@@ -57,6 +61,7 @@ public final class StatsCollector {
             DiskReserveGuard reserve,
             Supplier<Optional<PublishedSnapshot>> newestSnapshot) {
         this.self = self;
+        this.standalone = standalone;
         this.dataDirectory = dataDirectory;
         this.wal = wal;
         this.walCounters = walCounters;
@@ -66,7 +71,12 @@ public final class StatsCollector {
     }
 
     StatsResponse stats(
-            EngineStatus engine, StateHeader state, LeaderResponse leader, int failureTolerance, boolean draining) {
+            EngineStatus engine,
+            Membership logged,
+            StateHeader state,
+            LeaderResponse leader,
+            int failureTolerance,
+            boolean draining) {
         ReadCacheStats cached = cache.stats();
         Optional<SnapshotManifest> snapshot = newestSnapshot.get().map(PublishedSnapshot::manifest);
         return new StatsResponse(
@@ -77,7 +87,8 @@ public final class StatsCollector {
                         self.epoch(),
                         TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos),
                         Long.toString(self.bootId()),
-                        draining),
+                        draining,
+                        standalone),
                 new StoreStats(
                         state.keyCount(),
                         state.dataBytes(),
@@ -94,7 +105,7 @@ public final class StatsCollector {
                         cached.hitRate(),
                         cached.evictions()),
                 walStats(),
-                raftStats(engine, leader, failureTolerance, snapshot),
+                raftStats(engine, logged, leader, failureTolerance, snapshot),
                 new SnapshotStats(
                         snapshotCount(),
                         snapshot.map(SnapshotManifest::index).orElse(0L),
@@ -152,7 +163,11 @@ public final class StatsCollector {
     }
 
     private static RaftStats raftStats(
-            EngineStatus engine, LeaderResponse leader, int failureTolerance, Optional<SnapshotManifest> snapshot) {
+            EngineStatus engine,
+            Membership logged,
+            LeaderResponse leader,
+            int failureTolerance,
+            Optional<SnapshotManifest> snapshot) {
         return new RaftStats(
                 leader.state(),
                 leader.leader(),
@@ -166,7 +181,8 @@ public final class StatsCollector {
                                 - snapshot.map(SnapshotManifest::index).orElse(0L)),
                 engine.membership().voters().size(),
                 engine.membership().nonvoters().size(),
-                failureTolerance);
+                failureTolerance,
+                logged.voters().stream().map(PeerAddress::toString).toList());
     }
 
     private int snapshotCount() {

@@ -33,6 +33,11 @@ public interface RaftEngine extends AutoCloseable {
 
     EngineStatus status();
 
+    /** Returns the membership at the end of this node's log, which decides elections even before it is committed. */
+    default Membership loggedMembership() {
+        return status().membership();
+    }
+
     /** Returns whether this node is the leader. Called for every write. */
     default boolean isLeader() {
         return status().role() == EngineRole.LEADER;

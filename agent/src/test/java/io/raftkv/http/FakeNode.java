@@ -40,11 +40,11 @@ public final class FakeNode implements NodeService {
     volatile Supplier<HealthResponse> health = () -> HealthResponse.of("healthy", "node1", List.of(), null);
     volatile Supplier<HealthResponse> ready = () -> HealthResponse.of("ready", "node1", List.of(), null);
     volatile StatsResponse stats = new StatsResponse(
-            new NodeStats("node1", "1.0.0", "c0ffee", 1, 5, "77", false),
+            new NodeStats("node1", "1.0.0", "c0ffee", 1, 5, "77", false, false),
             new StoreStats(3, 42, 7, "00", 1000),
             new CacheStats(true, 2, 10_000, 64, 8, 2, 0.8, 1),
             new WalStats(4096, 2, 1, 10, 5, 10, 1234),
-            new RaftStats("Leader", "node1", 3, 10, 10, 10, 4, 3, 0, 1),
+            new RaftStats("Leader", "node1", 3, 10, 10, 10, 4, 3, 0, 1, List.of("node1:7000")),
             new SnapshotStats(1, 6, 2048, 1_700_000_000_000L),
             new DiskStats(1 << 30, 1L << 31, 512 << 20));
 

@@ -1,5 +1,7 @@
 package io.raftkv.config;
 
+import io.raftkv.api.StopCause;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +56,16 @@ public final class SettingsParser {
     }
 
     void addProblem(ConfigKey<?> key, String message) {
+        problems.add(new ConfigProblem(originOf(key), key.name(), message));
+    }
+
+    /** Reports a problem with the file that a setting names. */
+    void addProblem(ConfigKey<?> key, String message, StopCause cause, Path file) {
+        problems.add(new ConfigProblem(originOf(key), key.name(), message, cause, file.toString()));
+    }
+
+    private String originOf(ConfigKey<?> key) {
         RawSetting setting = byKey.get(key.name());
-        problems.add(new ConfigProblem(setting == null ? DEFAULT : setting.origin(), key.name(), message));
+        return setting == null ? DEFAULT : setting.origin();
     }
 }

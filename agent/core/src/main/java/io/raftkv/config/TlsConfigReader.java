@@ -1,6 +1,8 @@
 package io.raftkv.config;
 
+import io.raftkv.api.StopCause;
 import io.raftkv.tls.CertificateChain;
+import io.raftkv.tls.CertificateDefectKind;
 import io.raftkv.tls.CertificateDefectSeverity;
 import io.raftkv.tls.CertificateValidator;
 import io.raftkv.tls.PeerName;
@@ -136,7 +138,13 @@ record TlsConfigReader(
         CertificateChain chain = matching.orElseGet(() -> CertificateChain.of(unsorted));
         CertificateValidator.defects(files, chain, authorities.orElse(List.of())).stream()
                 .filter(defect -> defect.severity() == CertificateDefectSeverity.FATAL)
-                .forEach(defect -> settings.addProblem(certificate, defect.message()));
+                .forEach(defect -> settings.addProblem(
+                        certificate,
+                        defect.message(),
+                        defect.kind() == CertificateDefectKind.EXPIRED
+                                ? StopCause.CERTIFICATE_EXPIRED
+                                : StopCause.BAD_CONFIG,
+                        file));
     }
 
     static <T> Optional<T> tryRead(SettingsParser settings, ConfigKey<Path> part, Path file, PemReader<T> reader) {
@@ -145,7 +153,7 @@ record TlsConfigReader(
         } catch (NoSuchFileException e) {
             settings.addProblem(part, "cannot read " + file + ": no such file");
         } catch (AccessDeniedException e) {
-            settings.addProblem(part, "cannot read " + file + ": permission denied");
+            settings.addProblem(part, "cannot read " + file + ": permission denied", StopCause.FILE_UNREADABLE, file);
         } catch (FileSystemException e) {
             settings.addProblem(part, "cannot read " + file + ": " + e);
         } catch (IOException e) {

@@ -3,26 +3,15 @@ package io.raftkv.node.bootstrap;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.node.NodeDescription;
 import io.raftkv.config.AgentConfig;
-import io.raftkv.config.ListenAddress;
-import io.raftkv.config.TlsConfig;
 import io.raftkv.node.bootstrap.BootstrapCheckResult.Finding;
-import io.raftkv.raft.jraft.RaftTrafficClassifier;
-import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +24,12 @@ final class BootstrapCheck {
     private static final Logger log = LoggerFactory.getLogger(BootstrapCheck.class);
     /** The system property that overrides the check's duration, for new playgrounds and test clusters. */
     private static final String WINDOW_PROPERTY = "raftkv.foundingMillis";
+
+    /** The unit's start script sets this variable. */
+    private static final String SERVICE_VARIABLE = "KVSTORE_SERVICE";
+
+    /** The longer wait for further TLS handshakes. Members without a leader call only once per election. */
+    private static final int EXTRA_WINDOWS = 3;
 
     private static final int ELECTION_TIMEOUTS = 3;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
@@ -72,14 +67,31 @@ final class BootstrapCheck {
             AgentConfig config, PeerClient client, String version, DataDirectoryScan inspection)
             throws IOException, InterruptedException {
         return isNeeded(config, inspection)
-                ? new BootstrapCheck(config, client, version, inspection)
-                        .run(config.raft().enabled())
+                ? new BootstrapCheck(config, client, version, inspection).run(listens(config, inspection))
                 : BootstrapCheckResult.none();
     }
 
     /** Returns whether there is a port to listen on or a peer to query. */
     static boolean isNeeded(AgentConfig config, DataDirectoryScan inspection) {
-        return config.raft().enabled() || !targets(config, inspection).isEmpty();
+        return listens(config, inspection) || !targets(config, inspection).isEmpty();
+    }
+
+    /** A standalone service listens before its first start, because its host may be a member's that was reinstalled. */
+    private static boolean listens(AgentConfig config, DataDirectoryScan inspection) {
+        return config.raft().enabled() || (inspection.isEmpty() && System.getenv(SERVICE_VARIABLE) != null);
+    }
+
+    /** Returns {@code null} if a standalone node cannot open the port, which it does not need after this check. */
+    private RaftPortListener listen() throws IOException {
+        try {
+            return RaftPortListener.open(config.raft().raftAddr(), config.raft().tls());
+        } catch (IOException e) {
+            if (config.raft().enabled()) {
+                throw e;
+            }
+            log.warn("cannot check whether a cluster has a member at this address reason=\"{}\"", e.getMessage());
+            return null;
+        }
     }
 
     private BootstrapCheckResult run(boolean listens) throws IOException, InterruptedException {
@@ -93,9 +105,7 @@ final class BootstrapCheck {
                 listens ? config.raft().raftAddr().port() : "none",
                 window.toMillis());
         long end = System.nanoTime() + window.toNanos();
-        try (RaftPortListener watch = listens
-                ? RaftPortListener.open(config.raft().raftAddr(), config.raft().tls())
-                : null) {
+        try (RaftPortListener watch = listens ? listen() : null) {
             while (true) {
                 BootstrapCheckResult result = evaluate(
                         config,
@@ -103,8 +113,9 @@ final class BootstrapCheck {
                         Optional.ofNullable(watch).flatMap(RaftPortListener::sender));
                 boolean certain = result.finding() == Finding.MEMBER || result.finding() == Finding.ADDRESSED;
                 // Without a port to listen on, the check ends once all targets have responded.
-                boolean complete = !listens && targets.stream().allMatch(this::hasResponded);
-                if (certain || complete || System.nanoTime() - end >= 0) {
+                boolean complete = watch == null && targets.stream().allMatch(this::hasResponded);
+                long extension = watch != null && watch.isUndecided() ? EXTRA_WINDOWS * window.toNanos() : 0;
+                if (certain || complete || System.nanoTime() - end >= extension) {
                     return result;
                 }
                 queryPendingTargets();
@@ -200,106 +211,5 @@ final class BootstrapCheck {
                 version,
                 AgentFormats.READABLE);
         return PeerHello.probe(node, clusterId, 0, 0);
-    }
-
-    /**
-     * Listens on the Raft port without responding. A Raft request shows that a group still has a member at this
-     * address. Other traffic, such as a monitoring probe or a browser, is ignored.
-     */
-    static final class RaftPortListener implements AutoCloseable {
-        private static final int ACCEPT_MILLIS = 100;
-        private static final int READ_MILLIS = 500;
-
-        private final ServerSocket server;
-        private final TlsConfig tls;
-        private final AtomicReference<String> sender = new AtomicReference<>();
-        private final Thread thread;
-        private volatile boolean closed;
-
-        private RaftPortListener(ServerSocket server, TlsConfig tls) {
-            this.server = server;
-            this.tls = tls;
-            this.thread = DaemonThreads.create("raftkv-founding-watch", this::listen);
-        }
-
-        /** @throws IOException if the port cannot be bound */
-        static RaftPortListener open(ListenAddress address, TlsConfig tls) throws IOException {
-            ServerSocket server = new ServerSocket();
-            try {
-                server.setReuseAddress(true);
-                server.bind(
-                        address.host().isEmpty()
-                                ? new InetSocketAddress(address.port())
-                                : new InetSocketAddress(InetAddress.getByName(address.host()), address.port()));
-                server.setSoTimeout(ACCEPT_MILLIS);
-            } catch (IOException e) {
-                server.close();
-                throw new IOException(
-                        "cannot listen for Raft on " + address.host() + ":" + address.port() + ": " + e.getMessage(),
-                        e);
-            }
-            RaftPortListener watch = new RaftPortListener(server, tls);
-            watch.thread.start();
-            return watch;
-        }
-
-        /** Returns the address of the Raft request's sender, for display. */
-        Optional<String> sender() {
-            return Optional.ofNullable(sender.get());
-        }
-
-        /** Stops listening; the port is free when this returns. */
-        @Override
-        public void close() {
-            closed = true;
-            try {
-                server.close();
-                thread.join(Duration.ofSeconds(2).toMillis());
-            } catch (IOException alreadyClosed) {
-                return;
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
-
-        private void listen() {
-            while (!closed && sender.get() == null) {
-                try (Socket connection = server.accept()) {
-                    connection.setSoTimeout(READ_MILLIS);
-                    if (isRequest(firstBytes(connection))) {
-                        sender.set(connection.getInetAddress().getHostAddress());
-                    }
-                } catch (IOException timedOutOrClosed) {
-                    // There was no connection, or the request was incomplete. The loop ends once the port is closed.
-                    continue;
-                }
-            }
-        }
-
-        private boolean isRequest(byte[] firstBytes) {
-            return tls.enabled() && RaftTrafficClassifier.isRequest(firstBytes, true)
-                    || tls.acceptsPlaintext() && RaftTrafficClassifier.isRequest(firstBytes, false);
-        }
-
-        /**
-         * Reads until the buffer is full or the read times out, because the sender of a short request waits for a
-         * response.
-         */
-        private static byte[] firstBytes(Socket connection) throws IOException {
-            byte[] read = new byte[RaftTrafficClassifier.PREFIX_BYTES];
-            int length = 0;
-            try {
-                while (length < read.length) {
-                    int more = connection.getInputStream().read(read, length, read.length - length);
-                    if (more < 0) {
-                        break;
-                    }
-                    length += more;
-                }
-            } catch (SocketTimeoutException timeout) {
-                return Arrays.copyOf(read, length);
-            }
-            return Arrays.copyOf(read, length);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.node.bootstrap;
 
+import io.raftkv.api.StopCause;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.EtcdConfig;
@@ -76,6 +77,7 @@ final class ClusterJoiner {
                 String[] parts = refused.reason().split("\\. Remedy: ", 2);
                 if (!hasInitialMembers) {
                     throw new StartRefusedException(
+                            StopCause.NOT_JOINED,
                             "the cluster at " + url + " rejected the join request from "
                                     + config.raft().nodeId() + ": " + parts[0],
                             (parts.length > 1 ? parts[1] : "follow the advice in that response")

@@ -1,5 +1,6 @@
 package io.raftkv.node.bootstrap;
 
+import io.raftkv.api.StopCause;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -10,6 +11,7 @@ public final class DirectoryInUseException extends StartRefusedException {
     /** @param holder the holder's process ID, if the kernel reports it */
     DirectoryInUseException(Path dataDirectory, Optional<Long> holder) {
         super(
+                StopCause.DATA_INACCESSIBLE,
                 "the data directory " + dataDirectory + " is in use by another process"
                         + holder.map(pid -> " (pid " + pid + ")").orElse(""),
                 "stop that agent first");

@@ -1,5 +1,6 @@
 package io.raftkv.node.bootstrap;
 
+import io.raftkv.api.StopCause;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.util.SystemdSandboxDiagnostics;
 import java.io.IOException;
@@ -45,10 +46,12 @@ public final class DirectoryLock implements AutoCloseable {
             return openAndLock(dataDirectory, false, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (AccessDeniedException e) {
             throw new StartRefusedException(
+                    StopCause.DATA_INACCESSIBLE,
                     "cannot write to the data directory " + dataDirectory + ": " + e,
                     "make the agent's user its owner, for example chown -R raftkv:raftkv " + dataDirectory);
         } catch (IOException e) {
             throw new StartRefusedException(
+                    StopCause.DATA_INACCESSIBLE,
                     "cannot write to the data directory " + dataDirectory + ": " + e.getMessage(),
                     SystemdSandboxDiagnostics.remedy(dataDirectory, e)
                             .orElse("check the disk that holds it (dmesg, df, mount)"));

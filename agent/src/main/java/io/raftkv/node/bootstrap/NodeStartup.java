@@ -1,5 +1,6 @@
 package io.raftkv.node.bootstrap;
 
+import io.raftkv.api.StopCause;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.RaftConfig;
 import io.raftkv.disk.Disk;
@@ -50,6 +51,7 @@ public final class NodeStartup {
         } catch (WalCorruptException e) {
             lock.close();
             throw new StartRefusedException(
+                    StopCause.DATA_UNUSABLE,
                     "the log cannot be opened: " + e.getMessage(),
                     "in a cluster, " + ReplaceRemedy.of(context.config().raft().nodeId())
                             + ". If the node runs standalone, restore a backup");

@@ -1,5 +1,6 @@
 package io.raftkv.node.bootstrap;
 
+import io.raftkv.api.StopCause;
 import io.raftkv.disk.Disk;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
@@ -59,6 +60,7 @@ public record PreparedNode(
         } catch (KeySpaceException e) {
             if (e.isOutOfSpace()) {
                 throw new StartRefusedException(
+                        StopCause.NO_SPACE,
                         "the data disk is full: " + e.getMessage(),
                         "free disk space without deleting the node's own files, and start the node again");
             }
@@ -74,6 +76,7 @@ public record PreparedNode(
 
     private StartRefusedException unusableSnapshot(String reason) {
         return new StartRefusedException(
+                StopCause.DATA_UNUSABLE,
                 "the snapshot " + snapshot.orElseThrow().directory() + " cannot be used: " + reason,
                 "in a cluster, " + ReplaceRemedy.of(identity.nodeId())
                         + ". If the node runs standalone, restore a backup");

@@ -1,5 +1,6 @@
 package io.raftkv.node.bootstrap;
 
+import io.raftkv.api.StopCause;
 import java.io.IOException;
 
 /** The action that a node takes at startup. Rule numbers refer to {@code agent/docs/start-rules.md}. */
@@ -72,7 +73,7 @@ sealed interface StartDecision {
     }
 
     /** Refuses to start. */
-    record Refuse(int rule, String reason, String remedy) implements StartDecision {
+    record Refuse(int rule, StopCause cause, String reason, String remedy) implements StartDecision {
         @Override
         public String text() {
             return reason + ". Remedy: " + remedy;

@@ -167,7 +167,11 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
 
     @Override
     public PreparedNode refuse(Refuse decision) throws StartRefusedException {
-        throw new StartRefusedException(decision.reason(), decision.remedy());
+        throw new StartRefusedException(
+                decision.cause(),
+                decision.reason(),
+                decision.remedy(),
+                found.identity().map(StoredIdentity::nodeId).orElse(null));
     }
 
     private StoredIdentity newIdentity(String instanceId, UUID clusterId, long epoch, List<BootstrapRecord> foundings) {

@@ -1,5 +1,8 @@
 package io.raftkv.node.bootstrap;
 
+import io.raftkv.api.StopCause;
+import java.util.Optional;
+
 /**
  * Signals that it is not safe for this node to start. The one-line message gives the operator the reason and the
  * remedy.
@@ -7,11 +10,24 @@ package io.raftkv.node.bootstrap;
 public class StartRefusedException extends Exception {
     private static final long serialVersionUID = 1L;
 
+    private final StopCause stopCause;
+    private final String dataOwner;
     private final String reason;
     private final String remedy;
 
+    public StartRefusedException(StopCause stopCause, String reason, String remedy) {
+        this(stopCause, reason, remedy, null);
+    }
+
+    /** Creates the refusal of an offline command, for which no cause is logged. */
     public StartRefusedException(String reason, String remedy) {
+        this(StopCause.UNKNOWN, reason, remedy);
+    }
+
+    StartRefusedException(StopCause stopCause, String reason, String remedy, String dataOwner) {
         super(reason + ". Remedy: " + remedy);
+        this.stopCause = stopCause;
+        this.dataOwner = dataOwner;
         this.reason = reason;
         this.remedy = remedy;
     }
@@ -22,5 +38,14 @@ public class StartRefusedException extends Exception {
 
     public String remedy() {
         return remedy;
+    }
+
+    public StopCause stopCause() {
+        return stopCause;
+    }
+
+    /** Returns the node ID that the data directory was written with, if it was read. */
+    public Optional<String> dataOwner() {
+        return Optional.ofNullable(dataOwner);
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.node.bootstrap;
 
+import io.raftkv.api.StopCause;
 import io.raftkv.node.bootstrap.StartDecision.Found;
 import io.raftkv.node.bootstrap.StartDecision.Found.InitialState;
 import io.raftkv.node.bootstrap.StartDecision.Found.WalAction;
@@ -77,8 +78,10 @@ final class StartRules {
             case CHANGED_AMONG_OTHERS ->
                 new Refuse(
                         1,
+                        StopCause.IDENTITY_CHANGED,
                         files.raftText() + ". The other voters know this node by its old settings",
-                        "revert the configuration. To move the node, " + ReplaceRemedy.of(nodeId));
+                        "revert the configuration if this directory is the node's own. If it is a copy of another node's, empty it and join the cluster (raftkvctl runbook show join). To move the node, "
+                                + ReplaceRemedy.of(nodeId));
         };
     }
 
@@ -87,6 +90,7 @@ final class StartRules {
             case MEMBER, ADDRESSED ->
                 new Refuse(
                         9,
+                        StopCause.FOREIGN_DATA,
                         files.raftText() + ", and " + peerCheck.text(),
                         "put this node's own data directory back, or " + ReplaceRemedy.of(nodeId));
             case NOTHING, NOT_MEMBER, UNSURE ->
@@ -104,6 +108,7 @@ final class StartRules {
         }
         return new Refuse(
                 5,
+                StopCause.CANNOT_BOOTSTRAP,
                 "raft is enabled, but this node is not a member yet (no raft/), and its configuration"
                         + " does not say whether to bootstrap a cluster or join one",
                 "to bootstrap a cluster, set raft.bootstrap: true on exactly one node. To join one, set"
@@ -118,11 +123,14 @@ final class StartRules {
             case MEMBER, ADDRESSED ->
                 new Refuse(
                         3,
+                        settings.raftEnabled() ? StopCause.NOT_JOINED : StopCause.NOT_CONFIGURED,
                         peerCheck.text() + ", so bootstrapping here would create a second cluster",
-                        ReplaceRemedy.of(nodeId)
-                                + ". To restore a backup alongside that cluster: raftkvctl restore run"
+                        ReplaceRemedy.of(nodeId) + ". To restore a backup alongside that cluster: raftkvctl restore run"
                                 + " --new-cluster-id. To replace that cluster, use raftkvctl restore run, which"
-                                + " stops its nodes");
+                                + " stops its nodes"
+                                + (settings.raftEnabled()
+                                        ? ""
+                                        : ". To run a standalone node here anyway, set raft.raft_addr to another port"));
             case NOT_MEMBER ->
                 settings.raftEnabled()
                         ? new Join("rule 3: " + peerCheck.text() + ": this node joins instead of bootstrapping"
@@ -137,6 +145,7 @@ final class StartRules {
                                 + setAsideText())
                         : new Refuse(
                                 3,
+                                StopCause.CANNOT_BOOTSTRAP,
                                 peerCheck.text() + ", and this node may be one of them",
                                 "wait until that member is ready (raftkvctl status), then start this node again");
             case NOTHING -> bootstrapDecision();
@@ -158,6 +167,7 @@ final class StartRules {
         }
         return new Refuse(
                 4,
+                StopCause.CANNOT_BOOTSTRAP,
                 "this node has asked to join a cluster (the file \"joining\" in the data directory says"
                         + " so) and may already be a member, so it does not bootstrap a second cluster",
                 "start it again when a member named in raft.join_addr can be reached. If that cluster is"
@@ -188,6 +198,7 @@ final class StartRules {
             case FOREIGN, DAMAGED, NOT_CONTIGUOUS ->
                 new Refuse(
                         6,
+                        StopCause.DATA_UNUSABLE,
                         "there is no snapshot, and the log cannot be used without one: " + files.walText()
                                 + ". A node never bootstraps an empty cluster next to data that it cannot read",
                         "put a snapshot back into snapshots/, or restore a backup. To start empty anyway, move *.wal"
@@ -201,6 +212,7 @@ final class StartRules {
     private static StartDecision emptyRestore(Path movedAway) {
         return new Refuse(
                 6,
+                StopCause.CANNOT_BOOTSTRAP,
                 "there is neither a snapshot nor a log here, but " + movedAway
                         + " holds data of this node. This can happen when a restore had no files to copy. A node"
                         + " never bootstraps an empty cluster next to data that was moved away",
@@ -213,6 +225,7 @@ final class StartRules {
     private static StartDecision interruptedRestore() {
         return new Refuse(
                 10,
+                StopCause.RESTORE_INTERRUPTED,
                 "a restore was interrupted while it moved files of this directory: some are still here, the others are in"
                         + " set-aside/moving/",
                 "on the machine where the restore was started, run raftkvctl op list --unfinished, then"
@@ -252,6 +265,7 @@ final class StartRules {
     private StartDecision corruptRaftDir() {
         return new Refuse(
                 2,
+                StopCause.DATA_UNUSABLE,
                 "raft/ is corrupt: " + files.raftText() + ". A node that has lost its vote must not vote again",
                 "in a cluster, " + ReplaceRemedy.of(nodeId)
                         + ". To bootstrap a new epoch from snapshots/ instead (raft.bootstrap: true or"
@@ -261,6 +275,7 @@ final class StartRules {
     private StartDecision unreadableSnapshots() {
         return new Refuse(
                 6,
+                StopCause.DATA_UNUSABLE,
                 "snapshots/ is not empty, but nothing in it can be used: " + files.snapshotsText(),
                 "restore a backup over it. In a cluster, " + ReplaceRemedy.of(nodeId)
                         + ". If you need nothing from snapshots/, move it away");
@@ -269,6 +284,7 @@ final class StartRules {
     private StartDecision refuseMember(String reason, String consequence) {
         return new Refuse(
                 1,
+                StopCause.DATA_UNUSABLE,
                 reason,
                 "in a cluster, " + ReplaceRemedy.of(nodeId)
                         + ". If the node runs standalone, move raft/ away too and start it: it bootstraps a new"

@@ -1,5 +1,6 @@
 package io.raftkv.node.fencing;
 
+import io.raftkv.api.StopCause;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.command.StateHeader;
 import io.raftkv.node.bootstrap.FenceRecord;
@@ -58,7 +59,7 @@ public final class StartupFenceCheck {
     }
 
     private StartRefusedException startupError(String reason) {
-        return new StartRefusedException(reason, ReplaceRemedy.of(self.nodeId()));
+        return new StartRefusedException(StopCause.DATA_UNUSABLE, reason, ReplaceRemedy.of(self.nodeId()));
     }
 
     /** Returns a startup hello, whose boot ID peers do not record, so that the responses can be evaluated first. */

@@ -375,6 +375,11 @@ public final class JraftEngine implements RaftEngine {
                 history.membershipAt(commit));
     }
 
+    @Override
+    public Membership loggedMembership() {
+        return history.membershipAt(Long.MAX_VALUE);
+    }
+
     /** The status fields that can be read only under the engine's lock. */
     private record CachedStatus(
             Configuration configuration, Optional<PeerAddress> leader, long commitIndex, long lastLogIndex) {}

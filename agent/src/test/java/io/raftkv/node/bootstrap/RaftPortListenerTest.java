@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.config.RaftConfig;
-import io.raftkv.node.bootstrap.BootstrapCheck.RaftPortListener;
 import io.raftkv.tls.TestAuthority;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -65,6 +64,21 @@ class RaftPortListenerTest {
             assertThat(listener.sender()).isEmpty();
 
             deliver(raft, raftRequest());
+            assertThat(listener.sender()).contains("127.0.0.1");
+        }
+    }
+
+    @Test
+    void shouldRecognizeASecuredClusterOnlyByRepeatedHandshakes() throws Exception {
+        RaftConfig raft = founderWithSomebodyToAsk().config().raft();
+        byte[] handshake = {0x16, 3, 3};
+        try (RaftPortListener listener = RaftPortListener.open(raft.raftAddr(), raft.tls())) {
+            deliver(raft, handshake);
+            deliver(raft, handshake);
+            assertThat(listener.sender()).isEmpty();
+            assertThat(listener.isUndecided()).isTrue();
+
+            deliver(raft, handshake);
             assertThat(listener.sender()).contains("127.0.0.1");
         }
     }

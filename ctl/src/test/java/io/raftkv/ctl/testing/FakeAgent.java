@@ -465,7 +465,7 @@ public final class FakeAgent {
             throw new FakeFailure(ErrorCode.UNAUTHENTICATED, "the token has expired", null);
         }
         return new StatsResponse(
-                new NodeStats(id, "1.0.0", cluster.clusterId, epoch, uptimeSeconds, bootId, draining),
+                new NodeStats(id, "1.0.0", cluster.clusterId, epoch, uptimeSeconds, bootId, draining, false),
                 new StoreStats(cluster.data.size(), 0, cluster.revision, "00", 0),
                 new CacheStats(true, 0, 10_000, 0, 0, 0, 0, 0),
                 new WalStats(1_288_490_189L, 20, 1, applied, 5, 5, 500),
@@ -479,7 +479,8 @@ public final class FakeAgent {
                         10,
                         3,
                         0,
-                        1),
+                        1,
+                        List.of()),
                 new SnapshotStats(1, 900, 4096, 1_700_000_000_000L),
                 new DiskStats(diskFreeBytes, 100_000_000_000L, 536_870_912L));
     }

@@ -121,6 +121,11 @@ public record HistoryEvent(long timeMillis, String code, Map<String, String> det
         return new HistoryEvent(time.toEpochMilli(), code, detailsByName);
     }
 
+    /** Returns a start's {@code member_key}. It is a hash, because the two IDs would take too much of an event's 256 bytes. */
+    public static String memberKey(String clusterId, String nodeId) {
+        return Integer.toHexString((clusterId + "/" + nodeId).hashCode());
+    }
+
     public Instant time() {
         return Instant.ofEpochMilli(timeMillis);
     }

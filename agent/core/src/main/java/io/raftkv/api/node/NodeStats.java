@@ -5,6 +5,14 @@ package io.raftkv.api.node;
  *
  * @param bootId a decimal number that increases with each start on the same data directory
  * @param draining whether the node is draining or drained
+ * @param standalone whether {@code raft.enabled} is false; not reported before version 1.5
  */
 public record NodeStats(
-        String id, String version, String clusterId, long epoch, long uptimeSeconds, String bootId, boolean draining) {}
+        String id,
+        String version,
+        String clusterId,
+        long epoch,
+        long uptimeSeconds,
+        String bootId,
+        boolean draining,
+        boolean standalone) {}

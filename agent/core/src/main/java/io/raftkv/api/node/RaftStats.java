@@ -1,10 +1,15 @@
 package io.raftkv.api.node;
 
+import java.util.List;
+
 /**
  * The Raft statistics in {@code GET /stats}.
  *
  * @param tolerates the number of voters that may still fail; the leader counts reachable voters, and other nodes count
  *     all configured voters
+ * @param logVoters the voters' Raft addresses at the end of this node's log, which a restarted node knows before it has
+ *     a leader; empty before version 1.5
+ *
  */
 public record RaftStats(
         String state,
@@ -16,4 +21,9 @@ public record RaftStats(
         long logEntries,
         int voters,
         int nonvoters,
-        int tolerates) {}
+        int tolerates,
+        List<String> logVoters) {
+    public RaftStats {
+        logVoters = logVoters == null ? List.of() : List.copyOf(logVoters);
+    }
+}
