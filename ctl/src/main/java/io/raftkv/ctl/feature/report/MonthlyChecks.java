@@ -65,12 +65,12 @@ final class MonthlyChecks extends MaintenanceChecks {
                 .toList();
         List<ReportedAuditEntry> recentlyDenied =
                 since(denied, reportData.period().since());
-        item.summary(ReportValueFormat.count(
-                        recentlyDenied.stream()
-                                .mapToLong(ReportedAuditEntry::denials)
-                                .sum(),
-                        "request")
-                + " denied" + (recentlyDenied.isEmpty() ? "" : ", from " + addresses(recentlyDenied)));
+        // The counters also include the denied data requests, which are not audited.
+        long denials = Math.max(
+                recentlyDenied.stream().mapToLong(ReportedAuditEntry::denials).sum(),
+                reportData.current().sum(List.of(HistoryMetric.DENIALS)));
+        item.summary(ReportValueFormat.count(denials, "request") + " denied"
+                + (recentlyDenied.isEmpty() ? "" : ", from " + addresses(recentlyDenied)));
         String list = "raftkvctl audit list --since "
                 + lookbackStart(ChecklistItem.AUDIT).truncatedTo(ChronoUnit.SECONDS);
         since(denied, lookbackStart(ChecklistItem.AUDIT)).stream()

@@ -2,9 +2,10 @@ package io.raftkv.ctl.feature.report;
 
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.ctl.service.history.ClusterRebuild;
-import io.raftkv.ctl.service.history.Departure;
+import io.raftkv.ctl.service.history.Incidents;
 import io.raftkv.ctl.service.history.LeaderlessPeriod;
 import io.raftkv.ctl.service.history.NodeHistory;
+import io.raftkv.ctl.service.history.Outage;
 import io.raftkv.ctl.service.history.RecordedCorruption;
 import io.raftkv.ctl.service.history.RecordedProblem;
 import java.time.Duration;
@@ -12,10 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.NavigableSet;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -27,20 +25,6 @@ import java.util.stream.Collectors;
  * @param words the description
  */
 record ReportEvent(Instant time, String node, ReportEventKind kind, String words) {
-
-    /** The events that show whether a member is in service. */
-    private static final Set<String> STATE_EVENTS = Set.of(
-            HistoryEvent.STARTED,
-            HistoryEvent.STOPPED,
-            HistoryEvent.FAILED,
-            HistoryEvent.VANISHED,
-            HistoryEvent.FENCED,
-            HistoryEvent.FILES_GONE,
-            HistoryEvent.MEMBER_SILENT,
-            HistoryEvent.MEMBER_BACK);
-
-    private static final Set<String> HEALTHY_EVENTS =
-            Set.of(HistoryEvent.STARTED, HistoryEvent.MEMBER_BACK, HistoryEvent.PROBLEM_ENDED);
 
     /** A failover takes less time, even on a busy host. */
     private static final Duration OUTAGE_MIN = Duration.ofSeconds(15);
@@ -61,11 +45,11 @@ record ReportEvent(Instant time, String node, ReportEventKind kind, String words
                 .forEach(rebuild ->
                         all.add(new ReportEvent(rebuild.time(), rebuild.node(), kindOf(rebuild), rebuild.describe())));
         all.addAll(outages(histories, all));
-        Departure.of(histories).stream()
-                .filter(Departure::removed)
-                .flatMap(removal -> lossBefore(removal, histories).stream())
-                .distinct()
-                .forEach(all::add);
+        all.addAll(Incidents.of(histories, List.of()).outages().stream()
+                .filter(outage -> isUnexplainedSilence(outage, all))
+                .map(outage -> new ReportEvent(
+                        outage.since(), outage.node(), ReportEventKind.FAULT, outage.node() + " stopped responding"))
+                .toList());
         return all;
     }
 
@@ -112,29 +96,19 @@ record ReportEvent(Instant time, String node, ReportEventKind kind, String words
         return problem.disablesNode() ? ReportEventKind.FAULT : ReportEventKind.DEGRADED;
     }
 
-    /** Detects a member that died and was removed. A crash is recorded at the next start, which such a member never has. */
-    private static Optional<ReportEvent> lossBefore(Departure removal, List<NodeHistory> histories) {
-        NavigableMap<Instant, String> states = new TreeMap<>();
-        for (NodeHistory history : histories) {
-            history.events().stream()
-                    .filter(event ->
-                            STATE_EVENTS.contains(event.code()) || new RecordedProblem(event.details()).disablesNode())
-                    .filter(event ->
-                            event.details().getOrDefault("member", history.id()).equals(removal.node()))
-                    .forEach(event -> states.put(history.localTime(event), event.code()));
-        }
-        Optional<Instant> silentSince = Optional.empty();
-        for (Map.Entry<Instant, String> state :
-                states.headMap(removal.time(), false).descendingMap().entrySet()) {
-            if (!state.getValue().equals(HistoryEvent.MEMBER_SILENT)) {
-                return silentSince
-                        .filter(time -> HEALTHY_EVENTS.contains(state.getValue()))
-                        .map(time -> new ReportEvent(
-                                time, removal.node(), ReportEventKind.FAULT, removal.node() + " stopped responding"));
-            }
-            silentSince = Optional.of(state.getKey());
-        }
-        return Optional.empty();
+    /** Detects a freeze, a partition, and the crash of a member that has not started again, which only a leader records. */
+    private static boolean isUnexplainedSilence(Outage outage, List<ReportEvent> events) {
+        Instant until = outage.until() == null ? Instant.MAX : outage.until();
+        return outage.isSilenceOnly()
+                && outage.isNewFailure()
+                && !outage.wasNeverReached()
+                && (outage.departure().isPresent()
+                        || until.isAfter(outage.since().plus(OUTAGE_MIN)))
+                && events.stream()
+                        .noneMatch(event -> event.kind == ReportEventKind.FAULT
+                                && event.node.equals(outage.node())
+                                && event.time.isAfter(outage.since().minus(OUTAGE_MIN))
+                                && event.time.isBefore(until));
     }
 
     private static List<ReportEvent> of(NodeHistory nodeHistory) {

@@ -8,6 +8,8 @@ import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.service.audit.AuditRow;
 import io.raftkv.ctl.service.audit.CommandAuditEntry;
+import io.raftkv.ctl.service.history.LeadershipChange;
+import io.raftkv.ctl.service.history.Outage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

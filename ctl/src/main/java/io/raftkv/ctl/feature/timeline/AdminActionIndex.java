@@ -6,6 +6,8 @@ import io.raftkv.api.access.AuditSummary;
 import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.service.audit.AuditRow;
 import io.raftkv.ctl.service.audit.CommandAuditEntry;
+import io.raftkv.ctl.service.history.NodeEvent;
+import io.raftkv.ctl.service.history.Outage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -181,6 +183,13 @@ final class AdminActionIndex {
         if (request.action().equals(AuditRow.BACKUP_POSITION)) {
             return grouped && request.code() == null;
         }
+        // A package that waits for its turn to restart a node asks for the lease repeatedly.
+        if (grouped
+                && request.operator() == null
+                && request.action().equals(AdminAction.ACQUIRE_LEASE)
+                && ErrorCode.LEASE_HELD.name().equals(request.code())) {
+            return true;
+        }
         return !isDenied(request) && (grouped ? request.changesRecord("") : request.recordsProgress());
     }
 
@@ -193,9 +202,10 @@ final class AdminActionIndex {
         return TimelineEntry.at(
                 request.time(),
                 TimelineCategory.ACTION,
-                TimelineSeverity.WARNING,
+                TimelineSeverity.NOTICE,
                 null,
-                AdminAction.actor(request.entry()) + ": a node lacked the log for an incremental backup"
+                AdminAction.actor(request.entry())
+                        + ": a node lacked the log for an incremental backup, as a new member does"
                         + " ('raftkvctl backup status' shows whether the recovery window has a gap)");
     }
 
@@ -233,7 +243,10 @@ final class AdminActionIndex {
                 outage.since(),
                 action -> action.covers(outage.since())
                         && action.covers(outage.until())
-                        && outage.departure().map(action::covers).orElse(true)
+                        && outage.departure()
+                                .map(NodeEvent::time)
+                                .map(action::covers)
+                                .orElse(true)
                         && outage.operation().map(action::heldLeaseFor).orElse(true));
     }
 

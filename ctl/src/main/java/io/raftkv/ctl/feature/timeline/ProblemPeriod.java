@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.timeline;
 
 import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.ctl.service.history.NodeEvent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -100,7 +101,7 @@ record ProblemPeriod(Instant since, NodeEvent start, NodeEvent end) {
     TimelineEntry entry() {
         boolean beganEarlier =
                 start.problem().isAboutBackup() && start.problem().lag().isEmpty();
-        return new NodeEvent(since, start.node(), start.code(), start.details())
+        return new NodeEventFormatter(new NodeEvent(since, start.node(), start.code(), start.details()))
                 .entry()
                 .append(beganEarlier ? "; uploads had stopped before this time" : "")
                 .append(describeEnd())

@@ -8,11 +8,13 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.TimeRange;
 import io.raftkv.ctl.service.audit.MassChange;
 import io.raftkv.ctl.service.history.ClusterRebuild;
-import io.raftkv.ctl.service.history.Departure;
 import io.raftkv.ctl.service.history.FiredAlert;
+import io.raftkv.ctl.service.history.Incidents;
 import io.raftkv.ctl.service.history.LeaderlessPeriod;
-import io.raftkv.ctl.service.history.LostHistory;
+import io.raftkv.ctl.service.history.LeadershipChange;
+import io.raftkv.ctl.service.history.NodeEvent;
 import io.raftkv.ctl.service.history.NodeHistory;
+import io.raftkv.ctl.service.history.Outage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,7 +29,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Builds the chronological list of events in a time range, as a pure function of its {@link TimelineSources}. */
 final class TimelineBuilder {
@@ -64,25 +65,15 @@ final class TimelineBuilder {
     /** Returns the timeline with related and repeated events merged. */
     static List<TimelineEntry> grouped(TimelineSources sources, TimeRange timeRange) {
         List<NodeHistory> histories = sources.allHistories();
-        List<NodeEvent> events = Stream.concat(
-                        eventsWithInferredExits(sources).stream(),
-                        Departure.of(histories).stream().map(NodeEvent::of))
-                .sorted(Comparator.comparing(NodeEvent::time))
-                .toList();
+        Incidents incidents = Incidents.of(histories, inferredExits(sources));
+        List<NodeEvent> events = incidents.events();
         List<ProblemPeriod> problems = ProblemPeriod.of(events);
         AdminActionIndex adminActionIndex = new AdminActionIndex(sources, true);
-        List<LostHistory> lost = LostHistory.of(histories, Instant.MIN).stream()
-                .filter(history -> !history.eventsKept())
-                .toList();
-        List<LeadershipChange> changes = LeadershipChangeDetector.of(events).stream()
-                .flatMap(change -> change.splitAround(lost).stream())
-                .toList();
         List<TimelineEntry> entries = events.stream()
                 .filter(event -> !LIFECYCLE_EVENTS.contains(event.code()) && !event.isRemoval())
-                .map(NodeEvent::entry)
+                .map(event -> new NodeEventFormatter(event).entry())
                 .collect(Collectors.toCollection(ArrayList::new));
-        Set<String> members = histories.stream().map(NodeHistory::id).collect(Collectors.toSet());
-        List<Outage> outages = Outage.of(events, changes, members);
+        List<Outage> outages = incidents.outages();
         for (Outage outage : outages) {
             if (outage.isSilenceOnly()
                     && problems.stream()
@@ -93,17 +84,20 @@ final class TimelineBuilder {
                     .causeOf(outage)
                     .ifPresentOrElse(
                             action -> action.addEffect(outage),
-                            () -> entries.add(outage.entry(sources.down().contains(outage.node()))));
+                            () -> entries.add(new OutageFormatter(outage)
+                                    .entry(sources.down().contains(outage.node()))));
         }
         boolean allNodesReported =
                 sources.hours().stream().allMatch(history -> history.missing().isEmpty());
-        for (LeadershipChange change : changes) {
+        for (LeadershipChange change : incidents.changes()) {
             adminActionIndex
                     .causeOf(change.end() == null ? change.time() : change.end().time(), change.time(), outages)
                     .filter(action -> change.won() != null && change.isOrderly())
                     .ifPresentOrElse(
                             action -> action.addEffect(change),
-                            () -> entries.addAll(change.entries(allNodesReported && change.isComplete(lost))));
+                            () -> entries.addAll(
+                                    new LeadershipChangeFormatter(change.before(), change.end(), change.won())
+                                            .entries(allNodesReported && change.isComplete(incidents.lost()))));
         }
         problems.forEach(problem -> entries.add(problem.entry()));
         List<LeaderlessPeriod> leaderless = LeaderlessPeriod.of(histories);
@@ -125,8 +119,10 @@ final class TimelineBuilder {
     /** Returns the timeline with a separate entry for each event, command and request. */
     static List<TimelineEntry> ungrouped(TimelineSources sources, TimeRange timeRange) {
         List<TimelineEntry> entries = new ArrayList<>(new AdminActionIndex(sources, false).entries());
-        eventsWithInferredExits(sources)
-                .forEach(event -> entries.add(event.entry().append(event.timeCaveat())));
+        Incidents.of(sources.allHistories(), inferredExits(sources)).events().stream()
+                .filter(event -> !event.is(NodeEvent.DEPARTED))
+                .map(NodeEventFormatter::new)
+                .forEach(formatter -> entries.add(formatter.entry().append(formatter.timeCaveat())));
         ClusterRebuild.of(sources.allHistories()).forEach(rebuild -> entries.add(entry(rebuild)));
         return withFailuresAfterCauses(complete(entries, sources, timeRange, false));
     }
@@ -207,15 +203,13 @@ final class TimelineBuilder {
     }
 
     /**
-     * Returns the events, plus exits inferred from each node's last sample. A killed node does not record its exit
+     * Returns the exits that are inferred from each node's last sample. A killed node does not record its exit
      * until its next start.
      */
-    private static List<NodeEvent> eventsWithInferredExits(TimelineSources sources) {
-        List<NodeEvent> events = new ArrayList<>(NodeEvent.of(sources.allHistories()));
-        // ClusterRebuild interprets these events.
-        events.removeIf(event -> event.is(HistoryEvent.RESTORED) || event.is(HistoryEvent.QUORUM_RECOVERED));
+    private static List<NodeEvent> inferredExits(TimelineSources sources) {
+        List<NodeEvent> exits = new ArrayList<>();
         Map<String, NodeEvent> latest = new HashMap<>();
-        events.stream()
+        NodeEvent.of(sources.allHistories()).stream()
                 .filter(event ->
                         event.is(HistoryEvent.STARTED) || event.is(HistoryEvent.NOT_STARTED) || event.endsProcess())
                 .forEach(event -> latest.put(event.node(), event));
@@ -230,12 +224,11 @@ final class TimelineBuilder {
                         .minus(history.clockAhead());
                 Instant end = last.map(NodeEvent::time).filter(alive::isBefore).orElse(alive);
                 if (end.plus(MAX_SAMPLE_AGE).isBefore(sources.now())) {
-                    events.add(new NodeEvent(end, history.id(), HistoryEvent.VANISHED, Map.of()));
+                    exits.add(NodeEvent.inferredExit(end, history.id()));
                 }
             }
         }
-        events.sort(Comparator.comparing(NodeEvent::time));
-        return events;
+        return exits;
     }
 
     private static TimelineEntry entry(ClusterRebuild rebuild) {

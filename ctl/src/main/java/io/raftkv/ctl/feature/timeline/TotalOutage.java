@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.timeline;
 
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.ctl.service.history.ClusterRebuild;
+import io.raftkv.ctl.service.history.NodeEvent;
 import io.raftkv.ctl.service.history.NodeHistory;
 import java.time.Instant;
 import java.util.ArrayList;

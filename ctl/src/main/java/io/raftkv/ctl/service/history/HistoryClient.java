@@ -46,6 +46,10 @@ public final class HistoryClient {
     }
 
     public NodeHistory fetch(NodeStatus node, NodeHistoryQuery nodeHistoryQuery) {
+        return read(node, nodeHistoryQuery).withoutLeadershipOfOtherClusters(status.clusterId());
+    }
+
+    private NodeHistory read(NodeStatus node, NodeHistoryQuery nodeHistoryQuery) {
         try {
             if (node.isUp() && node.http() != null) {
                 return fetchFromAgent(node, nodeHistoryQuery);

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +29,9 @@ public record NodeHistory(
         Optional<String> missing) {
     /** The reason reported for agents of version 1.0 or 1.1. */
     public static final String TOO_OLD = "node history requires version 1.2 or later";
+
+    private static final Set<String> LEADERSHIP_EVENTS = Set.of(
+            HistoryEvent.LEADER_WON, HistoryEvent.LEADER_LOST, HistoryEvent.NO_LEADER, HistoryEvent.LEADER_FOUND);
 
     public NodeHistory {
         samples = List.copyOf(samples);
@@ -88,6 +92,28 @@ public record NodeHistory(
             }
         }
         return kept;
+    }
+
+    /**
+     * Returns a copy without the elections of processes that belonged to another cluster, such as the standalone node on a
+     * reinstalled host.
+     *
+     * @param clusterId {@code null} if unknown
+     */
+    public NodeHistory withoutLeadershipOfOtherClusters(String clusterId) {
+        String ownKey = HistoryEvent.memberKey(clusterId, id);
+        List<HistoryEvent> kept = new ArrayList<>();
+        boolean foreign = false;
+        for (HistoryEvent event : events) {
+            if (event.code().equals(HistoryEvent.STARTED)) {
+                foreign = clusterId != null
+                        && !event.details().getOrDefault("member_key", ownKey).equals(ownKey);
+            }
+            if (!foreign || !LEADERSHIP_EVENTS.contains(event.code())) {
+                kept.add(event);
+            }
+        }
+        return new NodeHistory(id, samples, kept, oldest, clockAhead, missing);
     }
 
     /** Returns an event's time on this machine's clock. */

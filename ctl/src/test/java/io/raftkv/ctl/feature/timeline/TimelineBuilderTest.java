@@ -172,7 +172,7 @@ final class TimelineBuilderTest {
 
         assertThat(TimelineFixture.lines(
                         TimelineBuilder.grouped(timelineFixture.sources(), new TimeRange(at("02:00"), at("03:00")))))
-                .containsExactly("01:00:20- node3 died (killed or crashed); it has not recovered");
+                .containsExactly("01:00:20- node3 stopped responding; it has not recovered");
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.raftkv.ctl.feature.timeline;
+package io.raftkv.ctl.service.history;
 
 import io.raftkv.api.history.HistoryEvent;
 import java.util.ArrayList;

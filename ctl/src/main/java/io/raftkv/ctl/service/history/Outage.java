@@ -1,7 +1,6 @@
-package io.raftkv.ctl.feature.timeline;
+package io.raftkv.ctl.service.history;
 
 import io.raftkv.api.history.HistoryEvent;
-import io.raftkv.ctl.service.history.ClusterRebuild;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,12 +12,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A period during which a node was down or unreachable, reconstructed from the node's own events and the leaders'
  * events.
  */
-final class Outage {
+public final class Outage {
     /**
      * The longest delay between a node's last record and its detection as down. The record can be up to a minute old,
      * and a leader needs a few seconds to detect the failure.
@@ -58,7 +58,7 @@ final class Outage {
     }
 
     /** Reconstructs the outages from the events. A start without a known preceding exit is an outage of zero length. */
-    static List<Outage> of(List<NodeEvent> events, List<LeadershipChange> changes, Set<String> members) {
+    public static List<Outage> of(List<NodeEvent> events, List<LeadershipChange> changes, Set<String> members) {
         OutageTracker outageTracker = new OutageTracker(members);
         events.forEach(outageTracker::accept);
         outageTracker.advanceTo(Instant.MAX);
@@ -92,54 +92,77 @@ final class Outage {
         return Duration.between(earlier, later).compareTo(limit) <= 0;
     }
 
-    String node() {
+    public String node() {
         return node;
     }
 
-    Instant since() {
+    public Instant since() {
         return since;
     }
 
     /** Returns the end of the outage, or {@code null} if it is ongoing. */
-    Instant until() {
+    public Instant until() {
         return until;
     }
 
     /** Returns whether the outage has ended and involved no known failure. */
-    boolean isGraceful() {
+    public boolean isGraceful() {
         return until != null && failedStart == null && (end == null ? start != null : end.is(HistoryEvent.STOPPED));
     }
 
     /** Returns whether a working node crashed or became unreachable, and was not stopped on request. */
-    boolean isNewFailure() {
+    public boolean isNewFailure() {
         return !followsSilence && (end != null ? !end.is(HistoryEvent.STOPPED) : silence != null && start == null);
     }
 
     /** Returns whether this outage began during a period, or so shortly before it that it can be the cause. */
-    boolean beganAround(Instant periodStart, Instant periodEnd) {
+    public boolean beganAround(Instant periodStart, Instant periodEnd) {
         return isWithin(since, periodStart, MAX_DETECTION_DELAY) && isWithin(periodEnd, since, SHUTDOWN_TIME);
     }
 
     /** Returns the operation that held the lease when the node was stopped. Agents before version 1.3 do not record it. */
-    Optional<String> operation() {
+    public Optional<String> operation() {
         return Optional.ofNullable(end).flatMap(event -> event.detail("operation"));
     }
 
-    /** Returns when the node left the cluster, if it did so before it started again. */
-    Optional<Instant> departure() {
-        return Optional.ofNullable(departure).map(NodeEvent::time);
+    /** Returns the node's departure from the cluster, if it left before it started again. */
+    public Optional<NodeEvent> departure() {
+        return Optional.ofNullable(departure);
     }
 
-    boolean hasStarted() {
+    public boolean hasStarted() {
         return start != null;
     }
 
     /** Returns whether the only evidence is that a leader got no response. */
-    boolean isSilenceOnly() {
+    public boolean isSilenceOnly() {
         return silence != null && end == null && failedStart == null;
     }
 
-    boolean wasRunning() {
+    /** Returns the event that describes the outage best, or empty if only a start was recorded. */
+    public Optional<NodeEvent> cause() {
+        return Stream.of(end, silence, failedStart).filter(Objects::nonNull).findFirst();
+    }
+
+    /** Returns the last start that failed during the outage. */
+    public Optional<NodeEvent> failedStart() {
+        return Optional.ofNullable(failedStart);
+    }
+
+    /** Returns whether the outage's start is the time of its {@link #cause}, and not that of a leader's observation. */
+    public boolean isDatedByCause() {
+        return silence == null || since.equals(cause().orElseThrow().time());
+    }
+
+    public boolean wasNeverReached() {
+        return neverReached;
+    }
+
+    public boolean endedByExit() {
+        return endedByExit;
+    }
+
+    public boolean wasRunning() {
         return end != null || silence != null;
     }
 
@@ -147,7 +170,7 @@ final class Outage {
      * Describes what changed at startup, as a phrase to follow "started". Includes the version even if the previous
      * version is unknown.
      */
-    String describeStart() {
+    public String describeStart() {
         if (start == null) {
             return "";
         }
@@ -176,61 +199,6 @@ final class Outage {
 
     private Optional<String> previousDetail(String detail) {
         return Optional.ofNullable(previousStart).flatMap(event -> event.detail(detail));
-    }
-
-    /**
-     * Returns the timeline entry.
-     *
-     * @param down whether the node is a member that is currently down
-     */
-    TimelineEntry entry(boolean down) {
-        NodeEvent cause = end != null ? end : silence != null ? silence : failedStart;
-        if (cause == null) {
-            return TimelineEntry.at(since, TimelineCategory.NODE, TimelineSeverity.NOTICE, node, node + " started")
-                    .append(describeStart());
-        }
-        TimelineEntry causeEntry = cause.entry();
-        TimelineEntry entry = cause.is(HistoryEvent.MEMBER_SILENT)
-                ? TimelineEntry.at(
-                        since,
-                        TimelineCategory.NODE,
-                        TimelineSeverity.FAILURE,
-                        node,
-                        node + (neverReached ? " did not respond to the leader" : " stopped responding to the leader"))
-                : TimelineEntry.at(
-                                since,
-                                TimelineCategory.NODE,
-                                failedStart == null ? causeEntry.weight() : TimelineSeverity.FAILURE,
-                                node,
-                                causeEntry.gist())
-                        .withText(causeEntry.text());
-        if (silence == null || since.equals(cause.time())) {
-            entry = entry.append(cause.timeCaveat());
-        }
-        if (failedStart != null && !cause.is(HistoryEvent.NOT_STARTED)) {
-            entry = entry.append("; " + failedStart.entry().text());
-        }
-        if (departure != null && departure.time().isBefore(since)) {
-            return entry.append("; it had already been removed");
-        }
-        if (departure != null) {
-            return entry.append(
-                            departure.isRemoval()
-                                    ? "; it was removed from the cluster"
-                                    : "; the cluster was recovered without its data")
-                    .withEnd(until);
-        }
-        if (until == null && !down) {
-            // The node was removed, or only an older agent saw it recover.
-            return entry.append("; no recovery was recorded");
-        }
-        if (endedByExit) {
-            return entry.append(" while it was running").withEnd(until);
-        }
-        String recovery = until == null
-                ? "; it has not recovered"
-                : start == null ? "; it responded again" : "; it started again";
-        return entry.append(recovery + describeStart()).withEnd(until);
     }
 
     /** Tracks open outages while processing events in order. */

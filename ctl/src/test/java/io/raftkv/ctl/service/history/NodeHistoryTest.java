@@ -1,0 +1,37 @@
+package io.raftkv.ctl.service.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.history.HistoryEvent;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class NodeHistoryTest {
+    @Test
+    void shouldIgnoreTheElectionOfAReinstalledStandaloneNode() {
+        HistoryEvent own = HistoryEvent.of(Instant.ofEpochSecond(2), HistoryEvent.LEADER_WON);
+        NodeHistory history = NodeHistory.of(
+                "node1",
+                List.of(),
+                List.of(
+                        start(1, "prod"),
+                        own,
+                        start(3, "standalone"),
+                        HistoryEvent.of(Instant.ofEpochSecond(4), HistoryEvent.LEADER_WON)));
+
+        assertThat(Incidents.of(List.of(history.withoutLeadershipOfOtherClusters("prod")), List.of())
+                        .changes())
+                .extracting(LeadershipChange::time)
+                .containsExactly(own.time());
+        assertThat(history.withoutLeadershipOfOtherClusters(null)).isEqualTo(history);
+    }
+
+    private static HistoryEvent start(long second, String cluster) {
+        return HistoryEvent.of(
+                Instant.ofEpochSecond(second),
+                HistoryEvent.STARTED,
+                "member_key",
+                HistoryEvent.memberKey(cluster, "node1"));
+    }
+}
