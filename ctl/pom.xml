@@ -74,6 +74,19 @@
       <artifactId>ssooidc</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- The model of the diagnosis starts its nodes through the agent's start rules. -->
+    <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raftkv-agent</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Shared test fixtures, which start agents as separate processes and need no server libraries. -->
     <dependency>
       <groupId>io.raftkv</groupId>

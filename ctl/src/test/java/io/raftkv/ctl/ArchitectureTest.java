@@ -5,12 +5,15 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaConstructorCall;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.raftkv.ctl.base.cluster.NodeStarter;
+import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.journal.OperationKind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -117,6 +120,19 @@ final class ArchitectureTest {
                 .doNotHaveFullyQualifiedName("io.raftkv.ctl.RaftkvCtl")
                 .should()
                 .callMethod(System.class, "exit", int.class)
+                .check(CLASSES);
+    }
+
+    @Test
+    void shouldStartNodesOnlyInNodeStarter() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(NodeStarter.class)
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "starts a service",
+                        access -> access.getName().equals("start")
+                                && access.getTargetOwner().isAssignableTo(HostService.class)))
                 .check(CLASSES);
     }
 }

@@ -17,12 +17,12 @@ import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.JoinWatcher;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeProgress;
+import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostService;
-import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.config.JoinAddressEditor;
 import io.raftkv.util.DaemonThreads;
@@ -92,9 +92,7 @@ final class LiveCluster implements Cluster {
 
     @Override
     public void startAndJoin(ManagedNode node, List<String> members, Consumer<String> listener) {
-        if (node.service().isFreshInstallation()) {
-            throw new ReinstalledMemberException(node.id());
-        }
+        NodeStarter.requireConfigured(node); // before the configuration is edited
         LiveNode live = (LiveNode) node;
         HostService service = live.service();
         boolean edited = new JoinAddressEditor(invocation.hosts(), live.entry()).pointAt(members);
@@ -103,7 +101,7 @@ final class LiveCluster implements Cluster {
         }
         try (AgentClient agent = live.freshClient()) {
             new JoinWatcher(live.id(), timeouts(), agent.withTimeout(PROBE_TIMEOUT)::health)
-                    .await(() -> service.start(timeouts().start()), listener);
+                    .await(() -> NodeStarter.join(node, timeouts().start()), listener);
         }
     }
 

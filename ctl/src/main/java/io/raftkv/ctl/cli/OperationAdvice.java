@@ -1,5 +1,11 @@
 package io.raftkv.ctl.cli;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.ABANDON;
+import static io.raftkv.ctl.base.remedy.ActionKind.ABORT;
+import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
+import static io.raftkv.ctl.base.remedy.ActionKind.REPEAT;
+import static io.raftkv.ctl.base.remedy.ActionKind.RESUME;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -11,7 +17,10 @@ import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.OutdatedOperationException;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.remedy.Remedy;
+import io.raftkv.ctl.service.diagnosis.UnfinishedOperation;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -19,26 +28,10 @@ import java.util.stream.Stream;
 
 /** Decides how an unfinished operation can continue, for errors and for {@code doctor}. */
 public record OperationAdvice(Invocation invocation) {
-    /** @param unreachable the nodes whose hosts do not respond */
-    String remedy(KnownOperation known, List<String> unreachable) {
-        return withoutHosts(known, unreachable).orElseGet(() -> nextStep(known));
-    }
-
-    /** Returns the advice for an operation that cannot continue without some of these hosts. */
-    private Optional<String> withoutHosts(KnownOperation known, List<String> unreachable) {
-        if (unreachable.isEmpty()) {
-            return Optional.empty();
-        }
-        String lost = String.join(", ", unreachable) + (unreachable.size() == 1 ? " is" : " are");
-        return askKind(known, kind -> kind.remedyWithout(known.operation(), unreachable))
-                .map(remedy -> "if " + lost + " permanently lost: " + remedy
-                        + "; otherwise, bring the host back, and then: " + nextStep(known));
-    }
-
     /** Returns the next step for an interrupted operation, if all hosts are reachable. */
-    public String nextStep(KnownOperation known) {
+    public Remedy nextStep(KnownOperation known) {
         Operation operation = known.operation();
-        String next = "raftkvctl op " + (operation.aborting() ? "abort " : "resume ") + known.id();
+        Remedy next = (operation.aborting() ? ABORT : RESUME).on(known.id());
         if (known.local()) {
             return isSuperseded(operation) ? abandon(operation) : next;
         }
@@ -51,8 +44,19 @@ public record OperationAdvice(Invocation invocation) {
                 .orElseGet(() -> abandon(operation));
     }
 
+    /** Returns the way past the operation if these nodes are lost, or empty if the operation does not need them. */
+    Optional<Remedy> without(KnownOperation known, List<String> lost) {
+        return lost.isEmpty() ? Optional.empty() : askKind(known, kind -> kind.remedyWithout(known.operation(), lost));
+    }
+
+    /** Returns the advice for an operation that cannot continue without some of these hosts. */
+    private Optional<Remedy> withoutHosts(KnownOperation known, List<String> unreachable) {
+        return without(known, unreachable)
+                .map(remedy -> UnfinishedOperation.afterReturnOf(unreachable, nextStep(known), remedy));
+    }
+
     /** Returns empty if the kind is unknown, or if a shared record has parameters that the kind cannot interpret. */
-    private Optional<String> askKind(KnownOperation known, Function<OperationKind, Optional<String>> question) {
+    private Optional<Remedy> askKind(KnownOperation known, Function<OperationKind, Optional<Remedy>> question) {
         try {
             return invocation.findKind(known.operation()).flatMap(question);
         } catch (RuntimeException e) {
@@ -80,9 +84,9 @@ public record OperationAdvice(Invocation invocation) {
         return current != null && current > began;
     }
 
-    static String abandon(Operation operation) {
-        return "raftkvctl op abort --as-it-stands " + operation.id()
-                + ", then run the operation's command again if it is still needed";
+    static Remedy abandon(Operation operation) {
+        return ABANDON.on(operation.id())
+                .then(REPEAT.instruct("run the operation's command again if it is still needed"));
     }
 
     /** Returns the error for a command that an unfinished operation prevents. */
@@ -100,7 +104,8 @@ public record OperationAdvice(Invocation invocation) {
                 ExitCode.REFUSED,
                 description + " was interrupted and is not finished; nothing was changed",
                 withoutHosts(other, unreachableHosts(other))
-                        .orElseGet(() -> nextStep(other)
+                        .map(Remedy::text)
+                        .orElseGet(() -> nextStep(other).text()
                                 + (reversible
                                         ? ", or raftkvctl op abort " + other.id()
                                                 + "; if both fail: raftkvctl runbook show interrupted"
@@ -119,20 +124,24 @@ public record OperationAdvice(Invocation invocation) {
             return Optional.empty();
         }
         KnownOperation own = new KnownOperation(operation, operation.state(false), true);
-        Optional<String> remedy = known instanceof ReinstalledMemberException reinstalled
-                ? Optional.of(afterReinstallation(own, reinstalled.node()))
-                : withoutHosts(own, unreachableHosts(own));
-        return remedy.map(advice -> new LostHostException(known, advice));
+        Optional<Remedy> remedy;
+        if (known instanceof OutdatedOperationException outdated) {
+            remedy = Optional.of(ABANDON.on(own.id()).then(outdated.next()));
+        } else if (known instanceof ReinstalledMemberException reinstalled) {
+            remedy = Optional.of(afterReinstallation(own, reinstalled.node()));
+        } else {
+            remedy = withoutHosts(own, unreachableHosts(own));
+        }
+        return remedy.map(advice -> new LostHostException(known, advice.text()));
     }
 
     /** Treats a reinstalled host as permanently lost, because the operation does not configure it again. */
-    private String afterReinstallation(KnownOperation known, String node) {
-        String abandon = "raftkvctl op abort --as-it-stands " + known.id() + ", then ";
+    private Remedy afterReinstallation(KnownOperation known, String node) {
+        Remedy abandon = ABANDON.on(known.id());
         if (invocation.context().nodes().stream().allMatch(entry -> entry.id().equals(node))) {
-            return abandon + ReinstalledMemberException.SOLE_NODE_REMEDY;
+            return abandon.then(REPAIR_HOST.instruct(ReinstalledMemberException.SOLE_NODE_REMEDY));
         }
-        return askKind(known, kind -> kind.remedyWithout(known.operation(), List.of(node)))
-                .orElse(abandon + "raftkvctl doctor");
+        return without(known, List.of(node)).orElse(abandon.then(Remedy.DOCTOR));
     }
 
     private List<String> unreachableHosts(KnownOperation known) {
@@ -142,7 +151,7 @@ public record OperationAdvice(Invocation invocation) {
     }
 
     /** Connects to the hosts that this user's operation is adding. The hosts in a shared record are never contacted. */
-    List<String> unreachableNewHosts(KnownOperation known) {
+    public List<String> unreachableNewHosts(KnownOperation known) {
         return invocation.findKind(known.operation()).filter(kind -> known.local()).stream()
                 .flatMap(kind -> kind.newHosts(known.operation()).stream())
                 .filter(this::isUnreachable)

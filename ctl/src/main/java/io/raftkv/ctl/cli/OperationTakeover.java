@@ -20,6 +20,7 @@ import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.remedy.Remedy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -80,7 +81,7 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
                                     ? "the cluster has been restored or recovered"
                                     : "many other operations have run")
                             + " since it began; nothing was changed",
-                    OperationAdvice.abandon(operation));
+                    OperationAdvice.abandon(operation).text());
         }
     }
 
@@ -233,7 +234,7 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
                         "operation " + recorded.id() + " (" + recorded.begun().title()
                                 + ") can be resumed or rolled back only by "
                                 + recorded.begun().operator().describe(),
-                        OperationAdvice.abandon(recorded)));
+                        OperationAdvice.abandon(recorded).text()));
     }
 
     private CtlException conflict(Operation recorded) {
@@ -275,13 +276,13 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
                     "no reachable host in the inventory has the record");
         }
         try {
-            Optional<String> missing = adoption.missingInput(recorded);
+            Optional<Remedy> missing = adoption.missingInput(recorded);
             if (missing.isPresent()) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "operation " + recorded.id() + " (" + recorded.begun().title()
                                 + ") was started on another machine, so you have to name its inputs yourself; nothing was changed",
-                        recorded.aborting() ? OperationAdvice.abandon(recorded) : missing.get());
+                        (recorded.aborting() ? OperationAdvice.abandon(recorded) : missing.get()).text());
             }
             return recorded.adoptedAs(
                     kind.rebuild(recorded.withParameters(adoption.parameters(recorded))),

@@ -70,6 +70,40 @@ final class LabStartGuardIT {
         }
     }
 
+    /** The package's own check needs a cluster that calls the node. Otherwise, doctor has to find the empty store. */
+    @Test
+    @Tag("release-hosts")
+    void shouldNotLeaveAnEmptyStoreOnAMembersAddress() throws Exception {
+        try (Lab lab = Lab.up(3, LabOption.DEBIAN_13)) {
+            operator = LabOperator.account(lab, directory, "alice");
+            run("cluster create node1 node2 node3 --name prod --access secured --yes --package "
+                    + Lab.built("raftkv-agent_*_amd64.deb"));
+            run("kv put kept 1");
+            reinstall(lab, "node3");
+
+            assertThat(lab.run("exec", "node3", "systemctl enable --now raftkv").status())
+                    .isNotZero();
+            assertThat(operator.end(ExitCode.UNHEALTHY, "doctor"))
+                    .containsSubsequence(
+                            "FAIL NOT_CONFIGURED node3", "systemctl disable --now", "raftkvctl remove node3");
+
+            lab.require("exec", "node1", "systemctl stop raftkv");
+            lab.require("exec", "node2", "systemctl stop raftkv");
+            lab.require("exec", "node3", "systemctl restart raftkv");
+            assertThat(operator.end(ExitCode.UNHEALTHY, "doctor", "-o", "name")).startsWith("STANDALONE_NODE");
+
+            lab.require("exec", "node3", "systemctl disable --now raftkv");
+            operator.end(ExitCode.UNHEALTHY, "doctor", "--fix", "--yes");
+            run("wait --for=leader");
+            assertThat(lab.run("exec", "node3", "systemctl is-active raftkv").output())
+                    .contains("inactive");
+            run("remove node3 --yes");
+            run("replace node3 --yes");
+            run("wait --for=healthy");
+            assertThat(operator.keys()).containsExactly("kept");
+        }
+    }
+
     @Test
     @Tag("weekly-hosts")
     void shouldRecoverASoleNodeThatWasReinstalledDuringARestart() throws Exception {

@@ -45,6 +45,7 @@ public final class FakeHosts {
         Files.createDirectories(home.resolve("bin"));
         hosts.program("ssh", SSH);
         hosts.program("bin/systemctl", SYSTEMCTL);
+        hosts.program("bin/journalctl", "#!/bin/sh\n");
         return hosts;
     }
 

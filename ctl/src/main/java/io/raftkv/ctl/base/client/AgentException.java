@@ -4,6 +4,7 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.RequestEffect;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.remedy.Remedy;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -33,7 +34,7 @@ public final class AgentException extends CtlException {
                 ExitCode.of(errorCode),
                 advice.map(match -> match.group(1)).orElse(message),
                 advice.map(AgentException::prefixRemedy)
-                        .or(() -> RejoinAdvice.in(String.valueOf(message)))
+                        .or(() -> RejoinAdvice.in(String.valueOf(message)).map(Remedy::text))
                         .orElse(remedyFor(errorCode)));
         this.errorCode = errorCode;
     }
@@ -97,7 +98,7 @@ public final class AgentException extends CtlException {
             case LEASE_HELD -> "raftkvctl lease show; once that operation has ended, retry this one";
             case LEASE_LOST -> "another operation acquired the lease; check what it changed before you continue";
             case OUTCOME_UNKNOWN -> "the change may have been applied; check before you retry";
-            case SUPERSEDED -> RejoinAdvice.of("ID");
+            case SUPERSEDED -> RejoinAdvice.of("ID").text();
             case UNKNOWN_PATH -> "this agent does not support the request; compare the versions: raftkvctl version";
             case BAD_REQUEST,
                     KEY_NOT_FOUND,

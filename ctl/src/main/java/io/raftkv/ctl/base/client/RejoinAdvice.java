@@ -1,9 +1,11 @@
 package io.raftkv.ctl.base.client;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
+
 import io.raftkv.api.HealthProblem;
+import io.raftkv.ctl.base.remedy.Remedy;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * Explains how a fenced node can rejoin the cluster. The remedy is the same whether the node was superseded, removed or
@@ -17,14 +19,11 @@ public final class RejoinAdvice {
             HealthProblem.REPLACED,
             HealthProblem.FILES_DELETED);
 
-    private static final Pattern AGENT_REMEDY =
-            Pattern.compile("Remedy: (?:to add it back, )?run raftkvctl replace (\\w[\\w.-]*):");
-
     private RejoinAdvice() {}
 
     /** Returns the remedy for the node that a fenced agent's error message names, or empty for any other message. */
-    public static Optional<String> in(String message) {
-        return AGENT_REMEDY.matcher(message).results().findFirst().map(match -> of(match.group(1)));
+    public static Optional<Remedy> in(String message) {
+        return LegacyMessageParser.fencedNode(message).map(RejoinAdvice::of);
     }
 
     /**
@@ -32,9 +31,10 @@ public final class RejoinAdvice {
      *
      * @param id the node ID, or the placeholder {@code ID}
      */
-    public static String of(String id) {
-        return "to add " + (id.equals("ID") ? "the node" : id) + " back to the cluster: raftkvctl replace " + id
-                + "; its existing files are kept (see the replace runbook)";
+    public static Remedy of(String id) {
+        return REBUILD.on(id)
+                .labeled("to add " + (id.equals("ID") ? "the node" : id) + " back to the cluster")
+                .or("its existing files are kept (see the replace runbook)");
     }
 
     /** Returns whether the node is permanently fenced, so that waiting for it is pointless. */

@@ -290,7 +290,7 @@ public final class RequestSender {
             return new NoResponseException(endpoint);
         }
         if (error.isPresent()) {
-            return LegacyHealthParser.translateError(
+            return LegacyMessageParser.translateError(
                     endpoint,
                     codeOf(error.get().code(), codeOf(status)),
                     error.get().error());

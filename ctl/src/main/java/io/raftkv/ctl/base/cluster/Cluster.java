@@ -33,7 +33,7 @@ public interface Cluster {
      * @param listener receives the reason that the node has not joined yet
      */
     default void startAndJoin(ManagedNode node, List<String> members, Consumer<String> listener) {
-        node.service().start(timeouts().start());
+        NodeStarter.join(node, timeouts().start());
     }
 
     /** Removes a node, whether or not it is running. If it is the leader, leadership is transferred first. */

@@ -5,6 +5,7 @@ import io.raftkv.api.cluster.NodesResponse;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.api.node.StatsResponse;
 import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -107,6 +108,20 @@ public final class ClusterProbe {
         return publish(suggestsSlowLink(second) && atMost.compareTo(brief) > 0 ? retry(second, atMost) : second);
     }
 
+    /** Like {@link #collectWithRetry}, but reports every node that has not responded by the deadline as timed out. */
+    public ClusterStatus collectBy(Deadline deadline) {
+        ClusterStatus first = probeCluster(deadline);
+        boolean retries = (suggestsSlowLink(first) || first.nodes().stream().anyMatch(NodeStatus::isHung))
+                && deadline.remaining().compareTo(perNode) > 0;
+        return publish(
+                retries
+                        ? withTimeout(atMost(
+                                        atMost,
+                                        Duration.ofSeconds(deadline.remaining().toSeconds())))
+                                .probeCluster(deadline)
+                        : first);
+    }
+
     private static boolean suggestsSlowLink(ClusterStatus status) {
         return hasOnlyTimeouts(status)
                 || status.nodes().stream().anyMatch(node -> node.hasTimedOut() && node.answersLeader());
@@ -139,14 +154,19 @@ public final class ClusterProbe {
     }
 
     private ClusterStatus probeCluster() {
+        return probeCluster(Deadline.in(Duration.ofDays(1)));
+    }
+
+    private ClusterStatus probeCluster(Deadline deadline) {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS_MAX, DaemonThreads.factory("survey"));
         try {
             Map<String, NodeProbeResult> probes = new LinkedHashMap<>();
-            probeAll(threads, knownEndpoints(), probes);
-            probeAll(threads, endpointsOfOtherMembers(probes), probes);
+            probeAll(threads, knownEndpoints(), probes, deadline);
+            probeAll(threads, endpointsOfOtherMembers(probes), probes, deadline);
             probes.forEach((endpoint, probe) -> probe.nodeId().ifPresent(id -> addresses.responded(id, endpoint)));
             ClusterStatus status = new ClusterStatusAssembler(context, List.copyOf(probes.values()))
-                    .collect(client.withTimeout(perNode));
+                    .collect(endpoint ->
+                            new HostRecordClient(client.withTimeout(perNode).at(endpoint)).removals());
             client.deprioritize(unusableEndpoints(probes.values(), status));
             return status;
         } finally {
@@ -183,7 +203,7 @@ public final class ClusterProbe {
         probes.values().forEach(probe -> probe.nodeId().ifPresent(respondedIds::add));
         Set<String> others = new LinkedHashSet<>();
         for (NodeProbeResult probe : probes.values()) {
-            for (NodeView member : probe.nodes().map(NodesResponse::nodes).orElse(List.of())) {
+            for (NodeView member : probe.members()) {
                 if (member.http() != null && !member.http().isBlank() && !respondedIds.contains(member.id())) {
                     others.add(Endpoint.parse(member.http()).toString());
                 }
@@ -193,21 +213,26 @@ public final class ClusterProbe {
         return others;
     }
 
-    private void probeAll(ExecutorService threads, Set<String> endpoints, Map<String, NodeProbeResult> probes) {
+    private void probeAll(
+            ExecutorService threads, Set<String> endpoints, Map<String, NodeProbeResult> probes, Deadline deadline) {
         List<String> order = List.copyOf(endpoints);
         List<Future<NodeProbeResult>> responses = new ArrayList<>();
         for (String endpoint : order) {
             responses.add(threads.submit(() -> probe(endpoint)));
         }
         for (int i = 0; i < order.size(); i++) {
-            probes.put(order.get(i), await(order.get(i), responses.get(i)));
+            probes.put(order.get(i), await(order.get(i), responses.get(i), deadline));
         }
     }
 
-    private NodeProbeResult await(String endpoint, Future<NodeProbeResult> response) {
+    private NodeProbeResult await(String endpoint, Future<NodeProbeResult> response, Deadline deadline) {
         try {
             return response.get(
-                    REQUESTS_PER_PROBE * client.withTimeout(perNode).timeout().toMillis(), TimeUnit.MILLISECONDS);
+                    atMost(
+                                    deadline.remaining(),
+                                    client.withTimeout(perNode).timeout().multipliedBy(REQUESTS_PER_PROBE))
+                            .toMillis(),
+                    TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             return timedOut(endpoint, null);
         } catch (ExecutionException e) {

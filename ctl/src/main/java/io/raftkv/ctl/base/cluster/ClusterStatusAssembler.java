@@ -2,14 +2,15 @@ package io.raftkv.ctl.base.cluster;
 
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
+import io.raftkv.api.cluster.ClusterRecord;
 import io.raftkv.api.cluster.NodeView;
 import io.raftkv.api.cluster.NodesResponse;
 import io.raftkv.api.node.DiskStats;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.api.node.StatsResponse;
-import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.ClusterTag;
-import io.raftkv.ctl.base.client.LegacyHealthParser;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -22,7 +23,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Merges the responses of all nodes into a cluster status. */
 final class ClusterStatusAssembler {
@@ -30,18 +34,20 @@ final class ClusterStatusAssembler {
     private final List<NodeProbeResult> probes;
     private final Map<String, NodeProbeResult> byNode = new HashMap<>();
     private final Optional<NodeProbeResult> authoritativeProbe;
+    private final Optional<List<NodeView>> loggedMembers;
 
     ClusterStatusAssembler(Context context, List<NodeProbeResult> probes) {
         this.context = context;
         this.probes = probes;
         for (NodeProbeResult probe : probes) {
-            probe.nodeId().ifPresent(id -> byNode.put(id, probe));
+            probe.nodeId().filter(id -> !isImpostor(probe)).ifPresent(id -> byNode.put(id, probe));
         }
         authoritativeProbe = authoritativeProbe();
+        loggedMembers = loggedMembers();
     }
 
-    /** @param client reads the removal records if the context lists nonmembers */
-    ClusterStatus collect(AgentClient client) {
+    /** @param removals reads the removal records from an endpoint if the context lists nonmembers */
+    ClusterStatus collect(Function<String, Map<String, ClusterRecord<HostRecord>>> removals) {
         Optional<StatsResponse> leaderStats = authoritativeProbe.flatMap(NodeProbeResult::stats);
         String leader = leaderStats
                 .map(stats -> stats.raft().leader())
@@ -51,8 +57,9 @@ final class ClusterStatusAssembler {
                 .flatMap(NodeProbeResult::stats)
                 .map(stats -> stats.raft().appliedIndex());
         List<NodeStatus> probed = nodes(leaderApplied);
-        ContextDrift drift =
-                authoritativeProbe.map(probe -> drift(probe, probed, client)).orElse(ContextDrift.NONE);
+        ContextDrift drift = authoritativeProbe
+                .map(probe -> drift(probe, probed, () -> removals.apply(probe.endpoint())))
+                .orElse(ContextDrift.NONE);
         List<NodeStatus> nodes =
                 probed.stream().filter(node -> !drift.explains(node)).toList();
         Optional<ClusterTag> tag = authoritativeProbe.flatMap(NodeProbeResult::tag);
@@ -78,12 +85,15 @@ final class ClusterStatusAssembler {
         return authoritativeProbe
                         .filter(probe -> !knowsMembership(probe) && !isFenced(probe))
                         .isPresent()
-                && nodes.stream().anyMatch(node -> !node.isMember() && !node.isUp());
+                && loggedMembers.isEmpty()
+                && nodes.stream()
+                        .anyMatch(node -> !node.isMember() && (!node.isUp() || node.isOut() || node.isStandalone()));
     }
 
-    private ContextDrift drift(NodeProbeResult source, List<NodeStatus> nodes, AgentClient client) {
+    private ContextDrift drift(
+            NodeProbeResult source, List<NodeStatus> nodes, Supplier<Map<String, ClusterRecord<HostRecord>>> removals) {
         if (isLeader(source)) {
-            return new ContextDriftDetector(context, source, nodes).detect(client);
+            return new ContextDriftDetector(context, source, nodes, removals).detect();
         }
         if (!knowsMembership(source)) {
             return ContextDrift.NONE;
@@ -98,7 +108,7 @@ final class ClusterStatusAssembler {
                 .filter(node -> (!node.isUp() || node.isOut()) && !listed.contains(node.id()))
                 .toList();
         return new ContextDrift(
-                new ContextDriftDetector(context, source, absent).formerMembers(client), List.of(), List.of());
+                new ContextDriftDetector(context, source, absent, removals).formerMembers(), List.of(), List.of());
     }
 
     /** Returns false for a fenced node, and for a restarted node that has not applied the log after its snapshot. */
@@ -112,7 +122,7 @@ final class ClusterStatusAssembler {
     }
 
     private static boolean isFenced(NodeProbeResult probe) {
-        return probe.health().map(LegacyHealthParser::problems).orElse(List.of()).stream()
+        return probe.health().map(LegacyMessageParser::problems).orElse(List.of()).stream()
                 .anyMatch(RejoinAdvice::isNeeded);
     }
 
@@ -135,7 +145,7 @@ final class ClusterStatusAssembler {
      */
     private Optional<NodeProbeResult> authoritativeProbe() {
         return probes.stream()
-                .filter(probe -> probe.failure().isEmpty())
+                .filter(probe -> probe.failure().isEmpty() && !isImpostor(probe))
                 .max(Comparator.comparingLong(this::workingClusterSize)
                         .thenComparingLong(
                                 probe -> probe.tag().map(ClusterTag::epoch).orElse(0L))
@@ -145,18 +155,34 @@ final class ClusterStatusAssembler {
                         .thenComparing(ClusterStatusAssembler::isLeader)
                         .thenComparing(probe -> !isFenced(probe))
                         .thenComparingLong(probe ->
-                                probe.stats().map(stats -> stats.raft().term()).orElse(0L)));
+                                probe.stats().map(stats -> stats.raft().term()).orElse(0L))
+                        .thenComparingLong(probe -> probe.stats()
+                                .map(stats -> stats.raft().lastIndex())
+                                .orElse(0L)));
+    }
+
+    /** Returns whether the agent is a cluster of its own, while another agent represents the context's cluster. */
+    private boolean isImpostor(NodeProbeResult probe) {
+        return probe.members().size() == 1
+                && probe.nodeId().equals(Optional.of(probe.members().get(0).id()))
+                && probe.logVoters().size() <= 1
+                && probes.stream()
+                        .filter(other ->
+                                other.failure().isEmpty() && !other.clusterId().equals(probe.clusterId()))
+                        .anyMatch(other -> (probe.isStandalone() && !other.isStandalone())
+                                || other.logVoters().size() > 1
+                                || other.members().stream()
+                                        .anyMatch(member -> probe.endpoint().equals(member.http())));
     }
 
     /** Counts the responding nodes with this node's cluster ID. Returns 1 if they have neither a majority nor a leader. */
     private long workingClusterSize(NodeProbeResult probe) {
-        Optional<String> id = probe.tag().map(ClusterTag::clusterId);
+
         List<NodeProbeResult> cluster = probes.stream()
-                .filter(other -> other.tag().map(ClusterTag::clusterId).equals(id))
+                .filter(other -> other.clusterId().equals(probe.clusterId()))
                 .toList();
         long members = cluster.stream()
-                .flatMap(other -> other.nodes().stream())
-                .mapToLong(listed -> listed.nodes().size())
+                .mapToLong(other -> other.members().size())
                 .max()
                 .orElse(0);
         return 2L * cluster.size() > members || cluster.stream().anyMatch(ClusterStatusAssembler::isLeader)
@@ -193,7 +219,7 @@ final class ClusterStatusAssembler {
             collected.computeIfAbsent(entry.id(), id -> nonMemberStatus(id, entry.http()));
         }
         for (NodeProbeResult probe : probes) {
-            if (probe.nodeId().isPresent()) {
+            if (probe.nodeId().isPresent() && !isImpostor(probe)) {
                 collected.computeIfAbsent(probe.nodeId().get(), id -> nonMemberStatus(id, probe.endpoint()));
             } else if (collected.values().stream()
                     .noneMatch(node -> probe.endpoint().equals(node.http()))) {
@@ -221,9 +247,12 @@ final class ClusterStatusAssembler {
                 ? Long.valueOf(Math.max(0, leaderApplied.get() - applied))
                 : member.lag();
         List<HealthProblem> problems =
-                new ArrayList<>(health.map(LegacyHealthParser::problems).orElse(List.of()));
+                new ArrayList<>(health.map(LegacyMessageParser::problems).orElse(List.of()));
         probe.flatMap(NodeProbeResult::failure)
                 .ifPresent(reason -> problems.add(new HealthProblem("NO_ANSWER", reason)));
+        probe.filter(each -> isImpostor(each)
+                        || (each.isStandalone() && context.nodes().size() > 1))
+                .ifPresent(each -> problems.add(new HealthProblem(NodeStatus.STANDALONE, "serves a store of its own")));
         return new NodeStatus(
                 member.id(),
                 role(member, stats),
@@ -263,10 +292,51 @@ final class ClusterStatusAssembler {
     }
 
     private List<NodeView> members() {
-        return authoritativeProbe
-                .flatMap(NodeProbeResult::nodes)
-                .map(NodesResponse::nodes)
-                .orElse(List.of());
+        return loggedMembers.orElseGet(
+                () -> authoritativeProbe.map(NodeProbeResult::members).orElse(List.of()));
+    }
+
+    /**
+     * Returns the members at the end of a restarted node's log, which it does not list until it has a leader. The log has
+     * only Raft addresses, so the result is empty unless the node's list or the inventory identifies each of them.
+     */
+    private Optional<List<NodeView>> loggedMembers() {
+        Optional<NodeProbeResult> restarted =
+                authoritativeProbe.filter(probe -> !knowsMembership(probe) && !isFenced(probe) && !isLeader(probe));
+        List<String> addresses = restarted.map(NodeProbeResult::logVoters).orElse(List.of());
+        List<NodeView> voters = addresses.stream()
+                .flatMap(address -> voterAt(address, restarted.orElseThrow()).stream())
+                .toList();
+        if (addresses.isEmpty() || voters.stream().map(NodeView::id).distinct().count() < addresses.size()) {
+            return Optional.empty();
+        }
+        return Optional.of(Stream.concat(
+                        voters.stream(),
+                        restarted.orElseThrow().members().stream()
+                                .filter(member ->
+                                        !"Voter".equals(member.suffrage()) && !addresses.contains(member.address())))
+                .toList());
+    }
+
+    private Optional<NodeView> voterAt(String address, NodeProbeResult source) {
+        List<NodeView> onHost = context.nodes().stream()
+                .filter(entry -> address.startsWith(Endpoint.parse(entry.http()).host() + ":"))
+                .map(entry -> new NodeView(
+                        entry.id(),
+                        address,
+                        "Voter",
+                        Endpoint.parse(entry.http()).toString(),
+                        null,
+                        "unknown",
+                        null,
+                        null,
+                        null))
+                .toList();
+        return source.members().stream()
+                .filter(member ->
+                        address.equals(member.address()) && "Voter".equals(member.suffrage()) && member.http() != null)
+                .findFirst()
+                .or(() -> onHost.size() == 1 ? Optional.of(onHost.get(0)) : Optional.empty());
     }
 
     /**
@@ -318,7 +388,7 @@ final class ClusterStatusAssembler {
      */
     private boolean isAwaitingQuorum(HealthResponse health) {
         return authoritativeProbe.filter(ClusterStatusAssembler::isLeader).isEmpty()
-                && LegacyHealthParser.problems(health).stream()
+                && LegacyMessageParser.problems(health).stream()
                         .anyMatch(problem -> problem.code().equals(HealthProblem.NO_LEADER));
     }
 

@@ -1,8 +1,11 @@
 package io.raftkv.ctl.base.cluster;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.SYNC_CONTEXT;
+
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.remedy.Remedy;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -54,5 +57,9 @@ public record ContextDrift(List<FormerMember> removed, List<String> missing, Lis
     public static String remedy(String context) {
         boolean unstored = context.equals(Context.AD_HOC_NAME) || context.equals(Context.LOCAL.name());
         return "raftkvctl context sync " + (unstored ? "NAME --host HOST" : context);
+    }
+
+    public static Remedy sync(String context) {
+        return SYNC_CONTEXT.run(remedy(context));
     }
 }

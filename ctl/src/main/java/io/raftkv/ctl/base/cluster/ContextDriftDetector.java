@@ -2,7 +2,6 @@ package io.raftkv.ctl.base.cluster;
 
 import io.raftkv.api.cluster.ClusterRecord;
 import io.raftkv.api.cluster.RemovedNode;
-import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.ClusterTag;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.client.RequestSender;
@@ -12,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Compares a context with the membership that one node reports. A nonmember counts as removed only if the cluster has recorded its
@@ -24,26 +24,32 @@ final class ContextDriftDetector {
     private final Context context;
     private final NodeProbeResult source;
     private final List<NodeStatus> nodes;
+    private final Supplier<Map<String, ClusterRecord<HostRecord>>> records;
 
-    ContextDriftDetector(Context context, NodeProbeResult source, List<NodeStatus> nodes) {
+    ContextDriftDetector(
+            Context context,
+            NodeProbeResult source,
+            List<NodeStatus> nodes,
+            Supplier<Map<String, ClusterRecord<HostRecord>>> records) {
+        this.records = records;
         this.context = context;
         this.source = source;
         this.nodes = nodes;
     }
 
-    ContextDrift detect(AgentClient client) {
+    ContextDrift detect() {
         List<String> missing = nodes.stream()
                 .filter(NodeStatus::isMember)
                 .map(NodeStatus::id)
                 .filter(id -> !context.nodes().isEmpty() && context.node(id).isEmpty())
                 .toList();
         return new ContextDrift(
-                formerMembers(client),
+                formerMembers(),
                 missing,
                 context.nodes().stream().filter(this::hasMoved).toList());
     }
 
-    List<FormerMember> formerMembers(AgentClient client) {
+    List<FormerMember> formerMembers() {
         // A new epoch deletes the tombstones, so only the host records identify earlier removals. Without a
         // tombstone, a running node that is not fenced may be rejoining automatically.
         boolean laterEpoch = source.tag().filter(tag -> tag.epoch() > 1).isPresent();
@@ -55,7 +61,7 @@ final class ContextDriftDetector {
         if (candidates.isEmpty()) {
             return List.of();
         }
-        Map<String, ClusterRecord<HostRecord>> removals = new HostRecordClient(client.at(source.endpoint())).removals();
+        Map<String, ClusterRecord<HostRecord>> removals = records.get();
         return candidates.stream()
                 .flatMap(node -> formerMember(node, removals).stream())
                 .toList();

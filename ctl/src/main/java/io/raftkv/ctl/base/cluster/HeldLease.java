@@ -6,6 +6,7 @@ import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.DaemonThreads;
 import java.time.Duration;
@@ -16,7 +17,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Holds the operation lease, which grants the right to change a cluster, until closed. A failed renewal is retried at
@@ -29,9 +29,6 @@ public final class HeldLease implements AutoCloseable {
     private static final int RENEWALS_PER_TTL = 3;
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
     private static final int ACQUIRE_ATTEMPTS_MAX = 5;
-
-    /** Matches the leader's rejection in every released version. The groups are the holder, the number and the operation. */
-    private static final Pattern REJECTION = Pattern.compile("(.*?) holds lease (\\d{1,19}) for '(.*)'.*");
 
     private final AgentClient client;
     private final OptionalLong lease;
@@ -130,7 +127,8 @@ public final class HeldLease implements AutoCloseable {
                 return client.acquireLease(new LeaseRequest(self, operation, TTL.toMillis(), takeOver))
                         .lease();
             } catch (AgentException e) {
-                Matcher held = REJECTION.matcher(e.errorCode() == ErrorCode.LEASE_HELD ? e.getMessage() : "");
+                Matcher held =
+                        LegacyMessageParser.leaseRejection(e.errorCode() == ErrorCode.LEASE_HELD ? e.getMessage() : "");
                 // This process is the holder if an earlier attempt succeeded, but its response was lost.
                 boolean ours = held.matches() && isOurs.test(held.group(1), held.group(3));
                 if (attempt == ACQUIRE_ATTEMPTS_MAX || !(ours || e.errorCode() == ErrorCode.OUTCOME_UNKNOWN)) {

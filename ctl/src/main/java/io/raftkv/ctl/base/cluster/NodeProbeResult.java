@@ -1,10 +1,12 @@
 package io.raftkv.ctl.base.cluster;
 
+import io.raftkv.api.cluster.NodeView;
 import io.raftkv.api.cluster.NodesResponse;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.api.node.StatsResponse;
 import io.raftkv.ctl.base.client.ClusterTag;
 import io.raftkv.ctl.base.output.CtlException;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -38,5 +40,21 @@ record NodeProbeResult(
     Optional<String> nodeId() {
         return health.map(HealthResponse::nodeId)
                 .or(() -> stats.map(response -> response.node().id()));
+    }
+
+    List<NodeView> members() {
+        return nodes.map(NodesResponse::nodes).orElse(List.of());
+    }
+
+    Optional<String> clusterId() {
+        return tag.map(ClusterTag::clusterId);
+    }
+
+    boolean isStandalone() {
+        return stats.filter(response -> response.node().standalone()).isPresent();
+    }
+
+    List<String> logVoters() {
+        return stats.map(response -> response.raft().logVoters()).orElse(List.of());
     }
 }

@@ -62,6 +62,9 @@ public record NodeStatus(
     /** Disk usage at or above this percentage is reported as a finding. */
     public static final int DISK_WARNING_PERCENT = 85;
 
+    /** The problem of an agent that is a cluster of its own, although it is expected to be one of several nodes. */
+    static final String STANDALONE = "STANDALONE";
+
     static final String TIMED_OUT = "did not respond within ";
 
     public NodeStatus {
@@ -112,6 +115,18 @@ public record NodeStatus(
     /** Returns whether the node reports that it no longer belongs to this cluster. */
     boolean isOut() {
         return problems.stream().anyMatch(RejoinAdvice::isNeeded);
+    }
+
+    @JsonIgnore
+    public boolean isStandalone() {
+        return reports(STANDALONE);
+    }
+
+    /** Describes a node that is a cluster of its own, as the predicate of a sentence. */
+    public String describeOwnStore() {
+        return "serves a store of its own"
+                + (keyCount == null ? "" : " with " + keyCount + (keyCount == 1 ? " key" : " keys"))
+                + " instead of the cluster's data, as a host does after a reinstallation";
     }
 
     @JsonIgnore

@@ -1,7 +1,8 @@
 package io.raftkv.ctl.base.cluster;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.host.ExitReason;
+import io.raftkv.ctl.base.client.ExitReason;
+import io.raftkv.ctl.base.host.ExitLogReader;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.CtlException;
 import java.nio.file.Path;
@@ -19,11 +20,11 @@ public final class NodeSteps {
     public static void requireRunning(ManagedNode node, ClusterStatus status) {
         if (status.node(node.id()).filter(NodeStatus::isUp).isEmpty()
                 && node.service().status().isDown()) {
-            Optional<ExitReason> reason = ExitReason.of(node.service());
+            Optional<ExitReason> reason = ExitLogReader.find(node.service());
             throw new CtlException(
                     ExitCode.FAILURE,
                     node.id() + " was started, but has stopped again"
-                            + reason.map(why -> ": " + why.cause()).orElse(""),
+                            + reason.map(why -> ": " + why.message()).orElse(""),
                     reason.flatMap(ExitReason::remedy).orElse("raftkvctl node logs " + node.id() + "; then resume"));
         }
     }

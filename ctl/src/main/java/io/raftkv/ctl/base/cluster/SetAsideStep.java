@@ -59,7 +59,7 @@ public record SetAsideStep(
         data().move(DataMove.PUT_BACK);
         boolean mayStart = guard.isEmpty() || node.liftStartGuardIfDataIsBack();
         if (restarts && mayStart) {
-            node.service().start(cluster.timeouts().start());
+            NodeStarter.start(node, cluster.timeouts().start());
         }
         return NodeSteps.undone(kept);
     }

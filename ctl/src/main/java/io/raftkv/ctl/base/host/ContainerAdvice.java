@@ -10,7 +10,7 @@ public final class ContainerAdvice {
     public static final String TEXT =
             "without SSH, as in containers, see \"Equivalents of host commands\" in: " + RUNBOOK;
 
-    /** Remedies are matched as text, because some come from the agents. */
+    /** The remedies of errors are text, unlike those of findings. */
     private static final Pattern NEEDS_HOST = Pattern.compile(String.join(
             "|",
             "raftkvctl (replace|recover|upgrade|kit|data|config apply|restore run|backup schedule install)\\b",

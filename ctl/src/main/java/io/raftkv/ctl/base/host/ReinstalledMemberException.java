@@ -4,7 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 
-/** Refuses to start a cluster member whose host has a {@linkplain HostService#isFreshInstallation fresh installation}. */
+/** Refuses to start a cluster member that has lost its data, and would serve an empty store. */
 public final class ReinstalledMemberException extends CtlException {
     /** The remedy in a single-node cluster, where {@code doctor} cannot distinguish the host from a new standalone node. */
     public static final String SOLE_NODE_REMEDY =
@@ -15,12 +15,14 @@ public final class ReinstalledMemberException extends CtlException {
     private final String node;
 
     public ReinstalledMemberException(String node) {
-        super(
-                ExitCode.REFUSED,
-                node + " was not started, because it has only the package's default configuration and no data in "
-                        + NodeEntry.DATA_DIRECTORY
-                        + ". It would run as an unsecured standalone node on the member's address",
-                "raftkvctl doctor");
+        this(
+                node,
+                "it has only the package's default configuration and no data in " + NodeEntry.DATA_DIRECTORY
+                        + ". It would run as an unsecured standalone node on the member's address");
+    }
+
+    public ReinstalledMemberException(String node, String reason) {
+        super(ExitCode.REFUSED, node + " was not started, because " + reason, "raftkvctl doctor");
         this.node = node;
     }
 

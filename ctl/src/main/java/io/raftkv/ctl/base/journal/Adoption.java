@@ -1,8 +1,11 @@
 package io.raftkv.ctl.base.journal;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.REPEAT;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.TerminalEscaper;
+import io.raftkv.ctl.base.remedy.Remedy;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -23,14 +26,15 @@ public interface Adoption {
      * Returns what the administrator has to do instead, if the operation needs an input that was not named. Sends no
      * requests. The result must contain no text from the record except the ID.
      */
-    default Optional<String> missingInput(Operation recorded) {
+    default Optional<Remedy> missingInput(Operation recorded) {
         return Optional.empty();
     }
 
     /** Returns the advice to repeat a command, whose arguments are placeholders. */
-    static Optional<String> repeat(String command, Operation recorded) {
-        return Optional.of("repeat the command that started it: raftkvctl " + command
-                + "   # its parameters: raftkvctl op show " + recorded.id() + " -o json");
+    static Optional<Remedy> repeat(String command, Operation recorded) {
+        return Optional.of(REPEAT.run("raftkvctl " + command)
+                .labeled("repeat the command that started it")
+                .comment("its parameters: raftkvctl op show " + recorded.id() + " -o json"));
     }
 
     /**

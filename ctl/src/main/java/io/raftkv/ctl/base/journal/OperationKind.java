@@ -1,9 +1,12 @@
 package io.raftkv.ctl.base.journal;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.ABANDON;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.remedy.Remedy;
 import java.util.List;
 import java.util.Optional;
 
@@ -95,10 +98,10 @@ public interface OperationKind extends ProcedureKind {
      * @param lost the IDs of the lost nodes
      * @return empty if the operation can continue without these nodes
      */
-    default Optional<String> remedyWithout(Operation operation, List<String> lost) {
+    default Optional<Remedy> remedyWithout(Operation operation, List<String> lost) {
         return lost.isEmpty()
                 ? Optional.empty()
-                : Optional.of("raftkvctl op abort --as-it-stands " + operation.id() + ", then raftkvctl doctor");
+                : Optional.of(ABANDON.on(operation.id()).then(Remedy.DOCTOR));
     }
 
     /** Returns whether nodes are down because of the operation. */

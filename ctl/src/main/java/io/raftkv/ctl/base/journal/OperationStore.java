@@ -103,15 +103,22 @@ public final class OperationStore {
         String fresh = String.format(Locale.ROOT, "%08x", random.nextInt());
         try {
             if (!disk.exists(file.path())) {
-                try (OperationLock ignored = lockDirectory()) {
-                    if (!disk.exists(file.path())) {
-                        file.write(fresh.getBytes(StandardCharsets.US_ASCII));
-                    }
-                }
+                createOwner(file, fresh);
             }
             return new String(file.readWithoutSync().orElseThrow(), StandardCharsets.US_ASCII).strip();
         } catch (IOException unusableDirectory) {
             return fresh; // A user who cannot write a journal owns no lease.
+        }
+    }
+
+    private void createOwner(AtomicFile file, String owner) throws IOException {
+        // A file lock excludes other processes, but fails if another thread holds it.
+        synchronized (OperationStore.class) {
+            try (OperationLock ignored = lockDirectory()) {
+                if (!disk.exists(file.path())) {
+                    file.write(owner.getBytes(StandardCharsets.US_ASCII));
+                }
+            }
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param title a summary that names the target, such as {@code Remove node3 from prod}
  * @param steps the step names in order, which appear only in machine-readable output
  * @param descriptions the text to show for each step
- * @param consequences the effects and risks
+ * @param consequences the effects and risks, beginning with what is lost and what stops
  */
 public record Plan(String title, List<String> steps, List<String> descriptions, List<String> consequences) {
     public Plan {
@@ -73,12 +73,12 @@ public record Plan(String title, List<String> steps, List<String> descriptions, 
         return addTo(CommandReport.of("Plan", this).line(Cell.of("PLAN  " + title, TextStyle.STRONG)));
     }
 
-    /** Appends the steps and consequences to a report that already has a title. */
+    /** Appends the consequences and then the steps to a report that already has a title. */
     public CommandReport addTo(CommandReport report) {
+        consequences.forEach(consequence -> report.line("  - " + consequence));
         for (int i = 0; i < steps.size(); i++) {
             report.line("  " + (i + 1) + ". " + descriptions.get(i));
         }
-        consequences.forEach(consequence -> report.line("  - " + consequence));
         return report;
     }
 }

@@ -97,7 +97,10 @@ final class BackupBranchListCommand extends CtlCommand {
         CommandReport report = CommandReport.of("BackupBranches", new Branches(opened.location(), branches))
                 .table(table, opened.location() + " has no backups yet")
                 .names(branches.stream().map(Branch::newest).toList());
-        branches.forEach(branch -> report.line(branch.newest() + ": " + branch.began() + ", and " + branch.ended()));
+        // The table already shows that a retired branch has been replaced.
+        branches.stream()
+                .filter(branch -> tree.hasFork(Set.of()) && !branch.state().equals("retired"))
+                .forEach(branch -> report.line(branch.newest() + ": " + branch.began() + ", and " + branch.ended()));
         invocation.print(report);
         if (tree.hasFork(Set.of())) {
             invocation.info(

@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.service.rolling.NodeFile;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import java.util.List;
@@ -27,7 +28,7 @@ record ConfigApplyAdoption(
         Optional<Predicate<ConfigApplyParameters>> isRequested)
         implements Adoption {
     @Override
-    public Optional<String> missingInput(Operation recorded) {
+    public Optional<Remedy> missingInput(Operation recorded) {
         return isRequested.isPresent() || recorded.aborting()
                 ? Optional.empty()
                 : Adoption.repeat("config apply --set KEY=VALUE", recorded);

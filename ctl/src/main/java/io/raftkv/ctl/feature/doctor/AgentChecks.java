@@ -1,13 +1,26 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_NETWORK;
+import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
+import static io.raftkv.ctl.base.remedy.ActionKind.FIX_CONFIG;
+import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
+import static io.raftkv.ctl.base.remedy.ActionKind.LOGS;
+import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
+import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
+import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
+import static io.raftkv.ctl.base.remedy.ActionKind.RESTART;
+import static io.raftkv.ctl.base.remedy.ActionKind.ROLLING;
+
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.ctl.base.client.CertificateExpiry;
 import io.raftkv.ctl.base.client.CertificateExpiryThreshold;
 import io.raftkv.ctl.base.client.EtcdCertificateKind;
 import io.raftkv.ctl.base.client.MetricsSample;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.Invocation;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,13 +78,12 @@ final class AgentChecks {
                 .filter(seconds -> seconds > SLOW_SECONDS
                         && node.host().flatMap(host -> host.overload("load")).isEmpty())
                 .ifPresent(seconds -> findings.add(DoctorFinding.warning(
-                        "WRITE_LATENCY",
+                        FindingCode.WRITE_LATENCY,
                         id,
                         "p99 write latency is up to " + formatSeconds(seconds),
                         "clients see slow writes",
-                        "raftkvctl node logs " + id
-                                + " --since 10m   # the 'slow operation' lines show where the time is spent",
-                        "HighWriteLatency")));
+                        LOGS.on(id, " --since 10m")
+                                .comment("the 'slow operation' lines show where the time is spent"))));
         double reads = recent.sum("kvstore_storage_operations_total", "operation=\"get\"");
         double hits = recent.sum("kvstore_storage_operations_total", "operation=\"get\"", "status=\"cache_hit\"");
         boolean cached = node.metrics()
@@ -80,23 +92,21 @@ final class AgentChecks {
                 .isPresent();
         if (cached && reads >= READS_MIN && hits < HIT_RATE_MIN * reads) {
             findings.add(DoctorFinding.warning(
-                    "CACHE_HIT_RATE",
+                    FindingCode.CACHE_HIT_RATE,
                     id,
                     "the cache hit rate is " + Math.round(100 * hits / reads) + "%",
                     "each cache miss requires a database read",
-                    "raftkvctl config apply --set cache.max_size=100000",
-                    "LowCacheHitRate"));
+                    ROLLING.run("raftkvctl config apply --set cache.max_size=100000")));
         }
         double forwarded = recent.sum("raftkv_raft_proposals_failed_total", "reason=\"not_leader\"");
         double failed = recent.sum("raftkv_raft_proposals_failed_total") - forwarded;
         if (failed > 0) {
             findings.add(DoctorFinding.warning(
-                    "WRITES_FAIL",
+                    FindingCode.WRITES_FAIL,
                     id,
                     Math.round(failed) + " writes failed in the last few seconds",
                     "the writes timed out or were rejected",
-                    "raftkvctl status",
-                    "ProposalsFailing"));
+                    INSPECT.run("raftkvctl status")));
         }
     }
 
@@ -116,14 +126,13 @@ final class AgentChecks {
         }
         boolean isLeader = "leader".equals(node.status().role());
         findings.add(DoctorFinding.warning(
-                "SLOW_DISK",
+                FindingCode.SLOW_DISK,
                 id,
                 "mean fsync latency is " + formatSeconds(mean),
                 isLeader
                         ? "this node is the leader, so writes may be delayed"
                         : "writes are delayed whenever this node is needed for quorum",
-                isLeader ? "raftkvctl leader transfer" : node.diskLoadRemedy(),
-                "WalFsyncSlow"));
+                isLeader ? COMMAND.run("raftkvctl leader transfer") : node.diskLoadRemedy()));
     }
 
     /**
@@ -146,48 +155,47 @@ final class AgentChecks {
         }
         if (respondingPeers > 1 && roundTrips.size() == respondingPeers) {
             findings.add(DoctorFinding.warning(
-                    "SLOW_NETWORK",
+                    FindingCode.SLOW_NETWORK,
                     id,
                     "the round-trip time to every other node is at least "
                             + formatSeconds(Collections.min(roundTrips.values())),
                     "this node is the leader, so writes may be delayed",
-                    "raftkvctl leader transfer",
-                    "HighWriteLatency"));
+                    COMMAND.run("raftkvctl leader transfer")));
             return;
         }
         roundTrips.forEach((peer, mean) -> findings.add(DoctorFinding.warning(
-                "SLOW_NETWORK",
+                FindingCode.SLOW_NETWORK,
                 peer,
                 "the round-trip time from the leader is " + formatSeconds(mean),
                 "writes are delayed whenever this node is needed for quorum",
-                "check the network between " + id + " and " + peer + " with ping or mtr",
-                "HighWriteLatency")));
+                CHECK_NETWORK.instruct("check the network between " + id + " and " + peer + " with ping or mtr"))));
     }
 
     private void checkConnections(MetricsSample metrics) {
         long limit = Math.round(metrics.sum("kvstore_http_connections_max"));
         metrics.byLabel("kvstore_http_top_client_connections", "address")
                 .forEach((address, count) -> findings.add(DoctorFinding.warning(
-                        "CONNECTION_LIMIT",
-                        id,
-                        "limits.max_connections = " + limit + " was exceeded in the last five minutes; " + address
-                                + " had " + Math.round(count) + " connections",
-                        "the node closes idle connections early",
-                        "look for a connection leak on " + address
-                                + " with ss -tnp, or: raftkvctl config apply --set limits.max_connections=" + 2 * limit,
-                        "config-apply")));
+                                FindingCode.CONNECTION_LIMIT,
+                                id,
+                                "limits.max_connections = " + limit + " was exceeded in the last five minutes; "
+                                        + address + " had " + Math.round(count) + " connections",
+                                "the node closes idle connections early",
+                                MANUAL.instruct("look for a connection leak on " + address + " with ss -tnp")
+                                        .or("or: raftkvctl config apply --set limits.max_connections=" + 2 * limit))
+                        .withPage("config-apply")));
     }
 
     private void checkSettings(ConfigResponse config) {
         config.doubts()
                 .forEach(warning -> findings.add(DoctorFinding.warning(
-                        "DOUBTFUL_SETTING",
+                        FindingCode.DOUBTFUL_SETTING,
                         id,
                         warning,
                         "the node behaves as it did in version 1.1, but an upgrade or a new node will"
                                 + " reject this setting",
-                        "correct the setting on the node's host, then: raftkvctl node restart " + id,
-                        "config-apply")));
+                        FIX_CONFIG
+                                .instruct("correct the setting on the node's host")
+                                .then(RESTART.on(id)))));
     }
 
     private static String formatSeconds(double seconds) {
@@ -202,42 +210,42 @@ final class AgentChecks {
         double entries = metrics.sum("raftkv_raft_log_entries_total");
         if (segments > SEGMENTS_MAX) {
             findings.add(withSnapshotFix(DoctorFinding.warning(
-                    "LOG_SEGMENTS",
+                    FindingCode.LOG_SEGMENTS,
                     id,
                     "the WAL has " + Math.round(segments) + " segments",
                     "the WAL is not being compacted and will fill the disk",
-                    "raftkvctl snapshot create --node " + id,
-                    "HighWALSegmentCount")));
+                    snapshot())));
         } else if (bytes > WAL_BYTES_MAX) {
             findings.add(withSnapshotFix(DoctorFinding.failure(
-                    "LOG_SIZE",
+                    FindingCode.LOG_SIZE,
                     id,
                     "the WAL size is " + HumanSize.format(Math.round(bytes)),
                     "the WAL is not being compacted and will fill the disk",
-                    "raftkvctl snapshot create --node " + id,
-                    "DiskSpaceCritical")));
+                    snapshot())));
         } else if (entries > ENTRIES_MAX) {
             findings.add(withSnapshotFix(DoctorFinding.warning(
-                    "LOG_ENTRIES",
+                    FindingCode.LOG_ENTRIES,
                     id,
                     Math.round(entries) + " log entries are not covered by a snapshot",
                     "the node has to replay these entries at its next start",
-                    "raftkvctl snapshot create --node " + id,
-                    "RaftLogGrowing")));
+                    snapshot())));
         }
         double failure = metrics.sum("raftkv_snapshot_last_failure_timestamp_seconds");
         if (failure > metrics.sum("raftkv_snapshot_last_success_timestamp_seconds")) {
             findings.add(DoctorFinding.warning(
-                    "SNAPSHOTS_FAIL",
+                    FindingCode.SNAPSHOTS_FAIL,
                     id,
                     "the last snapshot failed "
                             + HumanDuration.format(
                                     Duration.between(Instant.ofEpochSecond((long) failure), Instant.now()))
                             + " ago",
                     "the WAL grows until a snapshot succeeds",
-                    "raftkvctl snapshot create --node " + id,
-                    "SnapshotFailing"));
+                    snapshot()));
         }
+    }
+
+    private Remedy snapshot() {
+        return COMMAND.run("raftkvctl snapshot create --node " + id);
     }
 
     private DoctorFinding withSnapshotFix(DoctorFinding finding) {
@@ -252,39 +260,36 @@ final class AgentChecks {
     private void checkFaults(MetricsSample metrics) {
         if (metrics.sum("raftkv_scrub_errors_total") > 0) {
             findings.add(DoctorFinding.failure(
-                    "SNAPSHOT_DAMAGED",
+                    FindingCode.SNAPSHOT_DAMAGED,
                     id,
                     "the latest snapshot is corrupt",
                     "the disk is losing data, so the live data may also be corrupt",
-                    "raftkvctl replace " + id,
-                    "SnapshotDamaged"));
+                    REBUILD.on(id)));
         }
         Duration sinceHang = Duration.between(
                 Instant.ofEpochSecond((long) metrics.sum("raftkv_hang_timestamp_seconds")), Instant.now());
         if (sinceHang.compareTo(HANG_REPORT_WINDOW) < 0) {
             findings.add(DoctorFinding.warning(
-                    "HUNG",
+                    FindingCode.HUNG,
                     id,
                     "the agent hung " + HumanDuration.format(sinceHang) + " ago and exited with code 75",
                     "the service was restarted automatically; this is a bug in raftkv-agent",
-                    "raftkvctl node logs " + id + " --since " + (sinceHang.toMinutes() + 2)
-                            + "m   # please include the 'thread' lines in a bug report",
-                    "InstanceRestarting"));
+                    LOGS.on(id, " --since " + (sinceHang.toMinutes() + 2) + "m")
+                            .comment("please include the 'thread' lines in a bug report")));
         }
         CertificateExpiry.of(metrics).forEach(this::checkCertificate);
         long tokenExpiry = Math.round(metrics.sum("raftkv_token_expiry_timestamp_seconds"));
         Duration remaining = Duration.between(Instant.now(), Instant.ofEpochSecond(tokenExpiry));
         if (tokenExpiry > 0 && remaining.compareTo(TOKEN_EXPIRY_WARNING) < 0) {
             findings.add(DoctorFinding.warning(
-                    "TOKEN_EXPIRY",
+                    FindingCode.TOKEN_EXPIRY,
                     id,
                     "a token that is in use "
                             + (remaining.isNegative()
                                     ? "has expired"
                                     : "expires in " + HumanDuration.format(remaining)),
                     "requests with an expired token are rejected",
-                    "raftkvctl token list; then: raftkvctl token rotate NAME",
-                    "TokenExpiresSoon"));
+                    INSPECT.run("raftkvctl token list").then(COMMAND.run("raftkvctl token rotate NAME"))));
         }
     }
 
@@ -299,25 +304,24 @@ final class AgentChecks {
             // A failure would rank before the cluster's own faults, which a client's certificate cannot cause.
             EtcdCertificateKind kind = expiry.etcdKind().get();
             findings.add(DoctorFinding.warning(
-                    "CERTIFICATE",
+                    FindingCode.CERTIFICATE,
                     id,
                     kind.description() + state,
                     kind.consequence(),
-                    kind.remedy(),
-                    "CertificateExpiresSoon"));
+                    MANUAL.instruct(kind.remedy())));
         } else {
             findings.add(DoctorFinding.of(
                     expiry.isWithin(CertificateExpiryThreshold.CRITICAL, now)
                             ? FindingSeverity.FAILURE
                             : FindingSeverity.WARNING,
-                    "CERTIFICATE",
+                    FindingCode.CERTIFICATE,
                     id,
                     "the certificate " + expiry.file() + state,
                     "clients and members reject a chain once any certificate in it expires; this is the"
                             + " earliest expiry",
-                    "find the certificate to renew: raftkvctl tls show; if you use the built-in CA:"
-                            + " raftkvctl tls renew " + id,
-                    "CertificateExpiresSoon"));
+                    INSPECT.run("raftkvctl tls show")
+                            .labeled("find the certificate to renew")
+                            .then(REPAIR_HOST.run("raftkvctl tls renew " + id).labeled("if you use the built-in CA"))));
         }
     }
 }

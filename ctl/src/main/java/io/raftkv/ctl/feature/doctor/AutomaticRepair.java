@@ -2,19 +2,25 @@ package io.raftkv.ctl.feature.doctor;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.LeaseResponse;
+import io.raftkv.ctl.base.cluster.FindingCode;
+import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.diagnosis.UnfinishedOperation;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Applies the diagnosed findings' automatic fixes, for {@code raftkvctl doctor --fix}. */
 record AutomaticRepair(Invocation invocation, List<DoctorFinding> findings) {
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+
     boolean isPossible() {
         return !fixes().isEmpty();
     }
@@ -22,7 +28,7 @@ record AutomaticRepair(Invocation invocation, List<DoctorFinding> findings) {
     void run(ChangeOptions change) throws IOException {
         Map<String, Runnable> fixes = fixes();
         if (fixes.isEmpty()
-                && findings.stream().noneMatch(finding -> finding.code().equals(UnfinishedOperation.RUNNING))) {
+                && findings.stream().noneMatch(finding -> finding.kind() == FindingCode.OPERATION_RUNNING)) {
             invocation.info("none of these problems can be repaired automatically");
             return;
         }
@@ -50,10 +56,27 @@ record AutomaticRepair(Invocation invocation, List<DoctorFinding> findings) {
     private Map<String, Runnable> fixes() {
         Map<String, Runnable> fixes = new LinkedHashMap<>();
         findings.stream()
-                .filter(finding -> !finding.code().equals("NODE_DRAINED") || !hasFailure(finding.node()))
-                .flatMap(finding -> finding.automaticFix().stream())
+                .flatMap(finding ->
+                        finding.automaticFix().or(() -> fixFor(finding.finding().advice())).stream())
                 .forEach(fix -> fixes.putIfAbsent(fix.description(), fix.action()));
         return fixes;
+    }
+
+    /** A remedy that has to wait, or that begins with a repair by the operator, has another first action. */
+    private Optional<AutomaticFix> fixFor(Remedy remedy) {
+        return Optional.ofNullable(remedy).map(known -> known.actions().get(0)).map(action -> switch (action.kind()) {
+            case START ->
+                new AutomaticFix(
+                        "start the service of " + action.target(),
+                        () -> NodeStarter.start(invocation.cluster().node(action.target()), START_TIMEOUT));
+            case UNDRAIN ->
+                hasFailure(action.target())
+                        ? null
+                        : new AutomaticFix(
+                                "undrain " + action.target(),
+                                () -> invocation.cluster().node(action.target()).undrain());
+            default -> null;
+        });
     }
 
     private boolean hasFailure(String node) {

@@ -1,6 +1,11 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
+import static io.raftkv.ctl.base.remedy.ActionKind.JOIN;
+import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
+
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.HostRecordClient;
 import io.raftkv.ctl.cli.Invocation;
 import java.util.ArrayList;
@@ -8,48 +13,33 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Runs the checks that compare nodes with each other or use cluster information from the operator's machine. */
+/** Runs the checks that need only the collected facts, and those that concern the whole cluster. */
 final class ClusterChecks {
     private static final int LEADER_CHANGES_MAX = 3;
 
     private ClusterChecks() {}
 
     static List<DoctorFinding> of(Invocation invocation, ClusterFacts facts) {
-        List<DoctorFinding> findings = new ArrayList<>();
-        facts.status().findings().stream()
-                .filter(finding -> isInScope(finding.node(), facts))
-                .map(finding -> StatusFindingAdapter.adapt(invocation, finding, facts))
-                .forEach(findings::add);
-        DivergenceCheck.of(facts.status()).stream()
-                .filter(doctorFinding -> isInScope(doctorFinding.node(), facts))
-                .forEach(findings::add);
-        findings.addAll(StartGuardCheck.of(facts));
-        findings.addAll(InstallationCheck.of(invocation, facts));
+        List<DoctorFinding> findings = new ArrayList<>(new AvailabilityChecks(facts).findings());
         findings.addAll(checkElections(facts.nodes()));
-        checkRedundancy(invocation, facts.status()).ifPresent(findings::add);
-        StandbyNonvoterCheck.of(facts.status())
-                .filter(finding -> isInScope(finding.node(), facts))
-                .ifPresent(findings::add);
-        findings.addAll(SettingsChecks.of(
-                facts.nodes().stream().filter(node -> node.status().isMember()).toList()));
+        findings.addAll(SettingsChecks.of(facts.nodes().stream()
+                .filter(node -> node.status().isMember() && !node.status().isStandalone())
+                .toList()));
         SettingsChecks.checkPartlySecured(facts.nodes()).ifPresent(findings::add);
-        facts.nodes()
-                .forEach(node -> HostChecks.checkDiskSpace(node, facts.status()).ifPresent(findings::add));
         findings.addAll(HostChecks.checkClocks(facts.nodes()));
-        TokenCheck.of(invocation)
-                .or(() -> TokenCheck.checkAccepted(invocation, facts.nodes()))
-                .ifPresent(findings::add);
-        TokenCheck.checkMembersAgree(invocation, facts.nodes()).ifPresent(findings::add);
-        findings.addAll(RepositoryChecks.of(invocation, facts.status()));
-        if (facts.status().hasLeader()) {
-            findings.addAll(ContinuousBackupCheck.of(invocation.client()));
+        facts.hosts()
+                .forEach((id, host) -> host.changedKey()
+                        .ifPresent(failure -> findings.add(DoctorFinding.warning(
+                                FindingCode.HOST_KEY_CHANGED,
+                                id,
+                                "the host's SSH key has changed",
+                                "the host may have been reinstalled, and cannot be checked or changed from this machine",
+                                failure.remedy().map(MANUAL::instruct).orElse(null)))));
+        for (NodeFacts node : facts.nodes()) {
+            findings.addAll(AgentChecks.of(invocation, node));
+            findings.addAll(HostChecks.of(invocation, node));
         }
         return findings;
-    }
-
-    /** @param id the ID of the node that a finding concerns, or {@code null} for the whole cluster */
-    private static boolean isInScope(String id, ClusterFacts facts) {
-        return id == null || facts.nodes().stream().anyMatch(node -> node.id().equals(id));
     }
 
     /**
@@ -68,16 +58,16 @@ final class ClusterChecks {
         return changes <= LEADER_CHANGES_MAX || overloaded
                 ? List.of()
                 : List.of(DoctorFinding.warning(
-                        "ELECTIONS",
+                        FindingCode.ELECTIONS,
                         null,
                         "the leader has changed " + changes + " times within 15 minutes",
                         "writes pause during each leader change",
-                        "raftkvctl node logs --since 15m   # the 'leadership lost' lines show the cause",
-                        "FrequentLeaderChanges"));
+                        INSPECT.run("raftkvctl node logs --since 15m")
+                                .comment("the 'leadership lost' lines show the cause")));
     }
 
     /** Reports a single voter that remains from a larger cluster. Two voters are reported as {@code EVEN_VOTERS}. */
-    private static Optional<DoctorFinding> checkRedundancy(Invocation invocation, ClusterStatus status) {
+    static Optional<DoctorFinding> checkRedundancy(Invocation invocation, ClusterStatus status) {
         if (status.voters() != 1 || !status.hasLeader() || status.epoch() == null) {
             return Optional.empty();
         }
@@ -90,11 +80,10 @@ final class ClusterChecks {
         return lost.isEmpty()
                 ? Optional.empty()
                 : Optional.of(DoctorFinding.warning(
-                        "NO_REDUNDANCY",
+                        FindingCode.NO_REDUNDANCY,
                         null,
                         status.leader() + " is the only voter after the loss of " + String.join(", ", lost),
                         "if this node fails, the cluster is unavailable and writes since the last backup may be lost",
-                        "raftkvctl join ID HOST --install   # repeat until there are three voters",
-                        "join"));
+                        JOIN.on("ID").comment("repeat until there are three voters")));
     }
 }

@@ -1,9 +1,12 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
+
 import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.api.cluster.BackupPositionStatus;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.BackupPositionClient;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import java.time.Duration;
@@ -37,28 +40,26 @@ final class ContinuousBackupCheck {
             findings.add(lagging(status));
         }
         return findings.stream()
-                .map(finding ->
-                        finding.withDetail("repository", status.position().name()))
+                .map(finding -> finding.about(status.position().name()))
                 .toList();
     }
 
     private static DoctorFinding failing(BackupPositionStatus status) {
         return DoctorFinding.warning(
-                "BACKUP_FAILING",
+                FindingCode.BACKUP_FAILING,
                 null,
                 "the last upload to " + status.position().name() + " failed: "
                         + status.position().lastError(),
                 status.behind()
                         ? lagging(status).evidence() + "; " + lagging(status).meaning()
                         : "new changes are not backed up until the cause is fixed",
-                "journalctl -u 'raftkv-follow-*' -n 20   # on the machine that runs the backup",
-                "BackupLagging");
+                INSPECT.run("journalctl -u 'raftkv-follow-*' -n 20").comment("on the machine that runs the backup"));
     }
 
     private static DoctorFinding lagging(BackupPositionStatus status) {
         BackupPosition position = status.position();
         return DoctorFinding.warning(
-                "BACKUP_LAGGING",
+                FindingCode.BACKUP_LAGGING,
                 null,
                 "continuous backup to " + position.name() + " is "
                         + HumanDuration.format(Duration.ofMillis(status.lagMs())) + " behind; its interval is "
@@ -67,7 +68,6 @@ final class ContinuousBackupCheck {
                         + (status.retained()
                                 ? ""
                                 : "; their log is no longer kept, so the recovery window may get a gap"),
-                "systemctl status 'raftkv-follow-*'   # on the machine that runs the backup",
-                "BackupLagging");
+                INSPECT.run("systemctl status 'raftkv-follow-*'").comment("on the machine that runs the backup"));
     }
 }

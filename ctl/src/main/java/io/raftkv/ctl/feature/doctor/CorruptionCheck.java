@@ -1,5 +1,9 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
+import static io.raftkv.ctl.base.remedy.ActionKind.REPLACE;
+
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.service.history.RecordedCorruption;
 import java.time.Duration;
 import java.util.Comparator;
@@ -19,13 +23,13 @@ final class CorruptionCheck {
                 .filter(corruption -> corruption.time().isAfter(histories.now().minus(REPORT_WINDOW)))
                 .max(Comparator.comparing(RecordedCorruption::time))
                 .map(latest -> DoctorFinding.warning(
-                                "DATA_CORRUPTION",
+                                FindingCode.DATA_CORRUPTION,
                                 node.id(),
                                 "the agent read corrupt data and exited: " + latest.reason(),
                                 "the node rebuilds its data when it restarts, but its disk may be failing",
-                                "check the disk with dmesg and smartctl; if it is failing: raftkvctl replace "
-                                        + node.id() + " NEW_ID HOST",
-                                "health")
+                                INSPECT.instruct("check the disk with dmesg and smartctl")
+                                        .or("if it is failing: "
+                                                + REPLACE.on(node.id()).text()))
                         .since(latest.time()));
     }
 }

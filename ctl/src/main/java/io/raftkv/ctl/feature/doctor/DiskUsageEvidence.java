@@ -1,8 +1,11 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
+
 import io.raftkv.api.usage.ClientUsage;
 import io.raftkv.api.usage.PrefixUsage;
 import io.raftkv.api.usage.UsageResponse;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
 import java.time.Duration;
@@ -14,7 +17,8 @@ import java.util.stream.Collectors;
 
 /** Adds the largest prefixes and the heaviest writers to a finding about a filling disk. */
 final class DiskUsageEvidence {
-    private static final Set<String> CODES = Set.of("DISK", "DISK_RESERVE", "DISK_FILLS");
+    private static final Set<FindingCode> CODES =
+            Set.of(FindingCode.DISK, FindingCode.DISK_RESERVE, FindingCode.DISK_FILLS);
     private static final int SHOWN_MAX = 3;
     /** The WAL and the snapshots hold further copies, so even a prefix that fills the disk has only a part of it. */
     private static final double SIGNIFICANT_SHARE = 0.1;
@@ -22,7 +26,7 @@ final class DiskUsageEvidence {
     private DiskUsageEvidence() {}
 
     static boolean appliesTo(DoctorFinding finding) {
-        return finding.node() != null && CODES.contains(finding.code());
+        return finding.node() != null && CODES.contains(finding.kind());
     }
 
     /** @param usage by node; every node counts only the writes that its own clients have sent */
@@ -53,9 +57,11 @@ final class DiskUsageEvidence {
         }
         // A prefix that needed percent-encoding cannot be pasted as it is shown.
         String argument = first.prefix().matches("[\\w/][\\w./:-]*") ? first.prefix() : "PREFIX";
-        return extended.withRemedy(
-                "enlarge the disk or, if the keys are not needed, stop their writer and run: raftkvctl kv delete --prefix "
-                        + argument + " # shows the keys and asks for confirmation");
+        return extended.withRemedy(FREE_SPACE
+                .instruct("enlarge the disk")
+                .or("or, if the keys are not needed, stop their writer and run: raftkvctl kv delete --prefix "
+                        + argument)
+                .comment("shows the keys and asks for confirmation"));
     }
 
     private static String largest(Map<String, Long> bytes) {

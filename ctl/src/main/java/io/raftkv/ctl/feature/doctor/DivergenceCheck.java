@@ -1,8 +1,12 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
+import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
+
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +20,6 @@ import java.util.TreeMap;
  */
 final class DivergenceCheck {
     private static final String HASH_PREFIX = "hash.";
-    private static final String RUNBOOK = "RaftReplicaDivergence";
 
     private DivergenceCheck() {}
 
@@ -63,12 +66,11 @@ final class DivergenceCheck {
         return hashes.keySet().stream()
                 .filter(id -> !hashes.get(id).equals(majorityHash.get()))
                 .map(id -> DoctorFinding.failure(
-                        "DATA_DIFFERS",
+                        FindingCode.DATA_DIFFERS,
                         id,
                         "this node's data differs from the majority's at log index " + index,
                         "this node may have returned incorrect data to clients",
-                        "raftkvctl replace " + id,
-                        RUNBOOK))
+                        REBUILD.on(id)))
                 .toList();
     }
 
@@ -78,12 +80,11 @@ final class DivergenceCheck {
                 .findFirst()
                 .orElseThrow();
         return DoctorFinding.failure(
-                "DATA_DIFFERS",
+                FindingCode.DATA_DIFFERS,
                 null,
                 String.join(" and ", nodes) + " have different data at log index " + index,
                 "there is no majority to determine which data is correct, and reads return different"
                         + " results on different nodes",
-                "raftkvctl node drain " + other + "   # then all clients read from the leader",
-                RUNBOOK);
+                COMMAND.run("raftkvctl node drain " + other).comment("then all clients read from the leader"));
     }
 }

@@ -2,6 +2,9 @@ package io.raftkv.ctl.feature.doctor;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.FindingCode;
+import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -15,11 +18,16 @@ import io.raftkv.ctl.service.diagnosis.ClusterNote;
 import io.raftkv.ctl.service.diagnosis.FindingPrinter;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,28 +42,33 @@ import picocli.CommandLine.Option;
                     + " anomalies and forecast when a disk will be full.",
             "It works even if nodes are down. With SSH access, it also checks the hosts (see 'raftkvctl runbook show"
                     + " hosts').",
-            "Exits with code 10 if a problem is found."
+            "The checks run in parallel. After 16 seconds, or a longer --timeout, the missing results are reported as unknown. Exits with code 10 if a problem is found."
         },
         footer = {"raftkvctl doctor", "raftkvctl doctor --node node2", "raftkvctl doctor --fix"})
 public final class DoctorCommand extends CtlCommand {
-    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(3);
+    /** Leaves time for the process to start and to print, so that the command ends within 20 seconds. */
+    private static final Duration DEADLINE = Duration.ofSeconds(16);
+
+    /** The share of the remaining time that probing the agents may take. Everything else depends on the result. */
+    private static final int PROBE_PERCENT = 40;
+
     private static final int INDENT = 5;
 
     /**
      * Findings that an election or a busy machine can cause briefly. They are reported only if a second check confirms
      * them.
      */
-    private static final Set<String> TRANSIENT_CODES = Set.of(
-            "NO_LEADER",
-            "NO_MEMBER",
-            "NO_VOTE",
-            "NODE_DEGRADED",
-            "LAG",
-            "SLOW_DISK",
-            "SLOW_NETWORK",
-            "WRITE_LATENCY",
-            "WRITES_FAIL",
-            "CACHE_HIT_RATE");
+    private static final Set<FindingCode> TRANSIENT_CODES = Set.of(
+            FindingCode.NO_LEADER,
+            FindingCode.NO_MEMBER,
+            FindingCode.NO_VOTE,
+            FindingCode.NODE_DEGRADED,
+            FindingCode.LAG,
+            FindingCode.SLOW_DISK,
+            FindingCode.SLOW_NETWORK,
+            FindingCode.WRITE_LATENCY,
+            FindingCode.WRITES_FAIL,
+            FindingCode.CACHE_HIT_RATE);
 
     @Option(names = "--node", paramLabel = "ID", description = "Check only this node.")
     private String node;
@@ -95,52 +108,24 @@ public final class DoctorCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        ClusterFacts facts;
-        List<DoctorFinding> findings;
-        DoctorDiagnosis diagnosis;
-        List<String> remarks;
-        try (ProgressBar progress = invocation
-                        .output()
-                        .waiting("examining " + invocation.context().name());
-                InterimFindings ignored = new InterimFindings(invocation)) {
+        Duration time = invocation
+                .explicitTimeout()
+                .filter(given -> given.compareTo(DEADLINE) > 0)
+                .orElse(DEADLINE);
+        TimedCollector collector = new TimedCollector(Deadline.in(time));
+        Examination examination;
+        try (ProgressBar progress =
+                invocation.output().waiting("examining " + invocation.context().name())) {
             progress.tick();
-            Deadline slow = Deadline.in(InterimFindings.DELAY);
-            facts = collectFacts(invocation);
-            findings = findings(invocation, facts);
-            boolean urgent = slow.isExpired() && !facts.status().hasLeader();
-            if (!urgent && findings.stream().anyMatch(finding -> TRANSIENT_CODES.contains(finding.code()))) {
-                facts = collectFacts(invocation);
-                findings = findings(invocation, facts);
-            }
-            List<String> skipped = new ArrayList<>();
-            remarks = new ArrayList<>(facts.remarks());
-            if (urgent) {
-                skipped.add("the node history and the clients' usage were not checked, because responses are slow");
-            } else {
-                HistoryCheckResult history =
-                        HistoryChecks.of(facts, NodeHistories.of(invocation, facts), findings, ZoneId.systemDefault());
-                remarks.addAll(history.remarks());
-                findings = new ArrayList<>(
-                        ClientUsageCheck.extend(invocation, facts, history.findings(), showKeys, skipped::add));
-            }
-            if (node == null && facts.status().hasLeader()) {
-
-                findings.addAll(FormerMemberCheck.of(invocation, facts.status()));
-                findings.addAll(SessionCheck.of(invocation.client(), skipped::add));
-                findings.addAll(EtcdCheck.of(invocation.client(), facts.nodes(), skipped::add));
-                findings.addAll(FormerHostCheck.of(invocation, facts.status(), skipped::add));
-                findings.addAll(LogClockCheck.of(invocation, facts.status().clusterId()));
-            }
-            facts = facts.withSilences(skipped);
-            diagnosis = DoctorDiagnosis.of(invocation, facts, findings);
-            findings = diagnosis.findings();
+            examination = examine(invocation, collector, time);
         }
+        List<DoctorFinding> findings = examination.diagnosis().findings();
         invocation.print(report(
                 invocation.context(),
-                facts,
-                diagnosis,
-                remarks,
-                ClusterNote.of(invocation.context(), invocation.hosts(), invocation::agentOf, facts.status())));
+                examination.facts(),
+                examination.diagnosis(),
+                examination.remarks(),
+                examination.notes()));
         invocation.client().failFast(false);
         AutomaticRepair repair = new AutomaticRepair(invocation, findings);
         if (fix && !findings.isEmpty()) {
@@ -156,22 +141,94 @@ public final class DoctorCommand extends CtlCommand {
         return fix && super.isMutating();
     }
 
-    private ClusterFacts collectFacts(Invocation invocation) {
-        ClusterFacts facts = ClusterFacts.of(invocation, Optional.ofNullable(node), SAMPLE_INTERVAL, !noHosts);
-        if (node != null && facts.nodes().isEmpty()) {
-            throw new CtlException(ExitCode.NOT_FOUND, "there is no node '" + node + "'", "raftkvctl node list");
+    private record Examination(
+            ClusterFacts facts, DoctorDiagnosis diagnosis, List<String> remarks, List<ClusterNote> notes) {}
+
+    private Examination examine(Invocation invocation, TimedCollector collector, Duration time) {
+        Deadline lastRecheck = Deadline.in(time.dividedBy(3));
+        ClusterStatus status = probe(invocation, collector);
+        List<Supplier<List<DoctorFinding>>> pending = startClusterChecks(invocation, status, collector);
+        Supplier<List<ClusterNote>> notes = collector.start(
+                "whether the cluster is secured",
+                List.of(),
+                () -> ClusterNote.of(invocation.context(), invocation.hosts(), invocation::agentOf, status));
+        FactCollector source = new FactCollector(invocation, collector, Optional.ofNullable(node), !noHosts);
+        ClusterFacts first = source.collect(status);
+        boolean rechecks = !lastRecheck.isExpired()
+                && ClusterChecks.of(invocation, first).stream()
+                        .map(DoctorFinding::kind)
+                        .anyMatch(TRANSIENT_CODES::contains);
+        ClusterFacts facts = rechecks ? source.collect(probe(invocation, collector)) : first;
+
+        pending.add(collector.start("your token", List.of(), () -> TokenCheck.of(invocation, facts.nodes())));
+        if (node == null && facts.status().hasLeader()) {
+            pending.add(collector.start(
+                    "the etcd API",
+                    List.of(),
+                    () -> EtcdCheck.of(invocation.client(), facts.nodes(), collector::skip)));
         }
-        return facts;
+        NodeHistories histories = collector
+                .start(
+                        "the node history",
+                        new NodeHistories(List.of(), List.of(), Instant.now()),
+                        () -> NodeHistories.of(invocation, facts))
+                .get();
+        HistoryCheckResult history =
+                HistoryChecks.of(facts, histories, ClusterChecks.of(invocation, facts), ZoneId.systemDefault());
+        List<DoctorFinding> findings = new ArrayList<>(collector
+                .start(
+                        "the clients' usage",
+                        history.findings(),
+                        () -> ClientUsageCheck.extend(invocation, facts, history.findings(), showKeys, collector::skip))
+                .get());
+        pending.forEach(check -> findings.addAll(check.get()));
+        DoctorDiagnosis diagnosis = DoctorDiagnosis.of(invocation, facts, findings, collector);
+        List<ClusterNote> found = notes.get();
+        return new Examination(
+                facts.withSilences(collector.skipped()),
+                diagnosis,
+                Stream.concat(facts.remarks().stream(), history.remarks().stream())
+                        .toList(),
+                found);
     }
 
-    /** Runs the checks and returns their findings in no particular order. */
-    private static List<DoctorFinding> findings(Invocation invocation, ClusterFacts facts) {
-        List<DoctorFinding> all = new ArrayList<>(ClusterChecks.of(invocation, facts));
-        for (NodeFacts each : facts.nodes()) {
-            all.addAll(AgentChecks.of(invocation, each));
-            all.addAll(HostChecks.of(invocation, each));
+    private ClusterStatus probe(Invocation invocation, TimedCollector collector) {
+        ClusterStatus status = invocation
+                .clusterProbe()
+                .collectBy(Deadline.in(collector
+                        .deadline()
+                        .remaining()
+                        .multipliedBy(PROBE_PERCENT)
+                        .dividedBy(100)));
+        if (node != null && status.nodes().stream().map(NodeStatus::id).noneMatch(node::equals)) {
+            throw new CtlException(ExitCode.NOT_FOUND, "there is no node '" + node + "'", "raftkvctl node list");
         }
-        return all;
+        // Without a leader, every request would be retried until its timeout.
+        invocation.client().failFast(!status.hasLeader());
+        return status;
+    }
+
+    /** Starts the checks that need only the status. */
+    private List<Supplier<List<DoctorFinding>>> startClusterChecks(
+            Invocation invocation, ClusterStatus status, TimedCollector collector) {
+        Map<String, Supplier<List<DoctorFinding>>> checks = new LinkedHashMap<>();
+        checks.put("the backups", () -> RepositoryChecks.of(invocation, status, collector::skip));
+        if (status.hasLeader()) {
+            checks.put("continuous backup", () -> ContinuousBackupCheck.of(invocation.client()));
+            checks.put(
+                    "the removed voters",
+                    () -> ClusterChecks.checkRedundancy(invocation, status).stream()
+                            .toList());
+        }
+        if (node == null && status.hasLeader()) {
+            checks.put("the former members", () -> FormerMemberCheck.of(invocation, status));
+            checks.put("the sessions", () -> SessionCheck.of(invocation.client(), collector::skip));
+            checks.put("the former hosts", () -> FormerHostCheck.of(invocation, status, collector::skip));
+            checks.put("the log's timestamps", () -> LogClockCheck.of(invocation, status.clusterId()));
+        }
+        List<Supplier<List<DoctorFinding>>> pending = new ArrayList<>();
+        checks.forEach((subject, check) -> pending.add(collector.start(subject, List.of(), check)));
+        return pending;
     }
 
     private static CommandReport report(
@@ -187,14 +244,17 @@ public final class DoctorCommand extends CtlCommand {
                         healthy, facts.nodes().size(), diagnosis.findings(), remarks, facts.silences(), notes));
         diagnosis.findings().forEach(finding -> report.name(finding.code()));
         FindingPrinter printer = new FindingPrinter(report);
+        Set<String> printed = new HashSet<>();
         for (DoctorFinding finding : diagnosis.problems()) {
-            printer.print(finding.finding(), finding.meaning());
-            report.line(Cell.of("     more: ", TextStyle.FAINT), "raftkvctl runbook show " + finding.page());
+            printer.print(finding.finding(), printed.add(finding.meaning()) ? finding.meaning() : null);
+            if (printed.add(finding.page())) {
+                report.line(Cell.of("     more: ", TextStyle.FAINT), "raftkvctl runbook show " + finding.page());
+            }
         }
         printer.printContainerAdvice(context);
         notes.forEach(note -> note.addTo(report));
-        Stream.concat(remarks.stream(), facts.silences().stream())
-                .forEach(line -> report.wrappedLine(INDENT, Cell.of("     " + line, TextStyle.FAINT)));
+        remarks.forEach(line -> report.wrappedLine(INDENT, Cell.of("NOTE ", TextStyle.STRONG), line));
+        facts.silences().forEach(line -> report.wrappedLine(INDENT, Cell.of("SKIP ", TextStyle.STRONG), line));
         String nodes = facts.nodes().size() + (facts.nodes().size() == 1 ? " node" : " nodes");
         return report.line(
                 healthy ? health(facts) : diagnosis.problems().size() + " found",

@@ -2,13 +2,13 @@ package io.raftkv.ctl.feature.doctor;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.raftkv.api.HealthProblem;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.service.diagnosis.DiagnosedFinding;
 import io.raftkv.ctl.service.diagnosis.FindingRole;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -24,53 +24,51 @@ record DoctorFinding(
         String meaning,
         String page,
         @JsonIgnore Optional<AutomaticFix> automaticFix) {
-
-    static DoctorFinding failure(
-            String code, String node, String evidence, String meaning, String remedy, String page) {
-        return of(FindingSeverity.FAILURE, code, node, evidence, meaning, remedy, page);
+    static DoctorFinding failure(FindingCode code, String node, String evidence, String meaning, Remedy remedy) {
+        return of(FindingSeverity.FAILURE, code, node, evidence, meaning, remedy);
     }
 
-    static DoctorFinding warning(
-            String code, String node, String evidence, String meaning, String remedy, String page) {
-        return of(FindingSeverity.WARNING, code, node, evidence, meaning, remedy, page);
+    static DoctorFinding warning(FindingCode code, String node, String evidence, String meaning, Remedy remedy) {
+        return of(FindingSeverity.WARNING, code, node, evidence, meaning, remedy);
     }
 
     static DoctorFinding of(
-            FindingSeverity severity,
-            String code,
-            String node,
-            String evidence,
-            String meaning,
-            String remedy,
-            String page) {
-        ClusterFinding finding = new ClusterFinding(severity, node, new HealthProblem(code, evidence, remedy));
-        return new DoctorFinding(finding, meaning, page, Optional.empty());
+            FindingSeverity severity, FindingCode code, String node, String evidence, String meaning, Remedy remedy) {
+        return of(new ClusterFinding(severity, code, node, evidence, remedy), meaning);
     }
 
-    DoctorFinding withFix(String words, Runnable action) {
-        return new DoctorFinding(finding, meaning, page, Optional.of(new AutomaticFix(words, action)));
+    static DoctorFinding of(ClusterFinding finding, String meaning) {
+        return new DoctorFinding(finding, meaning, finding.kind().runbook(), Optional.empty());
+    }
+
+    DoctorFinding withFix(String description, Runnable action) {
+        return new DoctorFinding(finding, meaning, page, Optional.of(new AutomaticFix(description, action)));
+    }
+
+    /** Names a runbook that is more specific than the code's. */
+    DoctorFinding withPage(String other) {
+        return new DoctorFinding(finding, meaning, other, automaticFix);
     }
 
     DoctorFinding since(Instant time) {
-        return new DoctorFinding(finding.since(time), meaning, page, automaticFix);
+        return with(finding.since(time));
     }
 
     DoctorFinding withEvidence(String moreEvidence) {
-        return with(new HealthProblem(code(), evidence() + "; " + moreEvidence, remedy()));
+        return with(finding.withEvidence(evidence() + "; " + moreEvidence));
     }
 
-    DoctorFinding withRemedy(String remedy) {
-        return with(new HealthProblem(code(), evidence(), remedy));
+    DoctorFinding withRemedy(Remedy remedy) {
+        return with(finding.withRemedy(remedy));
     }
 
-    /** Adds a value that identifies the finding's subject to the {@link io.raftkv.ctl.service.diagnosis.Diagnosis}. */
-    DoctorFinding withDetail(String name, String value) {
-        return with(new HealthProblem(code(), evidence(), remedy(), Map.of(name, value)));
+    /** Names the limit or repository that the finding concerns. */
+    DoctorFinding about(String subject) {
+        return with(finding.about(subject));
     }
 
-    private DoctorFinding with(HealthProblem problem) {
-        return new DoctorFinding(
-                new ClusterFinding(severity(), node(), problem, finding.sinceMillis()), meaning, page, automaticFix);
+    private DoctorFinding with(ClusterFinding other) {
+        return new DoctorFinding(other, meaning, page, automaticFix);
     }
 
     /** Applies the diagnosis. The automatic fix is dropped unless the finding can be acted on now. */
@@ -84,6 +82,10 @@ record DoctorFinding(
 
     FindingSeverity severity() {
         return finding.severity();
+    }
+
+    FindingCode kind() {
+        return finding.kind();
     }
 
     String code() {

@@ -1,9 +1,13 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
+import static io.raftkv.ctl.base.remedy.ActionKind.ROLLING;
+
 import io.raftkv.api.kv.RevisionsResponse;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.RevisionsClient;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.config.EtcdSettings;
 import java.util.ArrayList;
@@ -27,19 +31,19 @@ final class EtcdCheck {
         for (ConfigResponse config : configs) {
             if (config.value(EtcdSettings.ADDR).isEmpty()) {
                 findings.add(warning(
-                        "ETCD_PORT_MISSING",
+                        FindingCode.ETCD_PORT_MISSING,
                         config.nodeId(),
                         "only other members have an etcd port",
                         "etcd clients cannot use this node"));
             } else if (config.value(EtcdSettings.CLIENT_CA).isEmpty() && anyHas(configs, EtcdSettings.CLIENT_CA)) {
                 findings.add(warning(
-                        "ETCD_CLIENT_CA_MISSING",
+                        FindingCode.ETCD_CLIENT_CA_MISSING,
                         config.nodeId(),
                         "only other members have etcd.client_ca",
                         "this node neither requires client certificates nor identifies clients by them"));
             } else if (EtcdSettings.needsLargerRequests(config)) {
                 findings.add(warning(
-                        "ETCD_REQUEST_SIZE",
+                        FindingCode.ETCD_REQUEST_SIZE,
                         config.nodeId(),
                         "limits.max_request_size is below " + EtcdSettings.REQUEST_SIZE.value(),
                         "kv import, kv undo and restore keys may be unable to write etcd's largest values"));
@@ -51,12 +55,11 @@ final class EtcdCheck {
                     .filter(RevisionsResponse::enabled)
                     .isEmpty()) {
                 findings.add(DoctorFinding.warning(
-                        "ETCD_WITHOUT_HISTORY",
+                        FindingCode.ETCD_WITHOUT_HISTORY,
                         null,
                         "the etcd port is open, but the revision history is disabled",
                         "etcd clients cannot read or write keys",
-                        "raftkvctl revisions enable",
-                        "kubernetes"));
+                        COMMAND.run("raftkvctl revisions enable")));
             }
         } catch (CtlException e) {
             skipped.accept("the revision history was not checked: " + e.getMessage());
@@ -68,7 +71,7 @@ final class EtcdCheck {
         return configs.stream().anyMatch(config -> config.value(key).isPresent());
     }
 
-    private static DoctorFinding warning(String code, String node, String evidence, String meaning) {
-        return DoctorFinding.warning(code, node, evidence, meaning, "raftkvctl etcd enable", "kubernetes");
+    private static DoctorFinding warning(FindingCode code, String node, String evidence, String meaning) {
+        return DoctorFinding.warning(code, node, evidence, meaning, ROLLING.run("raftkvctl etcd enable"));
     }
 }

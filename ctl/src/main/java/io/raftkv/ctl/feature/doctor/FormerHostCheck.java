@@ -1,15 +1,18 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.STOP_SERVICE;
+
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
-import io.raftkv.ctl.base.client.LegacyHealthParser;
+import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.client.RequestSender;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.CtlException;
@@ -26,7 +29,6 @@ import java.util.function.Consumer;
 
 /** Detects a lost cluster that is running again after {@code recover cluster} rebuilt it on other hosts. */
 final class FormerHostCheck {
-    private static final String RUNBOOK = "total-loss";
 
     private enum Observation {
         /** The address is unreachable, or its agent is fenced, a current member, or in an unrelated cluster. */
@@ -78,7 +80,7 @@ final class FormerHostCheck {
                 .withTls(invocation.context().tls());
         try (AgentClient agent = AgentClient.of(target, Optional.empty(), invocation.timeout())) {
             HealthResponse health = agent.health();
-            boolean fenced = LegacyHealthParser.problems(health).stream().anyMatch(RejoinAdvice::isNeeded);
+            boolean fenced = LegacyMessageParser.problems(health).stream().anyMatch(RejoinAdvice::isNeeded);
             boolean old = agent.cluster()
                     .filter(tag -> tag.clusterId().equals(status.clusterId()))
                     .filter(tag -> !Objects.equals(tag.epoch(), status.epoch()))
@@ -93,24 +95,22 @@ final class FormerHostCheck {
 
     private static DoctorFinding running(String context, List<FormerHost> hosts) {
         return DoctorFinding.failure(
-                "FORMER_HOST_RUNNING",
+                FindingCode.FORMER_HOST_RUNNING,
                 null,
                 "the cluster that " + context + " was recovered from is running on " + FormerHost.names(hosts, ", "),
                 "split brain: both clusters can accept the same tokens and grant the same locks. If " + context
                         + " is only a rehearsal, add --forget to the command, which leaves those hosts running",
-                FormerHost.fenceCommand(context, hosts),
-                RUNBOOK);
+                STOP_SERVICE.run(FormerHost.fenceCommand(context, hosts)));
     }
 
     private static DoctorFinding unidentified(String context, List<FormerHost> hosts) {
         return DoctorFinding.warning(
-                "FORMER_HOST_UNIDENTIFIED",
+                FindingCode.FORMER_HOST_UNIDENTIFIED,
                 null,
                 "a server listens at the lost cluster's address on " + FormerHost.names(hosts, ", ")
                         + ", but could not be identified because the TLS handshake failed or the request timed out",
                 "the old cluster may be running again; the command checks over SSH before it stops anything. If "
                         + context + " is only a rehearsal, or the hosts have been reused, add --forget",
-                FormerHost.fenceCommand(context, hosts),
-                RUNBOOK);
+                STOP_SERVICE.run(FormerHost.fenceCommand(context, hosts)));
     }
 }

@@ -1,11 +1,16 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
+import static io.raftkv.ctl.base.remedy.ActionKind.STOP_SERVICE;
+
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
 import io.raftkv.ctl.base.cluster.OldAgentState;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.cluster.RemovedHost;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.Invocation;
 import java.util.List;
 import java.util.Optional;
@@ -34,19 +39,18 @@ final class FormerMemberCheck {
                 ? "raftkvctl playground kill " + host.id() + " --name "
                         + invocation.context().name()
                 : invocation.hosts().manualCommand(entry, "systemctl disable --now " + entry.serviceName());
+        Remedy rejoin = REBUILD.on(host.id()).labeled("to add it back");
         boolean fenced = agent == OldAgentState.FENCED;
         return DoctorFinding.of(
                 fenced ? FindingSeverity.WARNING : FindingSeverity.FAILURE,
-                "FORMER_MEMBER",
+                FindingCode.FORMER_MEMBER,
                 host.id(),
                 "was declared lost in a quorum recovery, but is running at " + entry.http() + " with its old data",
                 fenced
                         ? "the node is fenced: it rejects client requests and does not vote. It may have writes that the recovered cluster lacks"
                         : "the node is not fenced: it may serve stale data, or form a second cluster with other lost nodes",
                 fenced
-                        ? "to add it back: raftkvctl replace " + host.id() + "; or, to retire it: " + stop
-                        : "stop it now: " + stop + "; to add it back once it can reach the members: raftkvctl replace "
-                                + host.id(),
-                "quorum-loss");
+                        ? rejoin.or("or, to retire it: " + stop)
+                        : STOP_SERVICE.run(stop).labeled("stop it now").then(rejoin));
     }
 }

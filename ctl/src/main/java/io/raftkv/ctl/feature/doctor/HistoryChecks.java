@@ -1,9 +1,16 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_NETWORK;
+import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
+import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
+import static io.raftkv.ctl.base.remedy.ActionKind.ROLLING;
+
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistorySample;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.service.history.Anomaly;
 import io.raftkv.ctl.service.history.AnomalyClassification;
 import io.raftkv.ctl.service.history.Baseline;
@@ -111,12 +118,12 @@ final class HistoryChecks {
     /** Returns whether the threshold-based finding covers the same problem as the anomaly. */
     private static boolean isAbout(DoctorFinding finding, Degradation degradation) {
         return switch (degradation.indicator()) {
-            case PUTS -> finding.code().equals("WRITE_LATENCY");
+            case PUTS -> finding.kind() == FindingCode.WRITE_LATENCY;
             case GETS -> false;
             case DISK ->
-                finding.code().equals("SLOW_DISK") && degradation.node().equals(finding.node());
-            case NETWORK -> finding.code().equals("SLOW_NETWORK");
-            case FAILURES -> finding.code().equals("WRITES_FAIL");
+                finding.kind() == FindingCode.SLOW_DISK && degradation.node().equals(finding.node());
+            case NETWORK -> finding.kind() == FindingCode.SLOW_NETWORK;
+            case FAILURES -> finding.kind() == FindingCode.WRITES_FAIL;
         };
     }
 
@@ -125,7 +132,7 @@ final class HistoryChecks {
                 || degradations.stream()
                         .anyMatch(effect -> effect.classification() == degradation.classification()
                                 && causes(effect).contains(degradation)
-                                && !hasFinding("WRITE_LATENCY"));
+                                && !hasFinding(FindingCode.WRITE_LATENCY));
         if (alreadyReported || degradation.classification() == AnomalyClassification.USUAL) {
             return;
         }
@@ -140,31 +147,34 @@ final class HistoryChecks {
     private DoctorFinding finding(Degradation degradation) {
         return switch (degradation.indicator()) {
             case PUTS ->
-                anomalyFinding("PUTS_SLOWER", degradation, "latency is much higher than usual for this time of day");
+                anomalyFinding(
+                        FindingCode.PUTS_SLOWER, degradation, "latency is much higher than usual for this time of day");
             case GETS ->
-                anomalyFinding("GETS_SLOWER", degradation, "latency is much higher than usual for this time of day");
+                anomalyFinding(
+                        FindingCode.GETS_SLOWER, degradation, "latency is much higher than usual for this time of day");
             case DISK ->
                 anomalyFinding(
-                        "DISK_SLOWER",
+                        FindingCode.DISK_SLOWER,
                         degradation,
                         "writes are delayed whenever this node is the leader or is needed for quorum");
             case NETWORK ->
                 anomalyFinding(
-                        "NETWORK_SLOWER", degradation, "writes are delayed whenever that member is needed for quorum");
+                        FindingCode.NETWORK_SLOWER,
+                        degradation,
+                        "writes are delayed whenever that member is needed for quorum");
             case FAILURES ->
                 anomalyFinding(
-                        "MORE_FAILURES",
+                        FindingCode.MORE_FAILURES,
                         degradation,
                         "the failure rate is much higher than usual for this time of day");
         };
     }
 
-    private DoctorFinding anomalyFinding(String code, Degradation degradation, String meaning) {
-        return DoctorFinding.warning(
-                code, degradation.node(), describe(degradation), meaning, remedy(degradation), "anomalies");
+    private DoctorFinding anomalyFinding(FindingCode code, Degradation degradation, String meaning) {
+        return DoctorFinding.warning(code, degradation.node(), describe(degradation), meaning, remedy(degradation));
     }
 
-    private String remedy(Degradation degradation) {
+    private Remedy remedy(Degradation degradation) {
         List<Degradation> causes = causes(degradation);
         if (!causes.isEmpty()) {
             // A leadership transfer can avoid one slow disk, but not several.
@@ -173,9 +183,11 @@ final class HistoryChecks {
         return switch (degradation.indicator()) {
             case DISK ->
                 degradation.node().equals(status.leader()) && status.voters() > 1
-                        ? "raftkvctl leader transfer"
+                        ? COMMAND.run("raftkvctl leader transfer")
                         : facts.node(degradation.node()).orElseThrow().diskLoadRemedy();
-            case NETWORK -> "check the network between " + leader() + " and the other nodes with ping or mtr";
+            case NETWORK ->
+                CHECK_NETWORK.instruct(
+                        "check the network between " + leader() + " and the other nodes with ping or mtr");
             case PUTS, GETS, FAILURES -> timeline(degradation);
         };
     }
@@ -184,13 +196,13 @@ final class HistoryChecks {
         return status.leader().isEmpty() ? "the leader" : status.leader();
     }
 
-    private String timeline(Degradation degradation) {
+    private Remedy timeline(Degradation degradation) {
         long minutes = Duration.between(degradation.anomaly().since(), now)
                         .plus(CORRELATION_WINDOW)
                         .toMinutes()
                 + 1;
-        return "raftkvctl timeline --since " + (minutes < 120 ? minutes + "m" : (minutes + 59) / 60 + "h")
-                + "   # shows other events at that time";
+        return INSPECT.run("raftkvctl timeline --since " + (minutes < 120 ? minutes + "m" : (minutes + 59) / 60 + "h"))
+                .comment("shows other events at that time");
     }
 
     /** Returns the disk and network anomalies that began at the same time as a put latency anomaly. */
@@ -243,12 +255,11 @@ final class HistoryChecks {
             }
             if (full.isSoon(now)) {
                 findings.add(DoctorFinding.warning(
-                        "DISK_FILLS",
+                        FindingCode.DISK_FILLS,
                         node.id(),
                         "the disk " + full.describe(zone),
                         "the node cannot accept writes once the disk is full",
-                        node.diskSpaceRemedy(),
-                        "DataDiskFillsIn14Days"));
+                        node.diskSpaceRemedy()));
             } else {
                 later.add(new NodeForecast(node, full));
             }
@@ -272,13 +283,13 @@ final class HistoryChecks {
             if (full.isSoon(now) && 2 * last.get(HistoryMetric.HEAP_BYTES) > heapMax) {
                 // The heap is half of limits.memory, so this doubles it.
                 findings.add(DoctorFinding.warning(
-                        "MEMORY_FILLS",
+                        FindingCode.MEMORY_FILLS,
                         node.id(),
                         "the heap " + full.describe(zone),
                         "when the heap is full, the agent exits and its service restarts it",
-                        "raftkvctl config apply --set limits.memory=" + (4 * heapMax >> 20) + "MiB --node " + node.id()
-                                + "   # if the host has enough memory",
-                        "anomalies"));
+                        ROLLING.run("raftkvctl config apply --set limits.memory=" + (4 * heapMax >> 20) + "MiB --node "
+                                        + node.id())
+                                .comment("if the host has enough memory")));
             } else {
                 later.add(new NodeForecast(node, full));
             }
@@ -313,8 +324,8 @@ final class HistoryChecks {
         byReason.forEach((reason, ids) -> remarks.add(String.join(", ", ids) + ": " + reason));
     }
 
-    private boolean hasFinding(String code) {
-        return findings.stream().anyMatch(finding -> finding.code().equals(code));
+    private boolean hasFinding(FindingCode code) {
+        return findings.stream().anyMatch(finding -> finding.kind() == code);
     }
 
     private List<HistorySample> hours(NodeFacts node) {

@@ -1,6 +1,14 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
+import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
+import static io.raftkv.ctl.base.remedy.ActionKind.LOGS;
+import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
+import static io.raftkv.ctl.base.remedy.ActionKind.RESTART;
+import static io.raftkv.ctl.base.remedy.ActionKind.ROLLING;
+
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
@@ -8,6 +16,7 @@ import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.Invocation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +62,7 @@ final class HostChecks {
     static List<DoctorFinding> of(Invocation invocation, NodeFacts node) {
         HostChecks checks = new HostChecks(invocation, node);
         node.host().ifPresent(checks::machine);
-        node.service().flatMap(new ServiceCheck(invocation, node)::evaluate).ifPresent(checks.findings::add);
+
         return checks.findings;
     }
 
@@ -71,14 +80,13 @@ final class HostChecks {
         host.number("NRestarts")
                 .filter(restarts -> restarts >= RESTARTS && node.status().isUp())
                 .ifPresent(restarts -> uptime.ifPresent(time -> findings.add(DoctorFinding.warning(
-                        "RESTARTS",
+                        FindingCode.RESTARTS,
                         id,
                         "systemd has restarted the agent " + restarts + " times after failures, most recently "
                                 + HumanDuration.format(time) + " ago",
                         null,
-                        "raftkvctl node logs " + id
-                                + " --since 1h   # the lines around each 'Main process exited' show the cause",
-                        "InstanceRestarting"))));
+                        LOGS.on(id, " --since 1h")
+                                .comment("the lines around each 'Main process exited' show the cause")))));
         checkOwner(host);
         checkMemory(host);
         checkLimit(host, "LimitNOFILE", OPEN_FILES_MIN, "open files");
@@ -91,17 +99,19 @@ final class HostChecks {
                 .filter(limit -> limit < minimum)
                 .ifPresent(limit -> findings.add(DoctorFinding.of(
                         node.status().isUp() ? FindingSeverity.WARNING : FindingSeverity.FAILURE,
-                        "RESOURCE_LIMIT",
+                        FindingCode.RESOURCE_LIMIT,
                         id,
                         "systemd limits the service to " + limit + " " + resource,
                         "at that limit, the agent cannot start or accept connections",
-                        "remove the " + property + " override that this command shows: "
-                                + host.byHand().apply("systemctl cat " + entry().serviceName()) + "; then: "
-                                + host.byHand().apply("systemctl daemon-reload") + "; then: "
-                                + (node.status().isUp()
-                                        ? "raftkvctl node restart " + id
-                                        : host.byHand().apply("systemctl restart " + entry().serviceName())),
-                        "ServiceDown")));
+                        REPAIR_HOST
+                                .run(host.byHand().apply("systemctl cat " + entry().serviceName()))
+                                .labeled("remove the " + property + " override that this command shows")
+                                .then(REPAIR_HOST.run(host.byHand().apply("systemctl daemon-reload")))
+                                .then(
+                                        node.status().isUp()
+                                                ? RESTART.on(id)
+                                                : REPAIR_HOST.run(host.byHand()
+                                                        .apply("systemctl restart " + entry().serviceName()))))));
     }
 
     private void checkOldData(HostFacts host) {
@@ -117,53 +127,55 @@ final class HostChecks {
                 .map(old -> old.group(3) + " (" + HumanSize.format(Long.parseLong(old.group(2)) << 10) + ", "
                         + HumanDuration.format(Duration.ofSeconds(Math.max(0, Long.parseLong(old.group(1))))) + " old)")
                 .collect(Collectors.joining(", "));
-        findings.add(DoctorFinding.warning(
-                "OLD_DATA",
-                id,
-                "the disk is filling up and contains data that was set aside: " + each,
-                "operations keep a node's previous data, and it is not deleted automatically",
-                host.byHand().apply("raftkv-agent offline backup --whole-log " + PosixQuoting.argument(oldest) + " -")
-                        + " >set-aside.tar.gz && raftkvctl backup verify set-aside.tar.gz"
-                        + "   # the oldest copy may hold writes that are in no backup; delete it only after this has succeeded",
-                "DataDiskFillsIn4Hours"));
+        findings.add(
+                DoctorFinding.warning(
+                        FindingCode.OLD_DATA,
+                        id,
+                        "the disk is filling up and contains data that was set aside: " + each,
+                        "operations keep a node's previous data, and it is not deleted automatically",
+                        FREE_SPACE
+                                .run(host.byHand()
+                                                .apply("raftkv-agent offline backup --whole-log "
+                                                        + PosixQuoting.argument(oldest) + " -")
+                                        + " >set-aside.tar.gz && raftkvctl backup verify set-aside.tar.gz")
+                                .comment(
+                                        "the oldest copy may hold writes that are in no backup; delete it only after this has succeeded")));
     }
 
     private void diskError(HostFacts host, String line) {
         Matcher device = DEVICE.matcher(line);
-        String remedy = device.find()
-                ? host.byHand().apply("smartctl -a /dev/" + device.group(1)) + "   # requires the smartmontools package"
-                : host.byHand().apply("dmesg");
+        Remedy remedy = device.find()
+                ? INSPECT.run(host.byHand().apply("smartctl -a /dev/" + device.group(1)))
+                        .comment("requires the smartmontools package")
+                : INSPECT.run(host.byHand().apply("dmesg"));
         String age = host.number("disk_error_age")
                 .map(seconds -> HumanDuration.format(Duration.ofSeconds(seconds)) + " ago ")
                 .orElse("");
         findings.add(DoctorFinding.failure(
-                "DISK_ERRORS",
+                FindingCode.DISK_ERRORS,
                 id,
                 age + "the host's kernel reported: " + line,
                 "a disk on this host is failing",
-                remedy,
-                "WalErrors"));
+                remedy));
     }
 
     private DoctorFinding inodes(HostFacts host, long percent) {
-        String remedy =
-                host.byHand().apply("du -x --inodes " + host.fact("mount").orElse("/") + " | sort -n | tail")
-                        + "   # shows the directories with the most files";
+        Remedy remedy = FREE_SPACE
+                .run(host.byHand().apply("du -x --inodes " + host.fact("mount").orElse("/") + " | sort -n | tail"))
+                .comment("shows the directories with the most files");
         return percent < 100
                 ? DoctorFinding.warning(
-                        "INODES",
+                        FindingCode.INODES,
                         id,
                         percent + "% of the disk's inodes are in use",
                         "when inodes run out, no files can be created, even if disk space is free",
-                        remedy,
-                        "DataDiskFillsIn4Hours")
+                        remedy)
                 : DoctorFinding.failure(
-                        "INODES",
+                        FindingCode.INODES,
                         id,
                         "the disk has no free inodes",
                         "the agent exits as soon as it needs to create a file, even if disk space is free",
-                        remedy,
-                        "DataDiskFillsIn4Hours");
+                        remedy);
     }
 
     private void checkOwner(HostFacts host) {
@@ -175,15 +187,14 @@ final class HostChecks {
         NodeEntry entry = entry();
         String directory = entry.dataDirectory().toString();
         findings.add(DoctorFinding.failure(
-                        "DATA_OWNER",
+                        FindingCode.DATA_OWNER,
                         id,
                         foreign.get() + " is owned by " + host.fact("owner").orElse("another user")
                                 + ", but the service runs as " + user,
                         node.status().isUp()
                                 ? "the agent may not be able to start again"
                                 : "the agent cannot use its data",
-                        host.byHand().apply("chown -R " + user + ": " + directory),
-                        "ServiceDown")
+                        REPAIR_HOST.run(host.byHand().apply("chown -R " + user + ": " + directory)))
                 .withFix("change the owner of " + directory + " on the host of " + id + " to " + user, () -> {
                     Host machine = invocation.hosts().host(entry);
                     machine.require(HostCommand.of("chown", "-R", user + ":", "--", directory)
@@ -200,14 +211,13 @@ final class HostChecks {
                 .filter(bytes -> bytes > 0);
         if (limit.isPresent() && heap.isPresent() && heap.get() * 4 > limit.get() * 3) {
             findings.add(DoctorFinding.failure(
-                    "MEMORY_LIMIT",
+                    FindingCode.MEMORY_LIMIT,
                     id,
                     "the heap can grow to " + HumanSize.format(heap.get())
                             + ", but the service's total memory limit is " + HumanSize.format(limit.get()),
                     "the kernel's OOM killer will terminate the agent",
-                    "raftkvctl config apply --set limits.memory=" + Math.max(MEMORY_MIN_MIB, limit.get() >> 21)
-                            + "MiB --node " + id,
-                    "InstanceRestarting"));
+                    ROLLING.run("raftkvctl config apply --set limits.memory="
+                            + Math.max(MEMORY_MIN_MIB, limit.get() >> 21) + "MiB --node " + id)));
         }
     }
 
@@ -218,12 +228,11 @@ final class HostChecks {
                 .flatMap(host -> host.number("free"))
                 .filter(free -> free < cluster.diskReserveBytes(node.id()))
                 .map(free -> DoctorFinding.failure(
-                        "DISK_RESERVE",
+                        FindingCode.DISK_RESERVE,
                         node.id(),
                         "the data disk has only " + HumanSize.format(free) + " free",
                         "the node needs its disk reserve to accept writes or to be rebuilt",
-                        node.diskSpaceRemedy(),
-                        "DataDiskFillsIn4Hours"));
+                        node.diskSpaceRemedy()));
     }
 
     /** Reports clock skew between the probed hosts that exceeds the measurement error. */
@@ -249,13 +258,12 @@ final class HostChecks {
         double median = all[all.length / 2];
         NodeFacts outlier = clockOffset(fast) - median > median - clockOffset(slow) ? fast : slow;
         return List.of(DoctorFinding.warning(
-                "CLOCKS",
+                FindingCode.CLOCKS,
                 null,
                 "the clock on " + fast.id() + " is " + HumanDuration.format(Duration.ofMillis(Math.round(skew * 1000)))
                         + " ahead of the clock on " + slow.id(),
                 "tokens expire too early, and log timestamps cannot be compared",
-                outlier.host().orElseThrow().byHand().apply("timedatectl set-ntp true"),
-                "health"));
+                REPAIR_HOST.run(outlier.host().orElseThrow().byHand().apply("timedatectl set-ntp true"))));
     }
 
     private static double clockOffset(NodeFacts node) {

@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.SystemdService;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,8 +48,9 @@ record HostFacts(
                 [ "$(systemctl show --property=MainPID --value "$other" 2>/dev/null)" != "$pid" ] || echo "listener_unit=$other"
             done
             ! has_default_config "$unit" || echo default_config=yes
+            [ -e "$data/raft" ] || { [ -e "$data" ] && [ ! -x "$data" ]; } || [ ! -x "${data%/*}" ] || echo "no_member_data=$data"
+            ! grep -Eqs '"raft_enabled" *: *false' "$data/raft/identity" || echo standalone_data=yes
             [ -e "$data" ] || exit 0
-            [ ! -x "$data" ] || [ -e "$data/raft" ] || echo "no_member_data=$data"
             df --output=ipcent,target "$data" | sed -n 's/^ *\\([0-9]*\\)% */inodes=\\1\\nmount=/p'
             echo "free=$(df -B1 --output=avail "$data" | tr -dc 0-9)"
             # du cannot find a deleted file that is still open. Report the largest, if it has a tenth of the used space.
@@ -80,11 +82,11 @@ record HostFacts(
             done
             """;
 
-    static HostFacts collect(HostConnector hosts, NodeEntry node, List<Integer> ports) {
+    static HostFacts collect(HostConnector hosts, NodeEntry node, Path dataDirectory, List<Integer> ports) {
         Host host = hosts.host(node);
         ClockOffset clock = host.clock();
         List<String> arguments =
-                new ArrayList<>(List.of("inspect the host", node.dataDirectory().toString(), node.serviceName()));
+                new ArrayList<>(List.of("inspect the host", dataDirectory.toString(), node.serviceName()));
         ports.forEach(port -> arguments.add(port.toString()));
         Map<String, String> facts = new HashMap<>();
         for (String line : run(host, FACTS_SCRIPT, arguments).lines().toList()) {
@@ -104,6 +106,15 @@ record HostFacts(
                         .asRoot(host.usesSudo())
                         .withTimeout(TIMEOUT))
                 .text();
+    }
+
+    /** Returns a copy with a fact that was not collected by the script. */
+    HostFacts with(String name, boolean holds) {
+        Map<String, String> all = new HashMap<>(facts);
+        if (holds) {
+            all.put(name, "yes");
+        }
+        return new HostFacts(all, clockOffsetSeconds, clockErrorSeconds, byHand);
     }
 
     Optional<String> fact(String name) {

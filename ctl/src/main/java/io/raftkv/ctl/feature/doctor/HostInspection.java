@@ -1,10 +1,15 @@
 package io.raftkv.ctl.feature.doctor;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.StopCause;
+import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.client.ExitReason;
+import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.ExitReason;
+import io.raftkv.ctl.base.host.ExitLogReader;
+import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
@@ -13,7 +18,9 @@ import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.diagnosis.HostAccess;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,35 +36,112 @@ record HostInspection(
         Optional<ExitReason> exitReason,
         Optional<HostFacts> facts,
         Optional<CtlException> failure) {
-    static HostInspection of(HostConnector hosts, NodeEntry entry, NodeStatus node) {
+    /** Succeeds if anything is returned, which is an alert on a TLS port. */
+    private static final String LOCAL_REQUEST =
+            "exec 3<>\"/dev/tcp/$0/$1\" && printf 'GET /health HTTP/1.0\\r\\n\\r\\n' >&3 && read -r -n 1 <&3";
+
+    /** The result for a host that has not responded by the deadline. */
+    static final HostInspection LATE = new HostInspection(
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(new CtlException(ExitCode.TIMEOUT, "the host did not respond in time")));
+
+    static HostInspection of(Invocation invocation, NodeEntry entry, NodeStatus node) {
         Optional<StartGuard> guard = Optional.empty();
         Optional<ServiceStatus> status = Optional.empty();
         Optional<ExitReason> exitReason = Optional.empty();
         try {
-            HostService service = hosts.service(entry);
+            HostService service = invocation.hosts().service(entry);
             // The guard is read first, so that a service is never reported as stopped while its guard is unknown.
             guard = service.startGuard();
             status = Optional.of(service.status());
             exitReason = status.filter(known -> known.isDown() || known.state() == ServiceState.STARTING)
-                    .flatMap(down -> ExitReason.of(service));
+                    .flatMap(down -> exitReason(service, down));
             return new HostInspection(
                     guard,
                     status,
                     exitReason,
-                    Optional.of(HostFacts.collect(hosts, entry, ports(entry, node))),
+                    Optional.of(facts(invocation, entry, node, status.get())),
                     Optional.empty());
         } catch (CtlException e) {
-            return new HostInspection(guard, status, exitReason, Optional.empty(), Optional.of(e));
+            return new HostInspection(guard, status, exitReason, withoutAgent(invocation, entry, e), Optional.of(e));
         }
     }
 
-    boolean lacksService() {
-        return failure.filter(e -> e instanceof HostException host && host.problem() == HostProblem.SERVICE_UNKNOWN)
-                .isPresent();
+    private static Optional<ExitReason> exitReason(HostService service, ServiceStatus status) {
+        try {
+            return ExitLogReader.read(service);
+        } catch (CtlException e) {
+            return status.isDown()
+                    ? Optional.of(ExitReason.of(StopCause.UNKNOWN, "unknown, because the log cannot be read"))
+                    : Optional.empty();
+        }
+    }
+
+    private static HostFacts facts(Invocation invocation, NodeEntry entry, NodeStatus node, ServiceStatus service) {
+        HostConnector hosts = invocation.hosts();
+        HostFacts facts = HostFacts.collect(hosts, entry, entry.dataDirectory(), ports(entry, node));
+        if (node.hasTimedOut() && service.state() == ServiceState.RUNNING) {
+            Endpoint own = Endpoint.parse(entry.http());
+            HostCommand request = HostCommand.of(
+                    "timeout",
+                    "2",
+                    "bash",
+                    "-c",
+                    LOCAL_REQUEST,
+                    own.host().replaceAll("[\\[\\]]", ""),
+                    String.valueOf(own.port()));
+            return facts.with("responds_locally", hosts.host(entry).run(request).isSuccess());
+        }
+        if (node.isUp()
+                || facts.fact("no_member_data")
+                        .or(() -> facts.fact("standalone_data"))
+                        .isEmpty()) {
+            return facts;
+        }
+        // The inventory may name the wrong directory, and an edited configuration may still be a standalone node's.
+        Optional<ConfigResponse> settings =
+                NodeStarter.settings(invocation.cluster().node(entry));
+        return settings.flatMap(config -> config.value("storage.data_dir"))
+                .map(Path::of)
+                .filter(directory -> directory.isAbsolute() && !directory.equals(entry.dataDirectory()))
+                .map(directory -> HostFacts.collect(hosts, entry, directory, ports(entry, node)))
+                .orElse(facts)
+                .with(
+                        "default_config",
+                        settings.flatMap(config -> config.value("raft.enabled")).equals(Optional.of("false")));
+    }
+
+    /** Distinguishes a missing package from a wrong service name in the context. */
+    private static Optional<HostFacts> withoutAgent(Invocation invocation, NodeEntry entry, CtlException failure) {
+        try {
+            return has(failure, HostProblem.SERVICE_UNKNOWN)
+                            && invocation
+                                    .hosts()
+                                    .service(entry)
+                                    .software()
+                                    .installed()
+                                    .isEmpty()
+                    ? Optional.of(HostFacts.collect(invocation.hosts(), entry, entry.dataDirectory(), List.of())
+                            .with("no_agent", true))
+                    : Optional.empty();
+        } catch (CtlException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    Optional<CtlException> changedKey() {
+        return failure.filter(e -> has(e, HostProblem.HOST_KEY_CHANGED));
+    }
+
+    private static boolean has(CtlException failure, HostProblem problem) {
+        return failure instanceof HostException host && host.problem() == problem;
     }
 
     HostAccess access() {
-        if (guard.isPresent() || service.isPresent()) {
+        if (guard.isPresent() || service.isPresent() || facts.isPresent()) {
             return HostAccess.AVAILABLE;
         }
         ExitCode code = failure.orElseThrow().exitCode();

@@ -1,8 +1,11 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
+
 import io.raftkv.api.usage.ClientUsage;
 import io.raftkv.api.usage.LimitKind;
 import io.raftkv.api.usage.ReachedLimit;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
 import java.time.Duration;
@@ -37,15 +40,16 @@ final class LimitFindings {
         }
         ClientUsage top = reached.topClient();
         return DoctorFinding.warning(
-                        reached.limit().equals(LimitKind.CONNECTIONS.label()) ? "CONNECTION_LIMIT" : "CLIENT_LIMIT",
+                        reached.limit().equals(LimitKind.CONNECTIONS.label())
+                                ? FindingCode.CONNECTION_LIMIT
+                                : FindingCode.CLIENT_LIMIT,
                         node,
                         "the limit of " + amount.apply(reached.max()) + " " + wording.limit() + " was last reached "
                                 + HumanDuration.format(Duration.ofSeconds(reached.agoMs() / 1000)) + " ago; "
                                 + top.describe() + " had the highest demand, " + amount.apply(top.amount()),
                         effects.toString(),
-                        wording.remedy(),
-                        "overload")
-                .withDetail("limit", reached.limit());
+                        MANUAL.instruct(wording.remedy()))
+                .about(reached.limit());
     }
 
     private static Wording wording(LimitKind kind) {

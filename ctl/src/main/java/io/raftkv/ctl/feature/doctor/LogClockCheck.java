@@ -1,6 +1,10 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
+import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
+
 import io.raftkv.backup.TimeCoverage;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
@@ -49,12 +53,12 @@ final class LogClockCheck {
 
     private static DoctorFinding finding(String fault, String repositoryOption) {
         return DoctorFinding.warning(
-                "LOG_CLOCK",
+                FindingCode.LOG_CLOCK,
                 null,
                 "a clock is or was wrong: " + fault,
                 "the writes since then can be restored with --to-index, but not with --to-time",
-                "correct the clocks of the nodes and the backup host, then: raftkvctl backup create" + repositoryOption,
-                "point-in-time");
+                MANUAL.instruct("correct the clocks of the nodes and the backup host")
+                        .then(COMMAND.run("raftkvctl backup create" + repositoryOption)));
     }
 
     private static List<CatalogEntry> backups(Invocation invocation, NamedRepository location, String clusterId) {

@@ -1,13 +1,18 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
+import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
+import static io.raftkv.ctl.base.remedy.ActionKind.STOP_SERVICE;
+
 import io.raftkv.api.node.ConfigResponse;
+import io.raftkv.ctl.base.client.ExitReason;
 import io.raftkv.ctl.base.client.MetricsSample;
 import io.raftkv.ctl.base.cluster.NodeStatus;
-import io.raftkv.ctl.base.host.ExitReason;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.remedy.Remedy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -56,34 +61,46 @@ record NodeFacts(
 
     /** Returns a warning if the node's data is missing, because a rebuild would fence data that is merely not mounted. */
     Optional<String> missingDataWarning() {
-        return host.filter(facts -> status.isVoter())
-                .flatMap(facts -> facts.fact("no_member_data"))
+        return host.flatMap(facts -> facts.fact("no_member_data"))
                 .map(
                         directory -> directory
                                 + " has no member data; if the node's volume is not mounted, mount it and restart the service instead");
     }
 
     /** Returns a remedy that helps to find the source of the disk load. */
-    String diskLoadRemedy() {
-        return host.map(hostFacts -> hostFacts.byHand().apply("iostat -x 1 10")
-                        + "   # shows the disk load; requires the sysstat package")
-                .orElse("check which other processes use the disk of " + id());
+    Remedy diskLoadRemedy() {
+        return host.map(facts -> INSPECT.run(facts.byHand().apply("iostat -x 1 10"))
+                        .comment("shows the disk load; requires the sysstat package"))
+                .orElse(INSPECT.instruct("check which other processes use the disk of " + id()));
     }
 
-    String diskSpaceRemedy() {
+    Remedy diskSpaceRemedy() {
         Optional<Long> holder = host.flatMap(facts -> facts.number("deleted_by"));
         if (holder.isPresent()) {
-            return "free "
-                    + HumanSize.format(512 * host.get().number("deleted_blocks").orElse(0L))
-                    + " of disk space by restarting process " + holder.get()
-                    + ", which holds a deleted file open; to identify it: "
-                    + host.get().byHand().apply("ps -o unit,args -p " + holder.get());
+            return FREE_SPACE
+                    .run(host.get().byHand().apply("ps -o unit,args -p " + holder.get()))
+                    .labeled("free "
+                            + HumanSize.format(
+                                    512 * host.get().number("deleted_blocks").orElse(0L))
+                            + " of disk space by restarting process " + holder.get()
+                            + ", which holds a deleted file open; to identify it");
         }
-        return host.map(hostFacts -> hostFacts
-                                .byHand()
-                                .apply("du -axh " + hostFacts.fact("mount").orElse("/") + " | sort -h | tail")
-                        + "   # shows the largest files and directories")
-                .orElse("free disk space on " + id());
+        return host.map(facts -> FREE_SPACE
+                        .run(facts.byHand()
+                                .apply("du -axh " + facts.fact("mount").orElse("/") + " | sort -h | tail"))
+                        .comment("shows the largest files and directories"))
+                .orElse(FREE_SPACE.instruct("free disk space on " + id()));
+    }
+
+    Remedy disableService() {
+        return host.map(facts -> STOP_SERVICE.run(facts.byHand()
+                        .apply("systemctl disable --now " + facts.fact("Id").orElse("raftkv"))))
+                .orElse(STOP_SERVICE.run("systemctl disable --now raftkv").labeled("on the node's host"));
+    }
+
+    /** Returns whether the host has reported this fact. */
+    boolean has(String fact) {
+        return host.flatMap(facts -> facts.fact(fact)).isPresent();
     }
 
     /** Returns whether the service is starting and has not just failed to start. */

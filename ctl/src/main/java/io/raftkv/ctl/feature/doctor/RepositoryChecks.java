@@ -1,7 +1,13 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
+import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
+import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
+
+import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
@@ -24,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Checks that the backup repositories are readable and have recent backups and drills. */
 final class RepositoryChecks {
@@ -36,7 +43,7 @@ final class RepositoryChecks {
      * Checks the backups in the repositories that this machine has configured or copies to. Other backups may exist
      * elsewhere.
      */
-    static List<DoctorFinding> of(Invocation invocation, ClusterStatus status) {
+    static List<DoctorFinding> of(Invocation invocation, ClusterStatus status, Consumer<String> skipped) {
         List<DoctorFinding> findings = new ArrayList<>();
         if (status.clusterId() == null) {
             return findings;
@@ -45,7 +52,7 @@ final class RepositoryChecks {
         Map<String, NamedRepository> copies = new LinkedHashMap<>();
         for (NamedRepository location : invocation.contextStore().repositories()) {
             String remedy = "raftkvctl backup create --repo " + location.name();
-            if (checkRepository(invocation, location, status.clusterId(), false, remedy, findings)) {
+            if (checkRepository(invocation, location, status.clusterId(), false, remedy, findings, skipped)) {
                 checked.add(location.address().key());
                 ScheduleCoverage.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))
                         .forEach(copy -> copies.put(
@@ -54,7 +61,7 @@ final class RepositoryChecks {
         }
         copies.forEach((remedy, copy) -> {
             if (checked.add(copy.address().key())) {
-                checkRepository(invocation, copy, status.clusterId(), true, remedy, findings);
+                checkRepository(invocation, copy, status.clusterId(), true, remedy, findings, skipped);
             }
         });
         return findings;
@@ -70,7 +77,8 @@ final class RepositoryChecks {
             String clusterId,
             boolean expected,
             String remedy,
-            List<DoctorFinding> findings) {
+            List<DoctorFinding> findings,
+            Consumer<String> skipped) {
         try {
             Repository repository = RepositoryOption.open(invocation, location);
             if (repository.ofCluster(clusterId).isEmpty() && !expected) {
@@ -79,16 +87,45 @@ final class RepositoryChecks {
             checkRepository(
                     location.name(), repository, LiveHistory.find(invocation), clusterId, expected, remedy, findings);
         } catch (IOException | CtlException e) {
+            if (CtlException.exitCodeOf(e) == ExitCode.NOT_FOUND
+                    && location.address().directory().isPresent()) {
+                return checkMissingDirectory(invocation, location, expected, findings, skipped);
+            }
             findings.add(DoctorFinding.failure(
-                    "REPOSITORY",
+                    FindingCode.REPOSITORY,
                     null,
                     "the repository " + location.name() + " cannot be read: " + ErrorMessages.of(e),
                     "the backups in this repository cannot be checked",
                     // Prefer the exception's remedy, because a repository that cannot be opened cannot be checked.
-                    remedyOf(e).orElse("raftkvctl repo check --repo " + location.name()),
-                    "repository"));
+                    remedyOf(e)
+                            .map(MANUAL::instruct)
+                            .orElse(INSPECT.run("raftkvctl repo check --repo " + location.name()))));
         }
         return true;
+    }
+
+    /** A context is shared between workstations, so a directory is expected only on the machine that backs up to it. */
+    private static boolean checkMissingDirectory(
+            Invocation invocation,
+            NamedRepository location,
+            boolean isCopy,
+            List<DoctorFinding> findings,
+            Consumer<String> skipped) {
+        String absent = "the repository " + location.name() + " is not in "
+                + location.address().text();
+        if (isCopy
+                || ScheduleCoverage.of(invocation.environment(), RepositoryOption.owner(invocation, location))
+                        .backups()) {
+            findings.add(DoctorFinding.failure(
+                    FindingCode.REPOSITORY,
+                    null,
+                    absent,
+                    "this machine's scheduled backups fail",
+                    MANUAL.instruct("mount the repository's disk")));
+        } else {
+            skipped.accept(absent + " on this machine, so its backups were not checked");
+        }
+        return isCopy;
     }
 
     private static Optional<String> remedyOf(Exception failure) {
@@ -110,12 +147,11 @@ final class RepositoryChecks {
         BranchTree tree = BranchTree.read(repository);
         if (tree.hasFork(Set.of(clusterId))) {
             findings.add(DoctorFinding.warning(
-                    "BACKUP_FORK",
+                    FindingCode.BACKUP_FORK,
                     null,
                     name + " has backups of several branches of this cluster",
                     "old branches are never pruned completely, and a restore without a running cluster may need a backup ID",
-                    "raftkvctl backup branch list --repo " + name,
-                    "branches"));
+                    INSPECT.run("raftkvctl backup branch list --repo " + name)));
         }
         BackupHistory history = tree.protecting(clusterId, live);
         checkNewestChain(name, repository, history, isCopy, remedy).ifPresent(findings::add);
@@ -123,13 +159,12 @@ final class RepositoryChecks {
                 .map(entry -> Duration.between(Instant.ofEpochMilli(entry.createdMillis()), Instant.now()));
         if (!tree.isUndetermined(clusterId, live) && (age.isEmpty() || age.get().compareTo(BACKUP_AGE_MAX) > 0)) {
             findings.add(DoctorFinding.failure(
-                    "BACKUP_AGE",
+                    FindingCode.BACKUP_AGE,
                     null,
                     "the newest verified backup in " + name + " is "
                             + age.map(time -> time.toHours() + " hours old").orElse("missing"),
                     "if the cluster is lost, writes that are not in a backup cannot be restored",
-                    remedy,
-                    "BackupTooOld"));
+                    COMMAND.run(remedy)));
         }
         Optional<Duration> drill = Optional.ofNullable(
                         repository.lastDrills().of(Optional.of(clusterId)).good())
@@ -137,12 +172,11 @@ final class RepositoryChecks {
                         Duration.between(Instant.ofEpochMilli(good.outcome().atMillis()), Instant.now()));
         if (drill.isPresent() && drill.get().compareTo(DRILL_AGE_MAX) > 0) {
             findings.add(DoctorFinding.warning(
-                    "DRILL_AGE",
+                    FindingCode.DRILL_AGE,
                     null,
                     "the last restore drill from " + name + " was " + HumanDuration.format(drill.get()) + " ago",
                     "no recent drill has verified that the backups can be restored",
-                    "raftkvctl backup drill --repo " + name,
-                    "DrillTooOld"));
+                    COMMAND.run("raftkvctl backup drill --repo " + name)));
         }
     }
 
@@ -153,13 +187,13 @@ final class RepositoryChecks {
         return history.newest(repository.catalog().entries())
                 .filter(entry -> problems.containsKey(entry.id()))
                 .map(entry -> DoctorFinding.failure(
-                        "BACKUP_BROKEN",
+                        FindingCode.BACKUP_BROKEN,
                         null,
                         "the newest backup in " + name + " cannot be restored: " + problems.get(entry.id()),
                         "recent writes are not protected until a new chain starts",
                         entry.mergeLevel() == null || isCopy
-                                ? remedy
-                                : "restart continuous backup on its host: sudo systemctl restart raftkv-follow-" + name,
-                        "repository"));
+                                ? COMMAND.run(remedy)
+                                : MANUAL.run("sudo systemctl restart raftkv-follow-" + name)
+                                        .labeled("restart continuous backup on its host")));
     }
 }

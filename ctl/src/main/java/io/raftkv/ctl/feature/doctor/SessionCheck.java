@@ -1,11 +1,16 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
+import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
+
 import io.raftkv.api.kv.SessionResponse;
 import io.raftkv.command.FormatVersions;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.SessionAdminClient;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.remedy.Remedy;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -35,8 +40,9 @@ final class SessionCheck {
                     .filter(session -> !session.keys().isEmpty())
                     .toList();
             if (holders.size() > FINDINGS_MAX) {
-                return List.of(
-                        finding(holders.size() + " sessions have no TTL and hold keys", "raftkvctl consul sessions"));
+                return List.of(finding(
+                        holders.size() + " sessions have no TTL and hold keys",
+                        INSPECT.run("raftkvctl consul sessions")));
             }
             return holders.stream()
                     .map(session -> holderFinding(sessions.uuid(session), session))
@@ -61,16 +67,15 @@ final class SessionCheck {
         return finding(
                 "session " + uuid + " has no TTL and holds " + (session.hasMore() ? "over " : "") + keys
                         + (keys == 1 ? " key" : " keys"),
-                "raftkvctl consul sessions --end " + uuid + "   # only if its client has stopped");
+                COMMAND.run("raftkvctl consul sessions --end " + uuid).labeled("only if its client has stopped"));
     }
 
-    private static DoctorFinding finding(String evidence, String remedy) {
+    private static DoctorFinding finding(String evidence, Remedy remedy) {
         return DoctorFinding.warning(
-                "SESSION_WITHOUT_TTL",
+                FindingCode.SESSION_WITHOUT_TTL,
                 null,
                 evidence,
                 "the keys stay locked indefinitely if the client crashes; configure a session TTL in the client",
-                remedy,
-                "consul");
+                remedy);
     }
 }

@@ -1,5 +1,11 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
+import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
+import static io.raftkv.ctl.base.remedy.ActionKind.ROLLING;
+
+import io.raftkv.ctl.base.cluster.FindingCode;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.service.config.ComparedSettingValue;
 import io.raftkv.ctl.service.config.ConfigComparison;
 import io.raftkv.ctl.service.config.EtcdSettings;
@@ -16,8 +22,8 @@ import java.util.stream.Collectors;
 
 /** Compares the members' active settings, and reports unsafe values. */
 final class SettingsChecks {
-    static final String ALIGN_SECRETS =
-            "complete the secret rotation if one is in progress; otherwise, restore the original secret on the nodes where it has changed, and restart those one at a time: raftkvctl runbook show secret";
+    static final Remedy ALIGN_SECRETS = MANUAL.instruct(
+            "complete the secret rotation if one is in progress; otherwise, restore the original secret on the nodes where it has changed, and restart those one at a time: raftkvctl runbook show secret");
 
     private static final String COMPACTION = "wal.compaction_enabled";
 
@@ -52,12 +58,12 @@ final class SettingsChecks {
         }
         if (!compactionDisabled.isEmpty()) {
             findings.add(DoctorFinding.warning(
-                    "COMPACTION_OFF",
+                    FindingCode.COMPACTION_OFF,
                     null,
                     COMPACTION + " is false on " + String.join(", ", compactionDisabled),
                     "without compaction, the WAL will fill the disk",
-                    "raftkvctl config apply --set " + COMPACTION + "=true" + nodeOption(compactionDisabled),
-                    "HighWALSegmentCount"));
+                    ROLLING.run(
+                            "raftkvctl config apply --set " + COMPACTION + "=true" + nodeOption(compactionDisabled))));
         }
         checkSecondSecret(nodes).ifPresent(findings::add);
         List<SettingDifference> differences = table.differences().stream()
@@ -67,13 +73,12 @@ final class SettingsChecks {
                 .toList();
         if (!differences.isEmpty()) {
             findings.add(DoctorFinding.warning(
-                    "SETTINGS_DIFFER",
+                    FindingCode.SETTINGS_DIFFER,
                     null,
                     "the nodes differ in "
                             + differences.stream().map(SettingDifference::key).collect(Collectors.joining(", ")),
                     "the cluster behaves differently depending on which node is the leader",
-                    alignmentRemedy(differences),
-                    "config-apply"));
+                    alignmentRemedy(differences)));
         }
         return findings;
     }
@@ -88,27 +93,32 @@ final class SettingsChecks {
                                 .isPresent());
         return paused
                 ? Optional.of(DoctorFinding.warning(
-                        "ROTATION_UNFINISHED",
+                        FindingCode.ROTATION_UNFINISHED,
                         null,
                         "the nodes accept two JWT secrets",
                         "the old secret stays valid until the rotation is finished",
-                        "once no client needs the old secret: raftkvctl access rotate --finish; or finish the manual rotation",
-                        "secret"))
+                        ROLLING.run("raftkvctl access rotate --finish")
+                                .labeled("once no client needs the old secret")
+                                .or("or finish the manual rotation")))
                 : Optional.empty();
     }
 
-    private static String alignmentRemedy(List<SettingDifference> differences) {
+    private static Remedy alignmentRemedy(List<SettingDifference> differences) {
         // Secrets differ during a rotation, and must never appear on a command line.
         if (differences.stream()
                 .anyMatch(difference -> difference.key().matches("auth\\.(jwt_secret|cluster_token)(_also)?"))) {
             return ALIGN_SECRETS;
         }
-        return "raftkvctl config diff; then, for example: raftkvctl config apply"
-                + differences.stream().map(SettingsChecks::editOption).collect(Collectors.joining())
-                + nodeOption(differences.stream()
-                        .flatMap(difference -> outlierNodes(difference).stream())
-                        .distinct()
-                        .toList());
+        return INSPECT.run("raftkvctl config diff")
+                .then(ROLLING.run("raftkvctl config apply"
+                                + differences.stream()
+                                        .map(SettingsChecks::editOption)
+                                        .collect(Collectors.joining())
+                                + nodeOption(differences.stream()
+                                        .flatMap(difference -> outlierNodes(difference).stream())
+                                        .distinct()
+                                        .toList()))
+                        .labeled("for example"));
     }
 
     private static String editOption(SettingDifference difference) {
@@ -165,12 +175,11 @@ final class SettingsChecks {
         return ids.isEmpty()
                 ? Optional.empty()
                 : Optional.of(DoctorFinding.warning(
-                        "HALF_CLOSED",
+                        FindingCode.HALF_CLOSED,
                         null,
                         "the cluster is only partly secured: " + String.join(", ", settings) + " on "
                                 + String.join(", ", ids),
                         "the cluster still accepts plaintext or unauthenticated requests",
-                        "raftkvctl access enable   # or, to revert: raftkvctl access disable",
-                        "access"));
+                        ROLLING.run("raftkvctl access enable").comment("or, to revert: raftkvctl access disable")));
     }
 }

@@ -1,6 +1,12 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
+import static io.raftkv.ctl.base.remedy.ActionKind.PROMOTE;
+import static io.raftkv.ctl.base.remedy.ActionKind.REMOVE;
+
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.FindingCode;
+import java.util.List;
 import java.util.Optional;
 
 /** Reports a caught-up nonvoter that could replace a failed voter. */
@@ -21,12 +27,11 @@ final class StandbyNonvoterCheck {
     /** The removal comes first, because an additional voter would raise the quorum while the failed voter still counts. */
     private static DoctorFinding finding(String failed, String nonvoter) {
         return DoctorFinding.warning(
-                "NONVOTER_AVAILABLE",
+                FindingCode.NONVOTER_AVAILABLE,
                 failed,
                 "this voter is unavailable, and the nonvoter " + nonvoter + " is caught up",
                 nonvoter + " is not promoted automatically, and cannot be promoted after quorum is lost",
-                "if " + failed + " is permanently lost: raftkvctl remove " + failed + "; then: raftkvctl promote "
-                        + nonvoter,
-                "replace");
+                INSPECT.instruct("check whether " + failed + " can be repaired")
+                        .orIfLost(List.of(failed), REMOVE.on(failed).then(PROMOTE.on(nonvoter))));
     }
 }

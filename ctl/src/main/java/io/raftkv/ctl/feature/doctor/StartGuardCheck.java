@@ -1,8 +1,16 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.CREATE_CLUSTER;
+import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
+import static io.raftkv.ctl.base.remedy.ActionKind.RECOVER_QUORUM;
+import static io.raftkv.ctl.base.remedy.ActionKind.RESTORE;
+
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
 import io.raftkv.ctl.base.host.StartGuard;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.service.diagnosis.Situation;
+import io.raftkv.ctl.service.diagnosis.UnfinishedOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,33 +31,36 @@ final class StartGuardCheck {
         List<DoctorFinding> findings = new ArrayList<>();
         guards.forEach((id, guard) -> findings.add(DoctorFinding.of(
                 facts.status().drift().isRemoved(id) ? FindingSeverity.WARNING : FindingSeverity.FAILURE,
-                "HOST_WAITING",
+                FindingCode.HOST_WAITING,
                 id,
                 "the host is " + guard.description(),
                 "the service cannot start until the node's data is in place, because it could bootstrap an empty cluster",
-                canRejoin ? "raftkvctl replace " + id : clusterRemedy(guard, facts, situation.unreachableHosts()),
-                "health")));
+                canRejoin ? REBUILD.on(id) : clusterRemedy(guard, id, facts, situation.unreachableHosts()))));
         return findings;
     }
 
-    private static String clusterRemedy(StartGuard guard, ClusterFacts facts, List<String> unreachable) {
-        String lost = String.join(",", unreachable);
-        String restore = "raftkvctl restore run latest";
+    private static Remedy clusterRemedy(StartGuard guard, String id, ClusterFacts facts, List<String> unreachable) {
+        Remedy restore = RESTORE.on("latest");
         return switch (guard.purpose()) {
             case RESTORE ->
                 (unreachable.isEmpty()
                                 ? restore
-                                : "if " + lost + " is permanently lost: " + restore + " --without " + lost
-                                        + "; otherwise, bring the host back and run raftkvctl doctor again")
-                        + "   # or name the backup that was being restored";
+                                : UnfinishedOperation.afterReturnOf(
+                                        unreachable,
+                                        Remedy.DOCTOR,
+                                        RESTORE.on("latest", " --without " + String.join(",", unreachable))))
+                        .comment("or name the backup that was being restored");
             case RECOVERY ->
                 facts.operations().stream()
                                 .anyMatch(known -> known.id().equals(guard.operation())
                                         && known.operation().begun().kind().equals("recover"))
-                        ? "repeat the recovery: raftkvctl recover quorum --dry-run; to use data that was set aside, see the quorum-loss runbook"
-                        : "raftkvctl recover cluster HOST... --kit FILE --package FILE";
-            case JOIN -> "raftkvctl recover quorum --dry-run";
-            case CREATE -> "raftkvctl cluster create HOST... --name NAME --package FILE";
+                        ? RECOVER_QUORUM
+                                .on("")
+                                .labeled("repeat the recovery")
+                                .or("to use data that was set aside, see the quorum-loss runbook")
+                        : CREATE_CLUSTER.run("raftkvctl recover cluster HOST... --kit FILE --package FILE");
+            case JOIN -> REBUILD.on(id); // the diagnosis substitutes the recovery that is needed first
+            case CREATE -> CREATE_CLUSTER.run("raftkvctl cluster create HOST... --name NAME --package FILE");
         };
     }
 }

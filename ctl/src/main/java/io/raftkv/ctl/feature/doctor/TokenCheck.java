@@ -1,9 +1,13 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
+import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.client.AgentException;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
@@ -14,6 +18,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Checks that the operator's own JWT is not about to expire, and that the members agree on its validity. */
 final class TokenCheck {
@@ -24,6 +29,13 @@ final class TokenCheck {
 
     private TokenCheck() {}
 
+    static List<DoctorFinding> of(Invocation invocation, List<NodeFacts> nodes) {
+        return Stream.concat(
+                        of(invocation).or(() -> checkAccepted(invocation, nodes)).stream(),
+                        checkMembersAgree(invocation, nodes).stream())
+                .toList();
+    }
+
     /** Checks the expiry of the token that this command authenticates with (RFC 7519, section 4.1.4). */
     static Optional<DoctorFinding> of(Invocation invocation) {
         return invocation
@@ -33,15 +45,15 @@ final class TokenCheck {
                 .map(expiry -> Duration.between(Instant.now(), expiry))
                 .filter(remaining -> remaining.compareTo(TOKEN_EXPIRY_WARNING) < 0)
                 .map(remaining -> DoctorFinding.warning(
-                        "TOKEN",
-                        null,
-                        "your token "
-                                + (remaining.isNegative()
-                                        ? "has expired"
-                                        : "expires in " + HumanDuration.format(remaining)),
-                        "scheduled jobs on this machine that use the token will fail",
-                        "put a new token in the context's token file or in RAFTKVCTL_TOKEN",
-                        "health"));
+                                FindingCode.TOKEN,
+                                null,
+                                "your token "
+                                        + (remaining.isNegative()
+                                                ? "has expired"
+                                                : "expires in " + HumanDuration.format(remaining)),
+                                "scheduled jobs on this machine that use the token will fail",
+                                MANUAL.instruct("put a new token in the context's token file or in RAFTKVCTL_TOKEN"))
+                        .withPage("health"));
     }
 
     /** Reports a token that no running node accepts, with which most checks and all repairs fail. */
@@ -55,12 +67,12 @@ final class TokenCheck {
                         .allMatch(node -> node.config().isEmpty() && rejectsToken(invocation, node.status()));
         return rejected
                 ? Optional.of(DoctorFinding.warning(
-                        "TOKEN",
+                        FindingCode.TOKEN,
                         null,
                         "your token is not valid",
                         "the checks that need a token were skipped",
-                        "raftkvctl login --host NODE, or provide another token with --token-file FILE",
-                        "tokens"))
+                        COMMAND.run("raftkvctl login --host NODE")
+                                .or("or provide another token with --token-file FILE")))
                 : Optional.empty();
     }
 
@@ -83,13 +95,13 @@ final class TokenCheck {
         return rejecting.isEmpty()
                 ? Optional.empty()
                 : Optional.of(DoctorFinding.warning(
-                        "SETTINGS_DIFFER",
-                        null,
-                        "your token is rejected only by " + String.join(", ", rejecting)
-                                + ", so the nodes' JWT secrets or clocks differ",
-                        "members with different secrets reject each other's requests",
-                        SettingsChecks.ALIGN_SECRETS,
-                        "secret"));
+                                FindingCode.SETTINGS_DIFFER,
+                                null,
+                                "your token is rejected only by " + String.join(", ", rejecting)
+                                        + ", so the nodes' JWT secrets or clocks differ",
+                                "members with different secrets reject each other's requests",
+                                SettingsChecks.ALIGN_SECRETS)
+                        .withPage("secret"));
     }
 
     private static boolean rejectsToken(Invocation invocation, NodeStatus node) {

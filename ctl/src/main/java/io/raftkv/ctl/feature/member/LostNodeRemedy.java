@@ -1,10 +1,16 @@
 package io.raftkv.ctl.feature.member;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.ABANDON;
+import static io.raftkv.ctl.base.remedy.ActionKind.ABORT;
+import static io.raftkv.ctl.base.remedy.ActionKind.REMOVE;
+import static io.raftkv.ctl.base.remedy.ActionKind.REPEAT;
+
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.StepState;
+import io.raftkv.ctl.base.remedy.Remedy;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,11 +20,11 @@ import java.util.Optional;
  */
 record LostNodeRemedy(Operation operation, MemberChangeParameters change, ClusterStatus status) {
     /** Returns the commands to run, or empty if the operation does not need the lost nodes. */
-    Optional<String> without(List<String> lost) {
-        String abandon = "raftkvctl op abort --as-it-stands " + operation.id() + ", then ";
-        Optional<String> general = Optional.of(abandon + "raftkvctl doctor");
+    Optional<Remedy> without(List<String> lost) {
+        Remedy abandon = ABANDON.on(operation.id());
+        Optional<Remedy> general = Optional.of(abandon.then(Remedy.DOCTOR));
         if (status.tolerates() <= 0 && isReversibleRebuild(lost)) {
-            return Optional.of("raftkvctl op abort " + operation.id() + ", then raftkvctl doctor");
+            return Optional.of(ABORT.on(operation.id()).then(Remedy.DOCTOR));
         }
         if (status.voters() == 0 || status.tolerates() < 0) {
             return general;
@@ -29,7 +35,8 @@ record LostNodeRemedy(Operation operation, MemberChangeParameters change, Cluste
                         .anyMatch(old -> status.member(old).isEmpty());
                 return oldNodeLeft
                         ? general
-                        : Optional.of(abandon + removal(id) + "repeat the command with another ID and host");
+                        : Optional.of((status.member(id).isPresent() ? abandon.then(REMOVE.on(id)) : abandon)
+                                .then(REPEAT.instruct("repeat the command with another ID and host")));
             }
         }
         if (lost.stream().anyMatch(this::needsHost)) {
@@ -44,10 +51,6 @@ record LostNodeRemedy(Operation operation, MemberChangeParameters change, Cluste
                 && change.arrivals().stream()
                         .anyMatch(node ->
                                 node.comesBack() && node.ran() && node.hasOldData() && !lost.contains(node.id()));
-    }
-
-    private String removal(String id) {
-        return status.member(id).isPresent() ? "raftkvctl remove " + id + ", then " : "";
     }
 
     /** Returns whether a remaining step runs on the node's host, or copies its configuration. */

@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.NodeArgument;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ record MemberChangeAdoption(
     }
 
     @Override
-    public Optional<String> missingInput(Operation recorded) {
+    public Optional<Remedy> missingInput(Operation recorded) {
         MemberChangeParameters change = recorded.parameters(MemberChangeParameters.class);
         if (namedHost().isEmpty() && change.arrivals().stream().anyMatch(node -> !node.comesBack())) {
             boolean wipes = change.departures().stream().anyMatch(node -> node.place() != null);

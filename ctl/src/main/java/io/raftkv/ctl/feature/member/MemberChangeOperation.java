@@ -12,6 +12,7 @@ import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.StepState;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.Invocation;
@@ -202,7 +203,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
     }
 
     @Override
-    public Optional<String> remedyWithout(Operation operation, List<String> lost) {
+    public Optional<Remedy> remedyWithout(Operation operation, List<String> lost) {
         if (lost.isEmpty() || this instanceof ClusterLifecycleOperation) {
             return OperationKind.super.remedyWithout(operation, lost);
         }

@@ -19,7 +19,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentBinaryReport;
 import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.host.AgentPackage;
-import io.raftkv.ctl.base.host.ExitReason;
+import io.raftkv.ctl.base.host.ExitLogReader;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
@@ -251,7 +251,7 @@ final class MemberChangePlanner {
         try {
             HostService service = invocation.hosts().service(entry);
             return service.status().state() == ServiceState.STARTING
-                    && ExitReason.of(service).isPresent();
+                    && ExitLogReader.find(service).isPresent();
         } catch (HostException reportedByPreflight) {
             return false;
         }

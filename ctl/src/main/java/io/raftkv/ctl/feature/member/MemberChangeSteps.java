@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.cluster.AwaitVotersStep;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ManagedNode;
+import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.NodeSteps;
 import io.raftkv.ctl.base.cluster.QuorumWatch;
@@ -676,7 +677,7 @@ record MemberChangeSteps(
             }
             node.service().setStartsAtBoot(true);
             if (starts) {
-                node.service().start(cluster.timeouts().start());
+                NodeStarter.start(node, cluster.timeouts().start());
             }
             return UndoResult.UNDONE;
         }

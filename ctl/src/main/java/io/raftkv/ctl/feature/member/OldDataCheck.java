@@ -5,7 +5,7 @@ import io.raftkv.api.cluster.RemovedNode;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Endpoint;
-import io.raftkv.ctl.base.client.LegacyHealthParser;
+import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -77,7 +77,7 @@ record OldDataCheck(Invocation invocation, String id) {
                     && agent.cluster()
                             .filter(tag -> tag.clusterId().equals(status.clusterId()))
                             .isPresent()
-                    && (removed || LegacyHealthParser.problems(health).stream().anyMatch(RejoinAdvice::isNeeded));
+                    && (removed || LegacyMessageParser.problems(health).stream().anyMatch(RejoinAdvice::isNeeded));
         } catch (CtlException stoppedOrWaitingToJoin) {
             return false;
         }

@@ -136,7 +136,7 @@ public class RemoveCommand extends CtlCommand {
         }
         consequences.add("the node's process and data are left in place");
         if (acceptDataLoss != null) {
-            consequences.add("DATA LOSS ACCEPTED: writes that only removed nodes have are lost");
+            consequences.add(0, "DATA LOSS ACCEPTED: writes that only removed nodes have are lost");
         }
         return new Plan("Remove " + id + " from " + invocation.context().name(), steps, consequences);
     }

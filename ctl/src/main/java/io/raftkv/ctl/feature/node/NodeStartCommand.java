@@ -3,10 +3,14 @@ package io.raftkv.ctl.feature.node;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.cluster.ManagedNode;
+import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.LearnedClusterIds;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostService;
-import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.journal.Plan;
@@ -43,22 +47,23 @@ final class NodeStartCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         NodeEntry entry = node.entry(invocation);
-        HostService service = invocation.hosts().service(entry);
+        ManagedNode managed = invocation.cluster().node(entry);
+        HostService service = managed.service();
         service.startGuard().ifPresent(guard -> {
             throw guard.refusal(entry.id());
         });
         ServiceStatus before = service.status();
         if (before.state() == ServiceState.RUNNING) {
             invocation.info("the service of " + node.id() + " is already running" + unresponsiveHint(invocation));
-        } else if (service.isFreshInstallation() && mayBeMember(invocation)) {
-            throw new ReinstalledMemberException(node.id());
+        } else if (isKnownCluster(invocation)) {
+            NodeStarter.requireNoEmptyStore(managed);
         }
         if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan(invocation, entry, before))) {
             return ExitCode.OK;
         }
         NodeStateWaiter waiter = new NodeStateWaiter(invocation, TIMEOUT);
         try (InterruptHook ignored = waiter.interruption()) {
-            service.start(waiter.remaining());
+            NodeStarter.startPrepared(managed, waiter.remaining());
             ClusterStatus after = waiter.await(
                     node.id() + " to catch up",
                     node.id() + " has not caught up",
@@ -72,12 +77,13 @@ final class NodeStartCommand extends CtlCommand {
         return ExitCode.OK;
     }
 
-    /** Returns whether the cluster lists the node. Without a leader, any node of a multi-node context counts. */
-    private boolean mayBeMember(Invocation invocation) {
-        ClusterStatus status = invocation.clusterProbe().collect();
-
-        return status.member(node.id()).isPresent()
-                || (!status.hasLeader() && invocation.context().nodes().size() > 1);
+    /** Returns false only for the first start of a new single node. */
+    private static boolean isKnownCluster(Invocation invocation) {
+        Context context = invocation.context();
+        return context.nodes().size() > 1
+                || context.clusterId().isPresent()
+                || LearnedClusterIds.of(invocation.environment()).find(context).isPresent()
+                || invocation.clusterProbe().collect().verdict() != ClusterVerdict.UNREACHABLE;
     }
 
     /**

@@ -166,7 +166,7 @@ final class NodeStopCommand extends CtlCommand {
                         : ""));
         steps.add("wait until it is down" + (refusal.isPresent() ? "" : " and another node is the leader"));
         List<String> consequences = new ArrayList<>(List.of("the node remains a member and keeps its data"));
-        refusal.filter(reason -> acceptOutage).ifPresent(reason -> consequences.add("OUTAGE ACCEPTED: " + reason));
+        refusal.filter(reason -> acceptOutage).ifPresent(reason -> consequences.add(0, "OUTAGE ACCEPTED: " + reason));
         return new Plan("Stop " + node.id() + " of " + invocation.context().name(), steps, consequences);
     }
 }

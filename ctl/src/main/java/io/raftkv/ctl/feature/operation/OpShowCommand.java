@@ -46,7 +46,9 @@ final class OpShowCommand extends SingleOperationCommand {
         KnownOperation known = new OperationCatalog(invocation).require(id);
         CommandReport report = OperationFormatter.of(ListedOperation.of(known, Optional.empty()));
         return known.isInterrupted()
-                ? report.line("  next: ", new OperationAdvice(invocation).nextStep(known))
+                ? report.line(
+                        "  next: ",
+                        new OperationAdvice(invocation).nextStep(known).text())
                 : report;
     }
 }

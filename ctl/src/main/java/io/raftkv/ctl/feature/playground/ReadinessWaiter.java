@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.playground;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Deadline;
-import io.raftkv.ctl.base.client.LegacyHealthParser;
+import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.CtlException;
@@ -64,7 +64,7 @@ final class ReadinessWaiter {
                 throw new CtlException(
                         ExitCode.FAILURE,
                         node.id() + " is running but is fenced: " + fenceReason.get(),
-                        RejoinAdvice.of(node.id()));
+                        RejoinAdvice.of(node.id()).text());
             }
             if (deadline.isExpired()) {
                 throw new CtlException(
@@ -95,7 +95,7 @@ final class ReadinessWaiter {
 
     /** Returns the reason that the node is fenced and will never become ready, if any. */
     private Optional<String> fenceReason(PlaygroundNode node) {
-        return query(node, AgentClient::health).map(LegacyHealthParser::problems).orElse(List.of()).stream()
+        return query(node, AgentClient::health).map(LegacyMessageParser::problems).orElse(List.of()).stream()
                 .filter(RejoinAdvice::isNeeded)
                 .map(RejoinAdvice::describeProblem)
                 .findFirst();

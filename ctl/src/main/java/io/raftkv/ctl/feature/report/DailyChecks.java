@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.report;
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.service.history.FiredAlert;
 import java.time.Instant;
@@ -73,7 +74,7 @@ final class DailyChecks extends MaintenanceChecks {
     private ChecklistResult errors() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.ERRORS);
         long faults = reportData.events(lookbackStart(ChecklistItem.ERRORS)).stream()
-                .filter(event -> event.kind() == ReportEventKind.FAULT)
+                .filter(event -> event.kind() == ReportEventKind.FAULT || event.kind() == ReportEventKind.COLD_RESTORE)
                 .count();
         if (faults > 0) {
             item.summary(ReportValueFormat.count(faults, "node or cluster failure"));
@@ -168,7 +169,7 @@ final class DailyChecks extends MaintenanceChecks {
     }
 
     private static boolean isAboutDisk(ClusterFinding finding) {
-        return finding.code().equals("DISK") || finding.code().equals("DISK_RESERVE");
+        return finding.kind() == FindingCode.DISK || finding.kind() == FindingCode.DISK_RESERVE;
     }
 
     private static String describe(ClusterFinding finding) {

@@ -109,7 +109,7 @@ final class WeeklyChecks extends MaintenanceChecks {
         item.unchecked(reportData.repositories().gaps());
         reportData.repositories().found().forEach(clusterBackupSummary -> backups(item, clusterBackupSummary));
         item.unchecked(reportData.stalledBackups().gaps());
-        reportData.stalledBackups().found().forEach(backup -> item.due(backup.describe(), StalledBackup.REMEDY));
+        reportData.stalledBackups().found().forEach(backup -> item.due(backup.describe(), StalledBackup.REMEDY.text()));
         noteEvents(item, ReportEventKind.BACKUP);
         String kit = ReportValueFormat.redact(reportData.kit().description());
         switch (reportData.kit().state()) {

@@ -1,8 +1,11 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.ABANDON;
+
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.StepPhase;
 import io.raftkv.ctl.base.journal.StepState;
+import io.raftkv.ctl.base.remedy.Remedy;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -20,21 +23,21 @@ record LostNodeRemedy(Operation operation, List<String> nodes, List<String> lost
      *
      * @param startOver the command that repeats the operation without the lost nodes
      */
-    Optional<String> advise(String startOver) {
+    Optional<Remedy> advise(Remedy startOver) {
         if (lost.stream().noneMatch(nodes::contains)) {
             return Optional.empty();
         }
-        String abandon = "raftkvctl op abort --as-it-stands " + operation.id() + ", then ";
+        Remedy abandon = ABANDON.on(operation.id());
         if (remainingStarts().anyMatch(step -> step.progress() == StepPhase.DONE)) {
-            return Optional.of(abandon + "raftkvctl doctor");
+            return Optional.of(abandon.then(Remedy.DOCTOR));
         }
-        String loss = lost.contains(nodes.get(0)) && startOf(nodes.get(0)).anyMatch(StepState::isBegun)
-                ? " (LOST: any writes that the bootstrap node has acknowledged since it started)"
-                : "";
-        if (remainingStarts().anyMatch(StepState::isBegun)) {
-            return Optional.of(abandon + "raftkvctl doctor; if no node has the new epoch's data: " + startOver + loss);
-        }
-        return Optional.of(abandon + startOver + loss);
+        Remedy remedy = remainingStarts().anyMatch(StepState::isBegun)
+                ? abandon.then(Remedy.DOCTOR).or("if no node has the new epoch's data: " + startOver.text())
+                : abandon.then(startOver);
+        return Optional.of(
+                lost.contains(nodes.get(0)) && startOf(nodes.get(0)).anyMatch(StepState::isBegun)
+                        ? remedy.comment("LOST: any writes that the bootstrap node has acknowledged since it started")
+                        : remedy);
     }
 
     private Stream<StepState> remainingStarts() {

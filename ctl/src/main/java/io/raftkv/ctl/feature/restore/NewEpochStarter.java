@@ -3,11 +3,11 @@ package io.raftkv.ctl.feature.restore;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeProgress;
+import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.cluster.RunningNodeUnreachableException;
 import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.ProgressListener;
@@ -89,8 +89,8 @@ record NewEpochStarter(
     private void requireConfigured(ManagedNode bootstrapNode) {
         boolean mayBeStandalone =
                 destinations.size() == 1 && bootstrapNode.dataDirectory().equals(NodeEntry.DATA_DIRECTORY);
-        if (!mayBeStandalone && bootstrapNode.service().isFreshInstallation()) {
-            throw new ReinstalledMemberException(bootstrapNode.id());
+        if (!mayBeStandalone) {
+            NodeStarter.requireConfigured(bootstrapNode);
         }
     }
 
@@ -126,7 +126,7 @@ record NewEpochStarter(
             }
         }
         try {
-            nodes.start(ids);
+            nodes.start(ids, NodeStarter::startPrepared);
         } catch (CtlException e) {
             ServiceStatus status = bootstrapNode.service().status();
             if (status.isDown() || status.isAwaitingRestart()) {

@@ -5,7 +5,6 @@ import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
@@ -13,9 +12,11 @@ import io.raftkv.ctl.service.config.JoinAddressEditor;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.util.Check;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -86,19 +87,19 @@ record NodeGroup(Cluster cluster, List<ManagedNode> all) {
 
     /** Stops the nodes in parallel. If they were stopped sequentially, the last nodes would wait for a lost quorum. */
     void stop() {
-        inParallel(all, service -> service.stop(cluster.timeouts().stop()));
+        inParallel(all, node -> node.service().stop(cluster.timeouts().stop()));
     }
 
     /** Starts the given nodes in parallel, because a single member has no quorum and would not become ready. */
-    void start(Collection<String> ids) {
+    void start(Collection<String> ids, BiConsumer<ManagedNode, Duration> starter) {
         inParallel(
                 all.stream().filter(node -> ids.contains(node.id())).toList(),
-                service -> service.start(cluster.timeouts().start()));
+                node -> starter.accept(node, cluster.timeouts().start()));
     }
 
-    private static void inParallel(List<ManagedNode> nodes, Consumer<HostService> action) {
+    private static void inParallel(List<ManagedNode> nodes, Consumer<ManagedNode> action) {
         Parallel.map(nodes, node -> {
-            action.accept(node.service());
+            action.accept(node);
             return node;
         });
     }

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
@@ -172,7 +173,7 @@ final class PreparedQuorumRecovery {
     private void restart(Set<String> stopped, Exception cause) {
         invocation.info("restarting " + String.join(", ", stopped));
         try {
-            NodeGroup.of(invocation, stopped).start(stopped);
+            NodeGroup.of(invocation, stopped).start(stopped, NodeStarter::start);
         } catch (RuntimeException e) {
             cause.addSuppressed(e);
             invocation.warn("some nodes failed to start: " + e.getMessage());

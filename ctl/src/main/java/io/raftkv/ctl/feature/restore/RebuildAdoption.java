@@ -7,6 +7,7 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.remedy.Remedy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ record RebuildAdoption(Context context, Cluster cluster, Optional<Planner> plann
     }
 
     @Override
-    public Optional<String> missingInput(Operation recorded) {
+    public Optional<Remedy> missingInput(Operation recorded) {
         return planner.isPresent()
                 ? Optional.empty()
                 : Adoption.repeat("recover cluster HOST... --kit FILE --package FILE", recorded);

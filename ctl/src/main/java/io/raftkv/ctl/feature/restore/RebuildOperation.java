@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.CREATE_CLUSTER;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestorePoint;
@@ -17,6 +19,7 @@ import io.raftkv.ctl.base.journal.StepPhase;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.ClusterProvisioner;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
@@ -108,7 +111,7 @@ public final class RebuildOperation implements OperationKind {
     }
 
     @Override
-    public Optional<String> remedyWithout(Operation operation, List<String> lost) {
+    public Optional<Remedy> remedyWithout(Operation operation, List<String> lost) {
         RestoreParameters restore =
                 operation.parameters(RebuildParameters.class).restore();
         List<String> remaining = invocation.context().nodes().stream()
@@ -121,11 +124,13 @@ public final class RebuildOperation implements OperationKind {
                         .anyMatch(step ->
                                 step.name().startsWith(RevokeAdminsStep.NAME) && step.progress() != StepPhase.DONE);
         return new LostNodeRemedy(operation, restore.nodes(), lost)
-                .advise("repeat the recovery with its other options: raftkvctl recover cluster "
-                        + (remaining.isEmpty() ? "HOST" : String.join(" ", remaining)) + " --package FILE")
+                .advise(CREATE_CLUSTER
+                        .run("raftkvctl recover cluster " + (remaining.isEmpty() ? "HOST" : String.join(" ", remaining))
+                                + " --package FILE")
+                        .labeled("repeat the recovery with its other options"))
                 .map(remedy -> adminsRemain
-                        ? remedy
-                                + " (the backup's admin tokens are still valid: log in and revoke them, as the total-loss runbook describes)"
+                        ? remedy.or(
+                                "the backup's admin tokens are still valid: log in and revoke them, as the total-loss runbook describes")
                         : remedy);
     }
 

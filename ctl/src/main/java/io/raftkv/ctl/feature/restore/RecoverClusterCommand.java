@@ -420,8 +420,8 @@ final class RecoverClusterCommand extends CtlCommand {
             RebuildParameters parameters) {
         RestorePointSummary restored = parameters.restore().point();
         List<String> notes = new ArrayList<>(List.of(
+                "LOST: everything that was written after the restored state",
                 RestoreOperation.describeKept(restored),
-                "LOST: everything written after that point",
                 preview.cost().describe()));
         RevisionReuseWarning.of(preview.epoch(), 0, Instant.now()).ifPresent(notes::add);
         invocation

@@ -1,5 +1,8 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.RECOVER_QUORUM;
+import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
@@ -13,6 +16,7 @@ import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.StepState;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.UpdateInventoryStep;
@@ -82,7 +86,7 @@ public final class RecoverOperation implements OperationKind {
     }
 
     @Override
-    public Optional<String> remedyWithout(Operation operation, List<String> lost) {
+    public Optional<Remedy> remedyWithout(Operation operation, List<String> lost) {
         boolean setAside = operation.steps().stream()
                 .skip(RecoverySteps.START_SURVIVOR_STEP)
                 .anyMatch(StepState::isBegun);
@@ -90,10 +94,13 @@ public final class RecoverOperation implements OperationKind {
                         operation,
                         operation.parameters(RecoveryParameters.class).nodes(),
                         lost)
-                .advise((setAside
-                                ? "move the data that was set aside back, as the quorum-loss runbook describes, and run "
-                                : "")
-                        + "raftkvctl recover quorum");
+                .advise(
+                        setAside
+                                ? REPAIR_HOST
+                                        .instruct(
+                                                "move the data that was set aside back, as the quorum-loss runbook describes")
+                                        .then(RECOVER_QUORUM.on(""))
+                                : RECOVER_QUORUM.on(""));
     }
 
     Procedure procedure(RecoveryParameters parameters, String id) {
@@ -179,11 +186,13 @@ public final class RecoverOperation implements OperationKind {
             consequences.add("entries " + survivorPosition.uncertain() + " to " + survivorPosition.index()
                     + " may never have been acknowledged to a client; they are kept and become committed");
         }
-        consequences.add("LOST: "
-                + (lost.isEmpty()
-                        ? "all writes that " + chosen + " does not have"
-                        : "later writes that only " + lost + " had")
-                + "; their number cannot be determined");
+        consequences.add(
+                0,
+                "LOST: "
+                        + (lost.isEmpty()
+                                ? "all writes that " + chosen + " does not have"
+                                : "later writes that only " + lost + " had")
+                        + "; their number cannot be determined");
         consequences.addAll(parameters.remarks());
         if (!lost.isEmpty()) {
             consequences.add(

@@ -41,7 +41,8 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
         observed.survivors().stream()
                 .map(Survivor::node)
                 .filter(node -> !node.equals(chosen.node()) && !observed.isMember(node))
-                .forEach(node -> remarks.add(node + " is not a member, and stays stopped; " + RejoinAdvice.of(node)));
+                .forEach(node -> remarks.add(node + " is not a member, and stays stopped; "
+                        + RejoinAdvice.of(node).text()));
         for (RepositoryOption candidate : repository.selectedOrAll(invocation)) {
             newerBackupHint(observed, chosen, candidate).ifPresent(remarks::add);
         }

@@ -6,7 +6,7 @@ import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandFormatException;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.RangeOperation;
-import io.raftkv.ctl.base.client.LegacyHealthParser;
+import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -88,7 +88,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                     .filter(NodeStatus::isUp)
                     .findFirst()
                     .map(node -> invocation.client().at(node.http()).version())
-                    .map(LegacyHealthParser::hasUsedTtl)
+                    .map(LegacyMessageParser::hasUsedTtl)
                     .orElse(true);
         } catch (CtlException unreachable) {
             return true; // locks cannot be ruled out

@@ -1,5 +1,8 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.ABORT;
+import static io.raftkv.ctl.base.remedy.ActionKind.RESTORE;
+
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.RecordCheck;
 import io.raftkv.ctl.base.context.Context;
@@ -7,6 +10,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.StepPhase;
+import io.raftkv.ctl.base.remedy.Remedy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,10 +25,10 @@ import java.util.function.Function;
  */
 record RestoreAdoption(Context context, Cluster cluster, Function<NodeEntry, String> configFile) implements Adoption {
     @Override
-    public Optional<String> missingInput(Operation recorded) {
+    public Optional<Remedy> missingInput(Operation recorded) {
         return recorded.aborting() || recorded.steps().get(0).progress() == StepPhase.DONE
                 ? Optional.empty()
-                : Optional.of("raftkvctl op abort " + recorded.id() + ", then raftkvctl restore run BACKUP");
+                : Optional.of(ABORT.on(recorded.id()).then(RESTORE.on("BACKUP")));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.RESTORE;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.Json;
 import io.raftkv.api.cluster.HistoryPoint;
@@ -22,6 +24,7 @@ import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.StepState;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.RepositoryOption;
@@ -106,10 +109,11 @@ public final class RestoreOperation implements OperationKind {
     }
 
     @Override
-    public Optional<String> remedyWithout(Operation operation, List<String> lost) {
+    public Optional<Remedy> remedyWithout(Operation operation, List<String> lost) {
         return new LostNodeRemedy(
                         operation, operation.parameters(RestoreParameters.class).nodes(), lost)
-                .advise("repeat the restore: raftkvctl restore run BACKUP --without " + String.join(",", lost));
+                .advise(RESTORE.on("BACKUP", " --without " + String.join(",", lost))
+                        .labeled("repeat the restore"));
     }
 
     private static Optional<Path> keyFile(RestoreParameters parameters) {
@@ -391,7 +395,9 @@ public final class RestoreOperation implements OperationKind {
                 ? Optional.empty()
                 : Optional.of("NOT RESTORED: " + String.join(", ", others)
                         + ". A node that returns with its old data rejects client requests (SUPERSEDED); "
-                        + others.stream().map(RejoinAdvice::of).collect(Collectors.joining("; ")));
+                        + others.stream()
+                                .map(node -> RejoinAdvice.of(node).text())
+                                .collect(Collectors.joining("; ")));
     }
 
     @Override

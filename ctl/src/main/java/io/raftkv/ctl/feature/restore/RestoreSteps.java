@@ -6,12 +6,12 @@ import io.raftkv.api.Json;
 import io.raftkv.ctl.base.cluster.AwaitVotersStep;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ManagedNode;
+import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.cluster.NodeSteps;
 import io.raftkv.ctl.base.cluster.SetAsideStep;
 import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.host.PrestartedCommand;
-import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
@@ -157,8 +157,8 @@ record RestoreSteps(
     private void requireNotReinstalled(ManagedNode bootstrapNode) {
         HostState planned = parameters.places().get(0).found();
         boolean wasInUse = parameters.places().size() > 1 || planned != null && planned.epoch() != 0;
-        if (wasInUse && bootstrapNode.service().isFreshInstallation()) {
-            throw new ReinstalledMemberException(bootstrapNode.id());
+        if (wasInUse) {
+            NodeStarter.requireConfigured(bootstrapNode);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.ctl.base.cluster.ManagedNode;
+import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.ProgressListener;
@@ -94,7 +95,7 @@ record StopAllNodesStep(
             throw new UncheckedIOException(e);
         }
         if (ran.contains(node.id())) {
-            node.service().start(nodes.cluster().timeouts().start());
+            NodeStarter.start(node, nodes.cluster().timeouts().start());
         }
         return Optional.empty();
     }

@@ -7,7 +7,7 @@ import io.raftkv.api.node.HealthResponse;
 import io.raftkv.api.node.StatsResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Deadline;
-import io.raftkv.ctl.base.client.LegacyHealthParser;
+import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
@@ -26,6 +26,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -154,6 +155,11 @@ final class SurvivorProbe {
             if (nodeResult.gone() != null) {
                 gone.put(id, nodeResult.gone());
             }
+        }
+        for (Survivor impostor :
+                survivors.stream().filter(each -> isImpostor(each, survivors)).toList()) {
+            survivors.remove(impostor);
+            gone.put(impostor.node(), "its data belongs to a store of its own, as after a reinstallation");
         }
         if (!running.isEmpty()) {
             // Agents do not report their last entry's term, so terms that were read from files cannot be compared.
@@ -292,7 +298,7 @@ final class SurvivorProbe {
         boolean votes = !Boolean.FALSE.equals(health.votes());
         return votes || stats.raft().state().equals(LEARNER)
                 ? Optional.empty()
-                : Optional.of(LegacyHealthParser.problems(health).stream()
+                : Optional.of(LegacyMessageParser.problems(health).stream()
                         .findFirst()
                         .map(HealthProblem::message)
                         .orElse("it does not vote"));
@@ -310,5 +316,15 @@ final class SurvivorProbe {
                 survivor.supersededBy(),
                 survivor.problem(),
                 survivor.members());
+    }
+
+    /** Returns whether the node is a cluster of its own, although another cluster's survivor has it as a member. */
+    static boolean isImpostor(Survivor node, List<Survivor> survivors) {
+        return node.members().size() == 1
+                && survivors.stream()
+                        .anyMatch(other -> !Objects.equals(other.clusterId(), node.clusterId())
+                                && other.members().size() > 1
+                                && other.members().stream()
+                                        .anyMatch(member -> member.name().equals(node.node())));
     }
 }

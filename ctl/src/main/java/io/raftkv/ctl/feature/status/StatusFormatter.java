@@ -133,7 +133,7 @@ final class StatusFormatter {
                     Cell.of(node.state(), style(node.state())),
                     node.version(),
                     node.appliedIndex(),
-                    isLeader || node.lag() == null ? "-" : node.lag(),
+                    isLeader || !node.isUp() || node.lag() == null ? "-" : node.lag(),
                     node.walBytes() == null ? null : HumanSize.format(node.walBytes()),
                     node.diskUsedPercent() == null ? null : node.diskUsedPercent() + "%",
                     node.uptimeSeconds() == null

@@ -1,16 +1,22 @@
 package io.raftkv.ctl.feature.status;
 
-import io.raftkv.api.HealthProblem;
+import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
+import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
+import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
+import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
+
 import io.raftkv.ctl.base.client.CertificateExpiry;
 import io.raftkv.ctl.base.client.CertificateExpiryThreshold;
 import io.raftkv.ctl.base.client.EtcdCertificateKind;
 import io.raftkv.ctl.base.client.MetricsSample;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.diagnosis.ResponsiveAgent;
 import io.raftkv.ctl.service.diagnosis.ResponsiveAgentSelector;
@@ -31,8 +37,9 @@ import java.util.Set;
 final class StatusReminders {
     private static final String TOKEN_EXPIRY_METRIC = "raftkv_token_expiry_timestamp_seconds";
     private static final Duration TOKEN_WARNING_PERIOD = Duration.ofDays(14);
-    private static final String RENEW_NODE_CERTIFICATE =
-            "raftkvctl tls renew   # if an external CA issued the certificate, renew it with that CA";
+    private static final Remedy RENEW_NODE_CERTIFICATE = REPAIR_HOST
+            .run("raftkvctl tls renew")
+            .comment("if an external CA issued the certificate, renew it with that CA");
 
     private StatusReminders() {}
 
@@ -49,15 +56,15 @@ final class StatusReminders {
                 .min(Comparator.naturalOrder())
                 .filter(remaining -> remaining.compareTo(TOKEN_WARNING_PERIOD) < 0)
                 .ifPresent(remaining -> findings.add(warning(
-                        "TOKEN_EXPIRY",
+                        FindingCode.TOKEN_EXPIRY,
                         null,
                         "a token that is in use " + describe(remaining),
-                        "raftkvctl token list; then: raftkvctl token rotate NAME")));
+                        INSPECT.run("raftkvctl token list").then(COMMAND.run("raftkvctl token rotate NAME")))));
         reminders.stream()
                 .filter(each -> each.node().equals(status.leader()))
                 .flatMap(each -> each.backup().stream())
-                .forEach(backup ->
-                        findings.add(warning("BACKUP_LAGGING", null, backup.describe(), StalledBackup.REMEDY)));
+                .forEach(backup -> findings.add(
+                        warning(FindingCode.BACKUP_LAGGING, null, backup.describe(), StalledBackup.REMEDY)));
         return findings;
     }
 
@@ -83,9 +90,12 @@ final class StatusReminders {
         for (CertificateExpiry expiry : CertificateExpiry.of(metrics)) {
             String subject =
                     expiry.etcdKind().map(EtcdCertificateKind::description).orElse("the certificate");
-            String remedy = expiry.etcdKind().map(EtcdCertificateKind::remedy).orElse(RENEW_NODE_CERTIFICATE);
+            Remedy remedy = expiry.etcdKind()
+                    .map(kind -> MANUAL.instruct(kind.remedy()))
+                    .orElse(RENEW_NODE_CERTIFICATE);
             if (expiry.isWithin(CertificateExpiryThreshold.NOTICE, now) && reported.add(subject)) {
-                findings.add(warning("CERTIFICATE", node, subject + " " + describe(expiry.remaining(now)), remedy));
+                findings.add(warning(
+                        FindingCode.CERTIFICATE, node, subject + " " + describe(expiry.remaining(now)), remedy));
             }
         }
         return findings;
@@ -101,7 +111,7 @@ final class StatusReminders {
         return remaining.isNegative() ? "has expired" : "expires in " + HumanDuration.format(remaining);
     }
 
-    private static ClusterFinding warning(String code, String node, String evidence, String remedy) {
-        return new ClusterFinding(FindingSeverity.WARNING, node, new HealthProblem(code, evidence, remedy));
+    private static ClusterFinding warning(FindingCode code, String node, String evidence, Remedy remedy) {
+        return new ClusterFinding(FindingSeverity.WARNING, code, node, evidence, remedy);
     }
 }

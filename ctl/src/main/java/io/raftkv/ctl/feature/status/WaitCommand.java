@@ -33,8 +33,9 @@ public final class WaitCommand extends CtlCommand {
             required = true,
             paramLabel = "CONDITION",
             completionCandidates = WaitCondition.Names.class,
-            description = "Condition to wait for: 'healthy' ('raftkvctl health' would succeed), 'leader' (the"
-                    + " cluster has a leader) or 'caught-up' (all members are up and within --max-lag).")
+            description =
+                    "Condition to wait for: 'healthy' ('raftkvctl health' would succeed, and enough voters have caught up to stop the next node), 'leader' (the"
+                            + " cluster has a leader) or 'caught-up' (all members are up and within --max-lag).")
     private WaitCondition condition;
 
     @Option(

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.status;
 
+import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import java.util.Arrays;
@@ -14,7 +15,10 @@ public enum WaitCondition {
 
     boolean holds(ClusterStatus status, long lagMax) {
         return switch (this) {
-            case HEALTHY -> status.verdict() == ClusterVerdict.HEALTHY && status.isSettled();
+            case HEALTHY ->
+                status.verdict() == ClusterVerdict.HEALTHY
+                        && status.isSettled()
+                        && status.tolerates() >= new Quorum(status.voters()).faultTolerance();
             case LEADER -> status.hasLeader();
             case CAUGHT_UP -> status.isCaughtUp(lagMax);
         };

@@ -1,7 +1,10 @@
 package io.raftkv.ctl.feature.tls;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.ROLLING;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.host.RemoteFile;
+import io.raftkv.ctl.base.journal.OutdatedOperationException;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
@@ -286,11 +289,9 @@ final class CaRotationSteps {
                     .filter(member -> !hasNewCertificate(member.id()))
                     .findFirst()
                     .ifPresent(member -> {
-                        throw new CtlException(
-                                ExitCode.REFUSED,
+                        throw new OutdatedOperationException(
                                 member.id() + " has no certificate from the new CA, and would be cut off",
-                                "end this operation with raftkvctl op abort --as-it-stands ID; then: "
-                                        + CertificateAuthority.ROTATE_COMMAND);
+                                ROLLING.run(CertificateAuthority.ROTATE_COMMAND));
                     });
         }
 

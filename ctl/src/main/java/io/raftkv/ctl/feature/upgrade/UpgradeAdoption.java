@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,7 @@ record UpgradeAdoption(Context context, Cluster cluster, Optional<AgentPackage> 
     private static final Duration COPY_TIMEOUT = Duration.ofMinutes(10);
 
     @Override
-    public Optional<String> missingInput(Operation recorded) {
+    public Optional<Remedy> missingInput(Operation recorded) {
         return agent.isPresent() || recorded.aborting() || isRollback(recorded)
                 ? Optional.empty()
                 : Adoption.repeat("upgrade run --package FILE", recorded);

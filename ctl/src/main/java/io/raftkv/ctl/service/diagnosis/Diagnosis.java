@@ -1,10 +1,10 @@
 package io.raftkv.ctl.service.diagnosis;
 
 import io.raftkv.ctl.base.cluster.ClusterFinding;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Decides the next step for {@code status}, {@code health} and {@code doctor}. Each check reports its finding in
@@ -25,22 +25,12 @@ public final class Diagnosis {
     private Diagnosis(Situation situation, List<ClusterFinding> findings) {
         this.situation = situation;
         this.findings = findings;
-        this.remedies = new RemedySelector(situation);
+        this.remedies = new RemedySelector(situation, DataLoss.of(situation.status(), findings));
     }
 
     /** Returns all given findings and those for unfinished operations, with causes before their consequences. */
     public static List<DiagnosedFinding> of(Situation situation, List<ClusterFinding> findings) {
         return new Diagnosis(situation, findings).ordered();
-    }
-
-    /** Returns the nodes that cannot run with their current data. An operation has to treat them as lost. */
-    public static List<String> nodesToRebuild(List<ClusterFinding> findings) {
-        return findings.stream()
-                .filter(finding ->
-                        finding.code().equals("SERVICE_DOWN") || finding.code().equals("NODE_DEGRADED"))
-                .filter(finding -> RemedyKind.of(finding.remedy()).equals(Optional.of(RemedyKind.REBUILD)))
-                .map(ClusterFinding::node)
-                .toList();
     }
 
     private List<DiagnosedFinding> ordered() {
@@ -53,7 +43,7 @@ public final class Diagnosis {
                 result.add(new DiagnosedFinding(
                         operation.finding(),
                         FindingRole.ACTIONABLE,
-                        operation.finding().remedy()));
+                        operation.finding().advice()));
             }
         }
         result.sort(Comparator.comparing((DiagnosedFinding each) -> each.role() == FindingRole.SYMPTOM)
@@ -61,16 +51,16 @@ public final class Diagnosis {
                 .thenComparing(each -> !each.original().isFailure())
                 .thenComparing(DiagnosedFinding::role)
                 .thenComparing(each -> each.remedy() == null)
-                .thenComparingInt(each -> CauseRules.rank(each.original()))
-                .thenComparing(each -> isAboutNonmember(each.original()))
-                .thenComparing(each -> remedies.isUnreachableHost(each.original())));
+                .thenComparing(each -> each.original().kind().rank())
+                .thenComparing(each -> remedies.isUnreachableHost(each.original()))
+                .thenComparing(each -> isAboutNonmember(each.original())));
         return List.copyOf(result);
     }
 
     private DiagnosedFinding diagnose(ClusterFinding finding) {
         return findings.stream()
                 .filter(cause -> CauseRules.isSymptomOf(cause, finding, situation.status()))
-                .min(Comparator.comparingInt(CauseRules::rank))
+                .min(Comparator.comparing(cause -> cause.kind().rank()))
                 .map(cause -> new DiagnosedFinding(
                         finding, FindingRole.SYMPTOM, diagnose(cause).remedy()))
                 .orElseGet(() -> remedies.select(finding));
@@ -85,12 +75,14 @@ public final class Diagnosis {
         // The operation's own remedy covers unreachable hosts, and a faulty node may be the reason for a replacement.
         boolean covered = (remedies.isUnreachableHost(finding) && !isStalledByQuorumLoss())
                 || isAboutNonmember(finding)
-                        && finding.code().equals("NODE_DOWN")
+                        && finding.kind() == FindingCode.NODE_DOWN
                         && !situation.status().require(finding.node()).hasRejectedProbe()
+                        && (situation.status().voters() > 0 || situation.access(finding.node()) != HostAccess.AVAILABLE)
                 || operations.stream()
                         .anyMatch(operation -> operation.changesMembers()
                                 && finding.node() != null
-                                && operation.nodes().contains(finding.node()));
+                                && operation.nodes().contains(finding.node())
+                                && !isAwaitingData(finding.node()));
         boolean repairable = diagnosed.role() == FindingRole.ACTIONABLE && diagnosed.remedy() != null;
         return !operations.isEmpty() && repairable && !covered && CauseRules.blocksOperations(finding)
                 ? Stage.BEFORE_OPERATION
@@ -101,6 +93,12 @@ public final class Diagnosis {
     private boolean isStalledByQuorumLoss() {
         return situation.status().tolerates() < 0
                 && situation.operations().stream().anyMatch(UnfinishedOperation::needsLeaderNow);
+    }
+
+    /** Returns whether an operation has yet to put data on the node's host, and therefore needs that host. */
+    private boolean isAwaitingData(String node) {
+        return findings.stream()
+                .anyMatch(finding -> finding.kind() == FindingCode.HOST_WAITING && node.equals(finding.node()));
     }
 
     private boolean isAboutNonmember(ClusterFinding finding) {

@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.host.ContainerAdvice;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.service.history.FindingStartTimeEstimator;
 import java.util.HashSet;
 import java.util.Set;
@@ -15,7 +16,7 @@ public final class FindingPrinter {
     private static final int INDENT = 5;
 
     private final CommandReport report;
-    private final Set<String> printedRemedies = new HashSet<>();
+    private final Set<Remedy> printedRemedies = new HashSet<>();
 
     public FindingPrinter(CommandReport report) {
         this.report = report;
@@ -36,14 +37,14 @@ public final class FindingPrinter {
         if (meaning != null) {
             report.wrappedLine(INDENT, "     " + meaning);
         }
-        if (finding.remedy() != null && printedRemedies.add(finding.remedy())) {
+        if (finding.advice() != null && printedRemedies.add(finding.advice())) {
             report.line(Cell.of("     try: ", TextStyle.FAINT), finding.remedy());
         }
     }
 
     /** Points to the container runbook once, if any printed remedy needs host access that the context lacks. */
     public void printContainerAdvice(Context context) {
-        if (printedRemedies.stream().anyMatch(remedy -> ContainerAdvice.isNeeded(context, remedy))) {
+        if (!context.hasHostAccess() && printedRemedies.stream().anyMatch(Remedy::assumesHosts)) {
             report.line(Cell.of("NOTE ", TextStyle.STRONG), ContainerAdvice.TEXT);
         }
     }

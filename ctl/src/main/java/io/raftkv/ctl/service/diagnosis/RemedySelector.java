@@ -1,90 +1,105 @@
 package io.raftkv.ctl.service.diagnosis;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.JOIN;
+import static io.raftkv.ctl.base.remedy.ActionKind.WAIT;
+
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ContextDrift;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.remedy.ActionKind;
+import io.raftkv.ctl.base.remedy.Prerequisite;
+import io.raftkv.ctl.base.remedy.Remedy;
 import java.util.List;
 import java.util.Optional;
 
-/** Adapts a check's remedy to the situation, or defers the remedy if it cannot work yet. */
-record RemedySelector(Situation situation) {
+/**
+ * Adapts a check's remedy to the situation, or defers the remedy if its prerequisites are not met.
+ */
+record RemedySelector(Situation situation, DataLoss loss) {
     DiagnosedFinding select(ClusterFinding finding) {
-        String remedy = remedyFor(finding);
-        Optional<RemedyKind> kind = RemedyKind.of(remedy);
+        Remedy remedy = remedyFor(finding);
+        ActionKind kind = remedy == null ? WAIT : remedy.first().kind();
         return situation.operations().stream()
                 .filter(UnfinishedOperation::changesCluster)
-                .filter(operation ->
-                        !(operation.needsLeaderNow() && finding.code().equals("NO_LEADER")))
-                .filter(operation -> (CauseRules.isEffectOf(operation, finding) && !isUnreachableHost(finding))
-                        || kind.filter(needed -> needed != RemedyKind.SERVICE).isPresent())
+                .filter(operation -> !(operation.needsLeaderNow() && finding.kind() == FindingCode.NO_LEADER))
+                .filter(operation -> (CauseRules.isEffectOf(operation, finding)
+                                && !isUnreachableHost(finding)
+                                && !outlasts(operation, finding, kind))
+                        || kind.needs(Prerequisite.NO_OPERATION))
                 .findFirst()
                 .map(UnfinishedOperation::deferral)
-                .or(() -> kind.flatMap(needed -> missingPrerequisite(needed, finding)))
+                .or(() -> missingPrerequisite(kind))
                 .map(deferral -> new DiagnosedFinding(finding, FindingRole.DEFERRED, deferral))
                 .orElseGet(() -> new DiagnosedFinding(
                         finding,
                         FindingRole.ACTIONABLE,
-                        kind.map(needed -> hostAccessPrefix(needed, finding) + remedy)
-                                .orElse(remedy)));
+                        kind.needs(Prerequisite.HOST_ACCESS) ? adaptToHostAccess(remedy, finding) : remedy));
     }
 
-    private String remedyFor(ClusterFinding finding) {
-        if (finding.code().equals("NODE_DOWN") && finding.remedy() == null) {
-            return new NodeDownAdvice(situation).of(situation.status().require(finding.node()));
+    /** Returns whether a check of the host has found a fault that would also make the resumed operation fail. */
+    private boolean outlasts(UnfinishedOperation operation, ClusterFinding finding, ActionKind repair) {
+        return finding.node() != null
+                && situation.access(finding.node()) == HostAccess.AVAILABLE
+                && switch (repair) {
+                    case STOP_SERVICE -> true;
+                    case FREE_SPACE, REPAIR_HOST, CHECK_NETWORK, STOP -> !operation.isRunning();
+                    case FIX_CONFIG, LOGS -> !operation.isRunning() && !operation.editsFiles();
+                    default -> false;
+                };
+    }
+
+    private Remedy remedyFor(ClusterFinding finding) {
+        if (finding.kind() == FindingCode.NODE_DOWN && finding.advice() == null) {
+            return new NodeDownAdvice(situation, loss).of(situation.status().require(finding.node()));
         }
-        if (finding.code().equals("EVEN_VOTERS") && situation.hosts().isEmpty()) {
-            return "start a new or removed node with an empty data directory (see \"Replace a volume\" in the containers runbook), and run raftkvctl join ID HOST, or raftkvctl remove ID";
+        if (finding.kind() == FindingCode.NO_LEADER) {
+            return loss.recovery(situation, List.of()).orElse(finding.advice());
         }
-        return finding.remedy();
+        if (finding.kind() == FindingCode.EVEN_VOTERS && situation.hosts().isEmpty()) {
+            return JOIN.run("raftkvctl join ID HOST")
+                    .labeled(
+                            "start a new or removed node with an empty data directory (see \"Replace a volume\" in the containers runbook), and run")
+                    .or("or: raftkvctl remove ID");
+        }
+        return finding.advice();
     }
 
     /** Returns whether the finding reports an unreachable host, which no operation can cause or repair. */
     boolean isUnreachableHost(ClusterFinding finding) {
-        return finding.code().equals("NODE_DOWN")
+        return finding.kind() == FindingCode.NODE_DOWN
                 && situation.isHostUnreachable(situation.status().require(finding.node()));
     }
 
-    private Optional<String> missingPrerequisite(RemedyKind kind, ClusterFinding finding) {
+    private Optional<Remedy> missingPrerequisite(ActionKind kind) {
         ClusterStatus status = situation.status();
-        if (kind.needsLeader() && !status.hasLeader() && status.tolerates() < 0 && !status.hasOnlyFormerMembers()) {
-            return Optional.of(
-                    "regain quorum first; if too few voters have their data: raftkvctl recover quorum --dry-run");
+        if (kind.needs(Prerequisite.LEADER) && !status.hasLeader() && !status.hasOnlyFormerMembers()) {
+            return loss.recovery(situation, List.of())
+                    .or(() -> Optional.of(WAIT.instruct("regain quorum first")).filter(wait -> status.tolerates() < 0));
         }
         List<String> down = status.members().stream()
                 .filter(node -> !node.isUp())
                 .map(NodeStatus::id)
                 .toList();
-        boolean needsAllMembers =
-                kind == RemedyKind.ROLLING || (kind == RemedyKind.MEMBERSHIP && finding.node() == null);
-        return needsAllMembers && !down.isEmpty()
-                ? Optional.of("resolve the outage of " + String.join(", ", down) + " first")
+        return kind.needs(Prerequisite.ALL_MEMBERS) && !down.isEmpty()
+                ? Optional.of(WAIT.instruct("resolve the outage of " + String.join(", ", down) + " first"))
                 : Optional.empty();
     }
 
-    /** Returns the advice that precedes a command whose hosts this machine cannot access. */
-    private String hostAccessPrefix(RemedyKind kind, ClusterFinding finding) {
-        if (kind == RemedyKind.MEMBERSHIP || kind == RemedyKind.RECOVERY) {
-            return "";
-        }
+    private Remedy adaptToHostAccess(Remedy remedy, ClusterFinding finding) {
         ClusterStatus status = situation.status();
         List<String> needed = status.members().stream()
                 .map(NodeStatus::id)
                 .filter(id -> finding.node() == null || finding.node().equals(id))
                 .toList();
         if (needed.stream().anyMatch(status.drift().outdatedMembers()::contains)) {
-            return ContextDrift.remedy(status.name()) + "; then: ";
+            return ContextDrift.sync(status.name()).then(remedy);
         }
-        if (needed.stream()
-                .map(situation::access)
-                .allMatch(access -> access == HostAccess.AVAILABLE || access == HostAccess.NOT_CHECKED)) {
-            return "";
-        }
-        String manual = switch (kind) {
-            case REBUILD -> "rebuild the node manually (see the replace or containers runbook)";
-            case ROLLING -> "make the change manually, on one node at a time";
-            default -> "read the agent's log on the node's host or in its container";
-        };
-        return manual + "; or, with SSH access: ";
+        return needed.stream()
+                        .map(situation::access)
+                        .allMatch(access -> access == HostAccess.AVAILABLE || access == HostAccess.NOT_CHECKED)
+                ? remedy
+                : remedy.withoutHostAccess();
     }
 }

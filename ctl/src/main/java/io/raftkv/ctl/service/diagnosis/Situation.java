@@ -32,7 +32,7 @@ public record Situation(ClusterStatus status, Map<String, HostAccess> hosts, Lis
     }
 
     boolean isHostUnreachable(NodeStatus node) {
-        if (node.isUp() || node.hasRejectedProbe() || isReachedByLeader(node)) {
+        if (node.isUp() || node.hasRejectedProbe() || isReachedByMembers(node)) {
             return false;
         }
         return switch (access(node.id())) {
@@ -42,8 +42,9 @@ public record Situation(ClusterStatus status, Map<String, HostAccess> hosts, Lis
         };
     }
 
-    boolean isReachedByLeader(NodeStatus node) {
-        return status.hasLeader() && node.answersLeader();
+    /** Returns whether the leader reaches the node, or the node is the leader that the other members follow. */
+    boolean isReachedByMembers(NodeStatus node) {
+        return (status.hasLeader() && node.answersLeader()) || status.isUnresponsiveLeader(node.id());
     }
 
     /** Returns whether the other voters could form a quorum. All nodes count while the membership is unknown. */

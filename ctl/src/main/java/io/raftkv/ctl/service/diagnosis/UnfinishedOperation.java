@@ -1,11 +1,14 @@
 package io.raftkv.ctl.service.diagnosis;
 
-import io.raftkv.api.HealthProblem;
+import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_HOST;
+import static io.raftkv.ctl.base.remedy.ActionKind.WAIT;
+
 import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import io.raftkv.ctl.base.cluster.ContextDrift;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
 import io.raftkv.ctl.base.cluster.FormerMember;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -13,8 +16,11 @@ import io.raftkv.ctl.base.journal.JournalRecord;
 import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.journal.StepPhase;
 import io.raftkv.ctl.base.journal.StepState;
+import io.raftkv.ctl.base.remedy.Remedy;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,17 +32,20 @@ import java.util.stream.Stream;
  * @param nodes the nodes that the operation may have stopped, drained or emptied
  * @param changesMembers whether the operation adds or removes those nodes
  * @param changesCluster false for a restore into a local directory, which blocks no remedy
+ * @param editsFiles whether the operation may be the cause of an invalid configuration
  */
 public record UnfinishedOperation(
-        ClusterFinding finding, String name, Set<String> nodes, boolean changesMembers, boolean changesCluster) {
-    public static final String INTERRUPTED = "OPERATION_INTERRUPTED";
-    public static final String RUNNING = "OPERATION_RUNNING";
-
+        ClusterFinding finding,
+        String name,
+        Set<String> nodes,
+        boolean changesMembers,
+        boolean changesCluster,
+        boolean editsFiles) {
     private static final String MEMBERSHIP_KIND = "membership";
     private static final Set<String> WHOLE_CLUSTER_KINDS = Set.of("restore", "recover", "rebuild", "cluster");
 
     /** @param remedy the next step if the operation was interrupted */
-    public static UnfinishedOperation of(KnownOperation known, ClusterStatus status, String remedy) {
+    public static UnfinishedOperation of(KnownOperation known, ClusterStatus status, Remedy remedy) {
         JournalRecord.Begun begun = known.operation().begun();
         String name = "operation " + known.id();
         // Support bundles redact the text after this phrase.
@@ -53,31 +62,82 @@ public record UnfinishedOperation(
                 : "";
         ClusterFinding finding = known.isInterrupted()
                 ? warning(
-                        INTERRUPTED,
+                        FindingCode.OPERATION_INTERRUPTED,
                         name + " was interrupted" + details + caveat,
-                        (needsSync ? ContextDrift.remedy(status.name()) + "; then: " : "") + remedy)
+                        needsSync ? ContextDrift.sync(status.name()).then(remedy) : remedy)
                 : warning(
-                        RUNNING,
+                        FindingCode.OPERATION_RUNNING,
                         name + " is running" + details,
-                        "wait until the operation has finished; to see its progress: raftkvctl op show " + known.id());
-        return new UnfinishedOperation(finding, name, nodes, changesMembers, changesCluster(begun));
+                        WAIT.instruct("wait until the operation has finished")
+                                .or("to see its progress: raftkvctl op show " + known.id()));
+        return new UnfinishedOperation(
+                finding,
+                name,
+                nodes,
+                changesMembers,
+                changesCluster(begun),
+                !changesMembers && !begun.kind().equals("restart"));
     }
 
     /** Describes a change that is known only from its lease, and therefore may involve any node. */
     public static UnfinishedOperation of(LeaseResponse lease, ClusterStatus status) {
         return new UnfinishedOperation(
                 warning(
-                        RUNNING,
+                        FindingCode.OPERATION_RUNNING,
                         lease.holder() + " is changing the cluster: " + lease.operation(),
-                        "wait until the operation has finished; to check: raftkvctl lease show"),
+                        WAIT.instruct("wait until the operation has finished").or("to check: raftkvctl lease show")),
                 "the running operation",
                 nodeIds(status).collect(Collectors.toSet()),
                 false,
+                true,
                 true);
     }
 
+    /**
+     * Chooses the remedy for an interrupted operation.
+     *
+     * @param next the operation's next step, if it has all of its hosts
+     * @param without returns the way past the operation if it needs any of the given lost nodes
+     * @param newHosts the unreachable hosts that the operation is adding
+     */
+    public static Remedy remedy(
+            KnownOperation known,
+            Situation situation,
+            List<ClusterFinding> findings,
+            Remedy next,
+            Function<List<String>, Optional<Remedy>> without,
+            List<String> newHosts) {
+        // After a total loss, the context lists the lost hosts while the recovery works on other hosts.
+        List<String> unreachable = Stream.concat(
+                        situation.isEveryHostUnreachable()
+                                        && known.operation().begun().kind().equals("rebuild")
+                                ? Stream.empty()
+                                : situation.unreachableHosts().stream(),
+                        newHosts.stream())
+                .distinct()
+                .toList();
+        List<String> withoutData = DataLoss.of(situation.status(), findings).nodes().stream()
+                .filter(id -> !replacesDataOf(known, id))
+                .toList();
+        Remedy ifBack = without.apply(withoutData).orElse(next);
+        return without.apply(Stream.concat(unreachable.stream(), withoutData.stream())
+                        .distinct()
+                        .toList())
+                .filter(ifLost -> !ifLost.equals(ifBack))
+                .map(ifLost -> afterReturnOf(unreachable, ifBack, ifLost))
+                .orElse(ifBack);
+    }
+
+    /** Puts the lossless way first, because only the operator can know that a host is permanently lost. */
+    public static Remedy afterReturnOf(List<String> unreachable, Remedy next, Remedy ifLost) {
+        return CHECK_HOST
+                .instruct("bring back " + String.join(", ", unreachable))
+                .then(next)
+                .orIfLost(unreachable, ifLost);
+    }
+
     public boolean isRunning() {
-        return finding.code().equals(RUNNING);
+        return finding.kind() == FindingCode.OPERATION_RUNNING;
     }
 
     boolean needsLeaderNow() {
@@ -85,8 +145,8 @@ public record UnfinishedOperation(
     }
 
     /** Returns the remedy for findings that have to wait for this operation. */
-    String deferral() {
-        return (isRunning() ? "wait for " : "finish or abort ") + name + " first";
+    Remedy deferral() {
+        return WAIT.instruct((isRunning() ? "wait for " : "finish or abort ") + name + " first");
     }
 
     /** Returns whether the operation replaces or discards the node's data. */
@@ -131,7 +191,7 @@ public record UnfinishedOperation(
                 status.drift().removed().stream().map(FormerMember::id));
     }
 
-    private static ClusterFinding warning(String code, String evidence, String remedy) {
-        return new ClusterFinding(FindingSeverity.WARNING, null, new HealthProblem(code, evidence, remedy));
+    private static ClusterFinding warning(FindingCode code, String evidence, Remedy remedy) {
+        return new ClusterFinding(FindingSeverity.WARNING, code, null, evidence, remedy);
     }
 }

@@ -36,7 +36,7 @@ public record ClusterEventLog(List<EventRecord> records, List<EventLogGap> limit
     public static ClusterEventLog read(AgentClientProvider agents, ClusterStatus status, Instant since) {
         return merge(Parallel.map(
                 status.nodes().stream()
-                        .filter(node -> node.isUp() && node.http() != null)
+                        .filter(node -> node.isUp() && node.http() != null && !node.isStandalone())
                         .toList(),
                 node -> read(agents.agentOf(status, node), since)));
     }

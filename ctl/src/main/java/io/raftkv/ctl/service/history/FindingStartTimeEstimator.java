@@ -14,34 +14,20 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Determines from the node histories when each finding began. Times are converted to this machine's clock. */
 public final class FindingStartTimeEstimator {
-    /** A new leader detects an unreachable member within this time. */
-    private static final Duration DETECTION_TIME = Duration.ofSeconds(30);
-    /** A running node writes samples more often than this. */
-    private static final Duration MAX_SAMPLE_INTERVAL = Duration.ofMinutes(2);
-
     private final ClusterStatus status;
     private final List<NodeHistory> minutes;
     private final List<NodeHistory> hours;
     private final Instant now;
-    /** The events of all nodes, oldest first. */
-    private final List<ClockAdjustedEvent> events;
-
-    private record ClockAdjustedEvent(String node, Instant time, HistoryEvent event) {
-        boolean is(String... codes) {
-            return List.of(codes).contains(event.code());
-        }
-
-        boolean isAbout(String member) {
-            return member.equals(event.details().get("member"));
-        }
-    }
+    private final Incidents incidents;
 
     /**
      * Creates an instance. Either list may omit any node. Hourly samples are used where the per-minute samples do not
@@ -53,19 +39,17 @@ public final class FindingStartTimeEstimator {
         this.minutes = minutes;
         this.hours = hours;
         this.now = now;
-        this.events = Stream.concat(hours.stream(), minutes.stream())
-                .flatMap(node -> node.events().stream()
-                        .map(event ->
-                                new ClockAdjustedEvent(node.id(), event.time().minus(clockAhead(node.id())), event)))
-                .distinct()
-                .sorted(Comparator.comparing(ClockAdjustedEvent::time))
-                .toList();
+        // Each response measures the clock offset again, so one node's histories are merged to remove duplicate events.
+        Map<String, NodeHistory> merged = new TreeMap<>();
+        Stream.concat(minutes.stream(), hours.stream())
+                .filter(history -> history.missing().isEmpty())
+                .map(history -> history.withoutLeadershipOfOtherClusters(status.clusterId()))
+                .forEach(
+                        history -> merged.merge(history.id(), history, (one, other) -> one.plusEvents(other.events())));
+        status.nodes().forEach(node -> merged.putIfAbsent(node.id(), NodeHistory.of(node.id(), List.of(), List.of())));
+        this.incidents = Incidents.of(List.copyOf(merged.values()), List.of());
     }
 
-    /**
-     * Returns one clock offset per node. Each response measures the offset again, and using a single value lets
-     * duplicate events compare equal.
-     */
     private Duration clockAhead(String id) {
         return histories(id).findFirst().map(NodeHistory::clockAhead).orElse(Duration.ZERO);
     }
@@ -75,9 +59,9 @@ public final class FindingStartTimeEstimator {
      * either resolution.
      */
     public static Set<HistoryResolution> requiredResolutions(ClusterFinding finding) {
-        return switch (finding.code()) {
-            case "NO_LEADER", "LAG" -> Set.of(HistoryResolution.MINUTE, HistoryResolution.HOUR);
-            case "NODE_DOWN", "NODE_DEGRADED", "NO_VOTE", "DISK", "DISK_RESERVE" -> Set.of(HistoryResolution.HOUR);
+        return switch (finding.kind()) {
+            case NO_LEADER, LAG -> Set.of(HistoryResolution.MINUTE, HistoryResolution.HOUR);
+            case NODE_DOWN, NODE_DEGRADED, NO_VOTE, DISK, DISK_RESERVE -> Set.of(HistoryResolution.HOUR);
             default -> Set.of();
         };
     }
@@ -101,76 +85,37 @@ public final class FindingStartTimeEstimator {
 
     public Optional<Instant> of(ClusterFinding finding) {
         String id = finding.node();
-        Optional<Instant> onset = switch (finding.code()) {
-            case "NODE_DOWN" -> downSince(id, now.minus(MAX_SAMPLE_INTERVAL));
-            case "SERVICE_DOWN", "PORT_TAKEN" -> downSince(id, Instant.MAX);
-            case "NO_LEADER" -> leaderlessSince();
-            case "NO_VOTE" -> firstSinceStart(id, HistoryEvent.FENCED).or(() -> unreachableSince(id));
-            case "NODE_DEGRADED" ->
+        Optional<Instant> onset = switch (finding.kind()) {
+            case NODE_DOWN -> downSince(id);
+            // The service is known to be down, so its last sample is closer to the exit than a later leader's report.
+            case SERVICE_DOWN, PORT_TAKEN ->
+                incidents
+                        .ongoing(id)
+                        .filter(outage -> !outage.isSilenceOnly())
+                        .map(Outage::since)
+                        .or(() -> lastHealthy(id, sample -> true))
+                        .or(() -> downSince(id));
+            case NO_LEADER -> leaderlessSince();
+            case NO_VOTE -> firstSinceStart(id, HistoryEvent.FENCED).or(() -> downSince(id));
+            case NODE_DEGRADED ->
                 firstSinceStart(id, HistoryEvent.FENCED, HistoryEvent.FILES_GONE, HistoryEvent.DATA_DIFFERS);
-            case "DATA_DIFFERS" -> firstSinceStart(id, HistoryEvent.DATA_DIFFERS);
-            case "SNAPSHOT_DAMAGED" -> firstSinceStart(id, HistoryEvent.SNAPSHOT_DAMAGED);
-            case "SNAPSHOTS_FAIL" -> last(id, HistoryEvent.SNAPSHOT_FAILED).map(ClockAdjustedEvent::time);
-            case "SLOW_DISK" ->
+            case DATA_DIFFERS -> firstSinceStart(id, HistoryEvent.DATA_DIFFERS);
+            case SNAPSHOT_DAMAGED -> firstSinceStart(id, HistoryEvent.SNAPSHOT_DAMAGED);
+            case SNAPSHOTS_FAIL -> last(id, HistoryEvent.SNAPSHOT_FAILED).map(NodeEvent::time);
+            case SLOW_DISK ->
                 last(id, HistoryEvent.FSYNC_SLOW, HistoryEvent.FSYNC_NORMAL, HistoryEvent.STARTED)
                         .filter(event -> event.is(HistoryEvent.FSYNC_SLOW))
-                        .map(ClockAdjustedEvent::time);
-            case "DISK_RESERVE" -> lowDiskSince(id);
-            case "DISK" -> lastHealthy(id, FindingStartTimeEstimator::hasDiskSpace);
-            case "LAG" -> laggingSince(id);
+                        .map(NodeEvent::time);
+            case DISK_RESERVE -> lowDiskSince(id);
+            case DISK -> lastHealthy(id, FindingStartTimeEstimator::hasDiskSpace);
+            case LAG -> laggingSince(id);
             default -> Optional.empty();
         };
         return onset.map(time -> time.isAfter(now) ? now : time);
     }
 
-    /**
-     * Returns when the node went down. Its own history is the best source for a recorded exit, and the leader's for a
-     * kill or a partition.
-     *
-     * @param mayRunAfter a sample after this time means that the node may still be running and merely unreachable
-     */
-    private Optional<Instant> downSince(String id, Instant mayRunAfter) {
-        Optional<ClockAdjustedEvent> lifecycleEvent =
-                last(id, HistoryEvent.STARTED, HistoryEvent.STOPPED, HistoryEvent.FAILED, HistoryEvent.VANISHED);
-        if (lifecycleEvent.isPresent() && !lifecycleEvent.get().is(HistoryEvent.STARTED)) {
-            return lifecycleEvent.map(ClockAdjustedEvent::time);
-        }
-        Optional<Instant> lastSampleTime = lastHealthy(id, sample -> true).filter(mayRunAfter::isAfter);
-        return unreachableSince(id)
-                .filter(time -> lifecycleEvent.isEmpty()
-                        || time.isAfter(lifecycleEvent.get().time()))
-                .filter(time -> lastSampleTime.isEmpty()
-                        || time.isBefore(lastSampleTime.get().plus(MAX_SAMPLE_INTERVAL)))
-                .or(() -> lastSampleTime);
-    }
-
-    /**
-     * Returns when the member became unreachable. Each new leader reports an unreachable member again, which continues
-     * the same outage. A new leader that does not report it has reached the member, even if no recovery event was
-     * recorded.
-     */
-    private Optional<Instant> unreachableSince(String id) {
-        List<ClockAdjustedEvent> silences = events.stream()
-                .filter(event -> event.is(HistoryEvent.MEMBER_SILENT) && event.isAbout(id))
-                .toList();
-        Predicate<ClockAdjustedEvent> reachedByNewLeader =
-                won -> won.time().plus(DETECTION_TIME).isBefore(now)
-                        && silences.stream()
-                                .filter(silence -> silence.node().equals(won.node()))
-                                .allMatch(silence -> Duration.between(won.time(), silence.time())
-                                                .abs()
-                                                .compareTo(DETECTION_TIME)
-                                        > 0);
-        Instant lastContact = last(clockAdjustedEvent ->
-                        (clockAdjustedEvent.is(HistoryEvent.MEMBER_BACK) && clockAdjustedEvent.isAbout(id))
-                                || (clockAdjustedEvent.is(HistoryEvent.LEADER_WON)
-                                        && reachedByNewLeader.test(clockAdjustedEvent)))
-                .map(ClockAdjustedEvent::time)
-                .orElse(Instant.MIN);
-        return silences.stream()
-                .map(ClockAdjustedEvent::time)
-                .filter(time -> !time.isBefore(lastContact))
-                .findFirst();
+    private Optional<Instant> downSince(String id) {
+        return incidents.ongoing(id).map(Outage::since);
     }
 
     /**
@@ -181,10 +126,9 @@ public final class FindingStartTimeEstimator {
         Optional<Instant> known = status.nodes().stream()
                 .flatMap(node -> lastHealthy(node.id(), sample -> sample.get(HistoryMetric.ROLE) != 0).stream())
                 .max(Comparator.naturalOrder());
-        Optional<Instant> lost = last(clockAdjustedEvent ->
-                        clockAdjustedEvent.is(HistoryEvent.LEADER_WON, HistoryEvent.LEADER_LOST))
-                .filter(clockAdjustedEvent -> clockAdjustedEvent.is(HistoryEvent.LEADER_LOST))
-                .map(ClockAdjustedEvent::time);
+        Optional<Instant> lost = last(event -> event.is(HistoryEvent.LEADER_WON) || event.is(HistoryEvent.LEADER_LOST))
+                .filter(event -> event.is(HistoryEvent.LEADER_LOST))
+                .map(NodeEvent::time);
         return Stream.concat(known.stream(), lost.stream()).max(Comparator.naturalOrder());
     }
 
@@ -196,7 +140,7 @@ public final class FindingStartTimeEstimator {
         long reserve = status.node(id).map(NodeStatus::diskReserveBytes).orElse(0L);
         Optional<Instant> lastHadSpace = Stream.concat(
                         lastHealthy(id, sample -> sample.get(HistoryMetric.FREE_BYTES) >= reserve).stream(),
-                        last(id, HistoryEvent.DISK_SPACE_RECOVERED).map(ClockAdjustedEvent::time).stream())
+                        last(id, HistoryEvent.DISK_SPACE_RECOVERED).map(NodeEvent::time).stream())
                 .max(Comparator.naturalOrder());
         return first(id, lastHadSpace.orElse(Instant.MIN), HistoryEvent.DISK_SPACE_LOW)
                 .or(() -> lastHadSpace);
@@ -245,23 +189,22 @@ public final class FindingStartTimeEstimator {
     }
 
     private Optional<Instant> firstSinceStart(String id, String... codes) {
-        return first(
-                id, last(id, HistoryEvent.STARTED).map(ClockAdjustedEvent::time).orElse(Instant.MIN), codes);
+        return first(id, last(id, HistoryEvent.STARTED).map(NodeEvent::time).orElse(Instant.MIN), codes);
     }
 
     private Optional<Instant> first(String id, Instant from, String... codes) {
-        return events.stream()
-                .filter(clockAdjustedEvent -> clockAdjustedEvent.node().equals(id) && clockAdjustedEvent.is(codes))
-                .map(ClockAdjustedEvent::time)
+        return incidents.events().stream()
+                .filter(event -> event.node().equals(id) && List.of(codes).contains(event.code()))
+                .map(NodeEvent::time)
                 .filter(time -> !time.isBefore(from))
                 .findFirst();
     }
 
-    private Optional<ClockAdjustedEvent> last(String id, String... codes) {
-        return last(clockAdjustedEvent -> clockAdjustedEvent.node().equals(id) && clockAdjustedEvent.is(codes));
+    private Optional<NodeEvent> last(String id, String... codes) {
+        return last(event -> event.node().equals(id) && List.of(codes).contains(event.code()));
     }
 
-    private Optional<ClockAdjustedEvent> last(Predicate<ClockAdjustedEvent> filter) {
-        return events.stream().filter(filter).reduce((earlier, later) -> later);
+    private Optional<NodeEvent> last(Predicate<NodeEvent> filter) {
+        return incidents.events().stream().filter(filter).reduce((earlier, later) -> later);
     }
 }

@@ -7,7 +7,7 @@ import io.raftkv.command.ExpiryPolicy;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.KeyTtl;
-import io.raftkv.ctl.base.client.LegacyHealthParser;
+import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.client.WriteCondition;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
@@ -33,7 +33,7 @@ public final class TtlSupportCheck {
         this.output = output;
         this.key = key;
         this.isFirstUse =
-                key.isPresent() && !LegacyHealthParser.hasUsedTtl(client.get().version());
+                key.isPresent() && !LegacyMessageParser.hasUsedTtl(client.get().version());
     }
 
     /**

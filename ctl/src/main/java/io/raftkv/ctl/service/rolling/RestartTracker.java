@@ -1,13 +1,15 @@
 package io.raftkv.ctl.service.rolling;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.ExitReason;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ManagedNode;
+import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.QuorumWatch;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
-import io.raftkv.ctl.base.host.ExitReason;
+import io.raftkv.ctl.base.host.ExitLogReader;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.host.ReinstalledMemberException;
@@ -46,8 +48,8 @@ final class RestartTracker {
         try {
             ManagedNode node = cluster.node(observed.id());
             boolean running = !node.service().status().isDown();
-            if (!running && node.service().isFreshInstallation()) {
-                throw new ReinstalledMemberException(node.id());
+            if (!running) {
+                NodeStarter.requireNoEmptyStore(node);
             }
             return new RollingUpdateTarget(observed.id(), null, observed.voter(), observed.led(), running);
         } catch (HostException unreachable) {
@@ -215,7 +217,7 @@ final class RestartTracker {
         // If systemd is waiting to retry a failed start, start the service immediately to get its exit reason.
         if (isDown() || node.service().status().isAwaitingRestart()) {
             listener.accept("its service is starting");
-            node.service().start(cluster.timeouts().start());
+            NodeStarter.start(node, cluster.timeouts().start());
         }
         QuorumWatch watch = new QuorumWatch(cluster);
         CrashLoopDetector failures = new CrashLoopDetector();
@@ -253,11 +255,11 @@ final class RestartTracker {
     private void requireRunning(CrashLoopDetector failures) {
         ServiceStatus status = node.service().status();
         if (failures.isCrashLooping(status)) {
-            Optional<ExitReason> reason = ExitReason.of(node.service());
+            Optional<ExitReason> reason = ExitLogReader.find(node.service());
             throw new CtlException(
                     ExitCode.FAILURE,
                     id() + " exits on every start"
-                            + reason.map(why -> ": " + why.cause()).orElse(""),
+                            + reason.map(why -> ": " + why.message()).orElse(""),
                     reason.flatMap(ExitReason::remedy).orElse("raftkvctl node logs " + id()));
         }
         if (status.isDown()) {

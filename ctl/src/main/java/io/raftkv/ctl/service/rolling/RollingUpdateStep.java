@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.rolling;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.REPEAT;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.cluster.Cluster;
@@ -8,6 +10,7 @@ import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
 import io.raftkv.ctl.base.host.LogQuery;
 import io.raftkv.ctl.base.host.ReinstalledMemberException;
+import io.raftkv.ctl.base.journal.OutdatedOperationException;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
@@ -52,10 +55,9 @@ record RollingUpdateStep(
     @Override
     public boolean isComplete() {
         if (tracker.wasRemoved()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw new OutdatedOperationException(
                     id() + " was removed from the cluster after this operation started",
-                    "abandon the operation with raftkvctl op abort --as-it-stands ID, then repeat the command that started it");
+                    REPEAT.instruct("repeat the command that started it"));
         }
         return edit.isApplied(id())
                 && tracker.stage() == RestartStage.AFTER

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.usage.ClientUsage;
 import io.raftkv.api.usage.PrefixUsage;
 import io.raftkv.api.usage.UsageResponse;
+import io.raftkv.ctl.base.cluster.FindingCode;
+import io.raftkv.ctl.base.remedy.ActionKind;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class DiskUsageEvidenceTest {
     private static final long MIB = 1 << 20;
-    private static final DoctorFinding DISK = DoctorFinding.warning("DISK", "node1", "90% used", null, "du", "health");
+    private static final DoctorFinding DISK =
+            DoctorFinding.warning(FindingCode.DISK, "node1", "90% used", null, ActionKind.FREE_SPACE.run("du"));
 
     @Test
     void shouldAddUpTheWritesThatATokenSentToDifferentNodes() {

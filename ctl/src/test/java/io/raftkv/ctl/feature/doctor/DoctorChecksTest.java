@@ -2,26 +2,27 @@ package io.raftkv.ctl.feature.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.HealthProblem;
+import io.raftkv.api.StopCause;
 import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.api.cluster.BackupPositionStatus;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.api.node.ReportedSetting;
-import io.raftkv.ctl.base.client.LegacyHealthParser;
+import io.raftkv.ctl.base.client.ExitReason;
+import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.client.MetricsSample;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
 import io.raftkv.ctl.base.cluster.NodeStatus;
-import io.raftkv.ctl.base.host.ExitReason;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.remedy.ActionKind;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.diagnosis.DiagnosedFinding;
 import io.raftkv.ctl.service.diagnosis.Diagnosis;
 import io.raftkv.ctl.service.diagnosis.FindingRole;
 import io.raftkv.ctl.service.diagnosis.HostAccess;
@@ -112,7 +113,7 @@ final class DoctorChecksTest {
                 "http://node1:8080",
                 null,
                 Stream.of(reasons)
-                        .map(reason -> LegacyHealthParser.problems(
+                        .map(reason -> LegacyMessageParser.problems(
                                         new HealthResponse("degraded", id, List.of(reason), null, null))
                                 .get(0))
                         .toList(),
@@ -140,9 +141,7 @@ final class DoctorChecksTest {
                             .satisfies(found -> {
                                 assertThat(found.finding().code()).isEqualTo("CERTIFICATE");
                                 assertThat(found.finding().severity()).isEqualTo(FindingSeverity.WARNING);
-                                assertThat(found.finding().problem().remedy())
-                                        .contains(remedy)
-                                        .doesNotContain("tls renew");
+                                assertThat(found.remedy()).contains(remedy).doesNotContain("tls renew");
                             });
                 });
     }
@@ -309,7 +308,7 @@ final class DoctorChecksTest {
     /** While systemd starts a service, that it will fail again shows only in what happened before. */
     @Test
     void shouldDistinguishCrashLoopFromStartup() {
-        ExitReason refusal = new ExitReason(
+        ExitReason refusal = exit(
                 "node1 runs on an old copy of its data",
                 Optional.of("run raftkvctl replace node1: it receives it anew"));
         for (int restarts : new int[] {0, 2}) {
@@ -355,11 +354,11 @@ final class DoctorChecksTest {
     void shouldNameTheServiceThatHasThePortOfAStartingNodeButNotTheAgentItself() {
         Map<String, String> nginx = Map.of("listener", "8080 4711 nginx", "listener_unit", "nginx.service");
 
-        assertThat(HostChecks.of(null, node(false, HEALTHY, nginx, ServiceState.STARTING))
+        assertThat(nodeFindings(node(false, HEALTHY, nginx, ServiceState.STARTING))
                         .get(0)
                         .remedy())
                 .contains("systemctl stop nginx.service");
-        assertThat(HostChecks.of(null, starting(Map.of("listener", "7000 7 java"), Optional.empty())))
+        assertThat(nodeFindings(starting(Map.of("listener", "7000 7 java"), Optional.empty())))
                 .isEmpty();
     }
 
@@ -371,12 +370,11 @@ final class DoctorChecksTest {
                 "/tls/node.pem expired at 2026-01-01T00:00:00Z | raftkvctl tls renew node1",
                 "/tls/node.pem is empty | or the file that it names"
             })
-    void shouldRepairAnUnusableFileInsteadOfTheSettingThatNamesIt(
-            String problem, String remedy, @TempDir Path directory) throws IOException {
-        ExitReason exit = new ExitReason("/etc/raftkv/config.yaml:49: tls.key: " + problem, Optional.empty());
+    void shouldRepairAnUnusableFileInsteadOfTheSettingThatNamesIt(String problem, String remedy) {
+        ExitReason exit = exit("/etc/raftkv/config.yaml:49: tls.key: " + problem, Optional.empty());
         NodeFacts facts = starting(Map.of("User", "raftkv", "NRestarts", "1"), Optional.of(exit));
 
-        assertThat(HostChecks.of(invocation(directory), facts).get(0).remedy()).contains(remedy);
+        assertThat(nodeFindings(facts).get(0).remedy()).contains(remedy);
     }
 
     @Test
@@ -404,17 +402,6 @@ final class DoctorChecksTest {
                 .isEmpty();
     }
 
-    @Test
-    void shouldPrintInterimFindingsOnlyForAFailingCluster() {
-        ClusterStatus healthy = cluster(List.of(status("node1", true)));
-        ClusterFinding down =
-                new ClusterFinding(FindingSeverity.FAILURE, "node1", new HealthProblem("NODE_DOWN", "timed out"));
-
-        assertThat(InterimFindings.describe(healthy)).isEmpty();
-        assertThat(InterimFindings.describe(healthy.withFindings(List.of(down))))
-                .startsWith("found so far: node1: timed out");
-    }
-
     private static NodeFacts starting(Map<String, String> host, Optional<ExitReason> exit) {
         return new NodeFacts(
                 status("node1", false),
@@ -430,7 +417,7 @@ final class DoctorChecksTest {
     void shouldDetectPortConflictOfFailedNode() {
         NodeFacts facts = node(false, HEALTHY, Map.of("listener", "8080 4711 nginx"), ServiceState.FAILED);
 
-        List<DoctorFinding> findings = HostChecks.of(null, facts);
+        List<DoctorFinding> findings = nodeFindings(facts);
 
         assertThat(codes(findings)).containsExactly("PORT_TAKEN");
         assertThat(findings.get(0).evidence()).contains("8080", "nginx");
@@ -461,9 +448,9 @@ final class DoctorChecksTest {
     }
 
     @Test
-    void shouldNotOfferStartThatWouldFail(@TempDir Path directory) throws IOException {
+    void shouldNotOfferStartThatWouldFail() {
         NodeFacts masked = node(false, HEALTHY, Map.of("LoadState", "masked"), ServiceState.STOPPED);
-        ExitReason words = new ExitReason("/etc/raftkv/config.yaml:14: storage_x: unknown key", Optional.empty());
+        ExitReason words = exit("/etc/raftkv/config.yaml:14: storage_x: unknown key", Optional.empty());
         NodeFacts misconfigured = new NodeFacts(
                 masked.status(),
                 masked.metrics(),
@@ -473,21 +460,19 @@ final class DoctorChecksTest {
                 Optional.of(words),
                 Optional.empty());
 
-        DoctorFinding first = HostChecks.of(invocation(directory), masked).get(0);
-        DoctorFinding second =
-                HostChecks.of(invocation(directory), misconfigured).get(0);
+        DoctorFinding first = nodeFindings(masked).get(0);
+        DoctorFinding second = nodeFindings(misconfigured).get(0);
 
         assertThat(first.remedy()).contains("ssh node1 systemctl unmask raftkv; then: raftkvctl node start node1");
         assertThat(second.remedy()).startsWith("correct /etc/raftkv/config.yaml:14");
-        assertThat(List.of(first, second))
-                .allMatch(doctorFinding -> doctorFinding.automaticFix().isEmpty());
+        assertThat(List.of(first, second)).noneMatch(DoctorChecksTest::startsFirst);
     }
 
     @Test
-    void shouldAdviseFreeingSpaceIfTheDiskIsTooFullToStart(@TempDir Path directory) throws IOException {
+    void shouldAdviseFreeingSpaceIfTheDiskIsTooFullToStart() {
         NodeFacts down = node(false, HEALTHY, Map.of(), ServiceState.FAILED);
-        ExitReason reason = new ExitReason(
-                "the snapshot cannot be used: No space left on device", Optional.of("raftkvctl replace node1"));
+        ExitReason reason =
+                exit("the snapshot cannot be used: No space left on device", Optional.of("raftkvctl replace node1"));
         NodeFacts full = new NodeFacts(
                 down.status(),
                 down.metrics(),
@@ -497,10 +482,10 @@ final class DoctorChecksTest {
                 Optional.of(reason),
                 Optional.empty());
 
-        DoctorFinding finding = HostChecks.of(invocation(directory), full).get(0);
+        DoctorFinding finding = nodeFindings(full).get(0);
 
         assertThat(finding.remedy()).startsWith("free disk space").endsWith("raftkvctl node start node1");
-        assertThat(finding.automaticFix()).isEmpty();
+        assertThat(startsFirst(finding)).isFalse();
     }
 
     @Test
@@ -530,9 +515,9 @@ final class DoctorChecksTest {
     }
 
     @Test
-    void shouldAdviseRevertingAnEditedAddress(@TempDir Path directory) throws IOException {
+    void shouldAdviseRevertingAnEditedAddress() {
         NodeFacts down = node(false, HEALTHY, Map.of(), ServiceState.FAILED);
-        ExitReason reason = new ExitReason(
+        ExitReason reason = exit(
                 "the address has changed",
                 Optional.of("revert the configuration. To move the node, run raftkvctl replace node1"));
         NodeFacts edited = new NodeFacts(
@@ -544,21 +529,18 @@ final class DoctorChecksTest {
                 Optional.of(reason),
                 Optional.empty());
 
-        DoctorFinding finding = HostChecks.of(invocation(directory), edited).get(0);
+        DoctorFinding finding = nodeFindings(edited).get(0);
 
         assertThat(finding.remedy()).startsWith("revert the configuration").doesNotContain("replace");
-        assertThat(finding.automaticFix()).isEmpty();
+        assertThat(startsFirst(finding)).isFalse();
     }
 
     @Test
-    void shouldNotCallOneExitACrashLoop(@TempDir Path directory) throws IOException {
+    void shouldNotCallOneExitACrashLoop() {
         for (int restarts : new int[] {0, 1, 2}) {
             NodeFacts facts = node(false, HEALTHY, Map.of("NRestarts", "" + restarts), ServiceState.STARTING);
 
-            assertThat(HostChecks.of(invocation(directory), facts)
-                            .get(0)
-                            .evidence()
-                            .contains("crash loop"))
+            assertThat(nodeFindings(facts).get(0).evidence().contains("crash loop"))
                     .isEqualTo(restarts > 1);
         }
     }
@@ -592,7 +574,8 @@ final class DoctorChecksTest {
 
         List<DoctorFinding> findings = HostChecks.of(invocation, node(false, HEALTHY, host, ServiceState.FAILED));
 
-        assertThat(codes(findings)).containsExactly("DATA_OWNER", "SERVICE_DOWN");
+        assertThat(codes(findings)).containsExactly("DATA_OWNER");
+        assertThat(FindingCode.DATA_OWNER.rank()).isLessThan(FindingCode.SERVICE_DOWN.rank());
     }
 
     @Test
@@ -623,14 +606,14 @@ final class DoctorChecksTest {
     }
 
     @Test
-    void shouldNameAMaskedServiceBeforeAndAfterItStops(@TempDir Path directory) throws IOException {
+    void shouldNameAMaskedServiceBeforeAndAfterItStops() {
         Map<String, String> masked = Map.of("LoadState", "masked");
 
         assertThat(node(true, HEALTHY, masked, ServiceState.RUNNING).remarks())
                 .singleElement()
                 .asString()
                 .contains("systemctl unmask");
-        assertThat(HostChecks.of(invocation(directory), node(false, HEALTHY, masked, ServiceState.STOPPED))
+        assertThat(nodeFindings(node(false, HEALTHY, masked, ServiceState.STOPPED))
                         .get(0)
                         .finding()
                         .evidence())
@@ -651,20 +634,62 @@ final class DoctorChecksTest {
                 List.of(status("node1", true), status("node2", false)),
                 List.of());
         ClusterFinding running = new ClusterFinding(
-                FindingSeverity.WARNING, null, new HealthProblem(UnfinishedOperation.RUNNING, "is running", "wait"));
+                FindingSeverity.WARNING,
+                FindingCode.OPERATION_RUNNING,
+                null,
+                "is running",
+                ActionKind.WAIT.instruct("wait"));
         Situation situation = new Situation(
                 status,
                 Map.of("node2", HostAccess.UNREACHABLE),
-                List.of(new UnfinishedOperation(running, "the rebuild", Set.of("node3"), true, true)));
+                List.of(new UnfinishedOperation(running, "the rebuild", Set.of("node3"), true, true, false)));
         List<ClusterFinding> findings = List.of(
                 new ClusterFinding(
                         FindingSeverity.FAILURE,
+                        FindingCode.NO_LEADER,
                         null,
-                        new HealthProblem("NO_LEADER", "no leader", "bring back the nodes")),
-                new ClusterFinding(FindingSeverity.FAILURE, "node2", new HealthProblem("NODE_DOWN", "is down")));
+                        "no leader",
+                        ActionKind.WAIT.instruct("bring back the nodes")),
+                new ClusterFinding(FindingSeverity.FAILURE, FindingCode.NODE_DOWN, "node2", "is down", null));
 
         assertThat(Diagnosis.of(situation, findings))
-                .extracting(DiagnosedFinding::remedy)
+                .extracting(each -> each.remedy().text())
                 .containsExactly("check the node's host and the network", "bring back the nodes");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "HEAP_FULL | the heap is too small: raise limits.memory",
+                "KILLED_BY_KERNEL | the host or the unit ran out of memory: lower limits.memory",
+                "UNKNOWN | raftkvctl node logs node1"
+            })
+    void shouldAdviseARemedyThatWorksOnAStoppedNode(StopCause cause, String remedy) {
+        NodeFacts facts = starting(Map.of("NRestarts", "5"), Optional.of(ExitReason.of(cause, "exited")));
+
+        assertThat(nodeFindings(facts).get(0).remedy()).startsWith(remedy).doesNotContain("config apply");
+    }
+
+    /** Returns the reason that raftkvctl derives from the message of an agent before version 1.5. */
+    private static ExitReason exit(String message, Optional<String> remedy) {
+        return LegacyMessageParser.exit("raftkv-agent: " + message
+                        + remedy.map(text -> ". Remedy: " + text).orElse(""))
+                .orElseThrow();
+    }
+
+    private static List<DoctorFinding> nodeFindings(NodeFacts node) {
+        ClusterFacts facts = new ClusterFacts(
+                cluster(List.of(node.status(), status("node2", true))),
+                List.of(node),
+                Optional.empty(),
+                List.of(),
+                Map.of(),
+                List.of());
+        return new NodeCheck(node, facts).evaluate().stream().toList();
+    }
+
+    private static boolean startsFirst(DoctorFinding finding) {
+        return finding.finding().advice().first().kind() == ActionKind.START;
     }
 }

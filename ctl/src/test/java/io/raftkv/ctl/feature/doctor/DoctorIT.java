@@ -78,7 +78,7 @@ final class DoctorIT {
     }
 
     @Test
-    @Tag("release-processes")
+    @Tag("weekly-processes")
     void shouldSuggestRemedyForDownOrDrainedNode() throws Exception {
         startPlayground();
         long before = System.currentTimeMillis();

@@ -63,6 +63,7 @@ final class FirstAdviceTest {
         StringBuilder command = new StringBuilder("context add prod");
         for (int n = 1; n <= size; n++) {
             hosts.start(n, "active");
+            Files.createDirectory(hosts.data(n).resolve("raft"));
             command.append(inventoryOption(n));
         }
         succeed(command.toString());
@@ -92,7 +93,11 @@ final class FirstAdviceTest {
     void shouldResumeRecoveryAlthoughTheContextListsOnlyLostHosts() throws IOException {
         createCluster(3);
         lose(1, 2, 3);
-        assertThat(remedies("doctor").get(0)).contains("permanently lost: raftkvctl recover cluster");
+        assertThat(remedies("doctor").get(0))
+                .contains(
+                        "permanently lost: raftkvctl recover cluster",
+                        "context is outdated",
+                        "raftkvctl context set prod --node");
 
         interrupt("rebuild", "Rebuild prod", "install");
         assertThat(remedies("doctor")).startsWith(RESUME);
@@ -215,7 +220,8 @@ final class FirstAdviceTest {
                 .noneMatch(remedy -> remedy.contains("--set"))
                 .first()
                 .asString()
-                .startsWith("if node3 is permanently lost: raftkvctl op abort --as-it-stands 9f2c");
+                .startsWith("bring back node3; then: " + RESUME
+                        + "; if node3 is permanently lost: raftkvctl op abort --as-it-stands 9f2c");
     }
 
     @Test
@@ -346,6 +352,7 @@ final class FirstAdviceTest {
     void shouldNeverStartAMemberThatHasLostItsConfigurationOrPackage(String loadState) throws IOException {
         createCluster(3);
         stop(2);
+        Files.delete(hosts.data(2).resolve("raft"));
         Files.move(home.resolve("bin/systemctl"), home.resolve("bin/healthy"));
         hosts.program("bin/cmp", "#!/bin/sh\n");
         hosts.program("bin/systemctl", """
@@ -366,6 +373,7 @@ final class FirstAdviceTest {
     void shouldSuspectAnUnmountedVolumeOnlyIfTheDataIsMissing() throws IOException {
         createCluster(3);
         cluster.node(2).stop();
+        Files.delete(hosts.data(2).resolve("raft"));
         assertThat(run("doctor").out()).contains("not mounted");
 
         Files.createDirectory(hosts.data(2).resolve("raft"));

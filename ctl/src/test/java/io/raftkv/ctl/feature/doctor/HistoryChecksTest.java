@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistorySample;
 import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.service.history.NodeHistory;
 import io.raftkv.ctl.service.history.SyntheticCluster;
 import java.nio.file.Path;
@@ -95,7 +96,7 @@ class HistoryChecksTest {
         set(PUT_P99_MICROS, 120_000, age -> age <= NINE_TWELVE);
 
         HistoryCheckResult result =
-                check(DoctorFinding.warning("WRITE_LATENCY", "node2", "slow", null, null, "HighWriteLatency"));
+                check(DoctorFinding.warning(FindingCode.WRITE_LATENCY, "node2", "slow", null, null));
 
         assertThat(result.findings()).singleElement().satisfies(found -> {
             assertThat(found.evidence()).isEqualTo("slow; p99 put latency is 120 ms, up from 3 ms before 09:12 today");

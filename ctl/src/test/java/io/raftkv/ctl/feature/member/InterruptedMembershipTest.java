@@ -174,10 +174,10 @@ final class InterruptedMembershipTest {
             assertThat(early.without(List.of("node3")))
                     .as("a node that no step needs")
                     .isEmpty();
-            assertThat(early.without(List.of("node1")).orElseThrow())
+            assertThat(early.without(List.of("node1")).orElseThrow().text())
                     .as("the source of the configuration")
                     .endsWith("raftkvctl doctor");
-            assertThat(early.without(List.of("new")).orElseThrow()).doesNotContain("remove");
+            assertThat(early.without(List.of("new")).orElseThrow().text()).doesNotContain("remove");
             for (Step step : steps.subList(0, 3)) {
                 step.execute(ProgressListener.NONE);
             }
@@ -188,7 +188,8 @@ final class InterruptedMembershipTest {
                     .hasMessage("new cannot be reached");
             assertThat(new LostNodeRemedy(open.operation(), change, cluster.status())
                             .without(List.of("new"))
-                            .orElseThrow())
+                            .orElseThrow()
+                            .text())
                     .containsSubsequence("op abort --as-it-stands", "raftkvctl remove new", "another ID and host");
         }
     }

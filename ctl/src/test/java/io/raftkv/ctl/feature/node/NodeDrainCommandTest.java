@@ -107,8 +107,9 @@ final class NodeDrainCommandTest {
         CtlRun run = run("node", "drain", "node1", "--dry-run");
 
         assertThat(run.out())
-                .startsWith("PLAN  Drain node1 of prod\n  1. transfer leadership to another voter\n")
-                .contains("nodes that will serve clients: 2 of 3");
+                .startsWith("PLAN  Drain node1 of prod\n")
+                .containsSubsequence(
+                        "nodes that will serve clients: 2 of 3", "  1. transfer leadership to another voter\n");
         assertThat(run.err()).isEqualTo("DRY RUN: nothing changed\n");
         assertThat(cluster.node(1).isDraining()).isFalse();
         assertThat(run("node", "undrain", "node1", "--dry-run").out()).startsWith("PLAN  Undrain node1 of prod");
@@ -150,7 +151,7 @@ final class NodeDrainCommandTest {
 
         assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
         assertThat(run.outLines())
-                .startsWith(
+                .containsSubsequence(
                         "PLAN  Restart 4 nodes of prod, one after another",
                         "  1. node3: drain, restart service raftkv on host3, wait for the node to catch up",
                         "  2. node1: drain, restart service raftkv on host1, wait for the node to catch up")
@@ -168,9 +169,9 @@ final class NodeDrainCommandTest {
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
         assertThat(run.err())
                 .contains("without node2 the cluster would lose quorum", "only 1 would be left (node3 is down)");
-        assertThat(run("node", "restart", "--all", "--dry-run").outLines().get(1))
+        assertThat(run("node", "restart", "--all", "--dry-run").outLines())
                 .as("what is down comes first")
-                .isEqualTo("  1. node3: start service raftkv on host3, which is down, wait for the node to catch up");
+                .contains("  1. node3: start service raftkv on host3, which is down, wait for the node to catch up");
     }
 
     @Test

@@ -7,12 +7,12 @@ import static io.raftkv.ctl.feature.report.ClusterReportFixture.daysAgo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.HealthProblem;
 import io.raftkv.api.access.AuditSummary;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
 import io.raftkv.ctl.service.audit.MassChange;
 import io.raftkv.ctl.service.credentials.SecurityMode;
@@ -123,7 +123,7 @@ final class MaintenanceReportTest {
         cluster.certificateEnd = daysAgo(-13);
         cluster.tokens = PartialResult.of(List.of(ClusterReportFixture.token("billing", 352, 13)));
         cluster.findings.add(
-                new ClusterFinding(FindingSeverity.FAILURE, "node1", new HealthProblem("DISK_RESERVE", "no room")));
+                new ClusterFinding(FindingSeverity.FAILURE, FindingCode.DISK_RESERVE, "node1", "no room", null));
         cluster.event("node3", ago(1), HistoryEvent.SNAPSHOT_FAILED);
         Stream.of(ChecklistItem.values()).forEach(checklistItem -> cluster.signOff(checklistItem, NOW));
 
@@ -221,7 +221,7 @@ final class MaintenanceReportTest {
     void shouldOmitKeyPrefixesFromAccessErrors() {
         String refusal = "this request needs the role monitor, but the token's role is write planted/";
         cluster.findings.add(
-                new ClusterFinding(FindingSeverity.FAILURE, "node1", new HealthProblem("REFUSED", refusal)));
+                new ClusterFinding(FindingSeverity.FAILURE, FindingCode.NODE_DOWN, "node1", refusal, null));
 
         assertThat(cluster.item(ChecklistItem.ALERTS).reasons())
                 .containsExactly("node1: this request needs the role monitor");

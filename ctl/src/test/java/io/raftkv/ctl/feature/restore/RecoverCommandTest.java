@@ -150,7 +150,7 @@ final class RecoverCommandTest {
         // It does not get far: nothing here would open a new epoch.
         CtlRun run = run("recover", "quorum", "--yes", "--lost", "node2,node3", "--accept-data-loss=" + CLUSTER);
 
-        assertThat(run.err()).containsSubsequence("Recover prod from node1", "KEPT: ", "LOST: ", "✗ ");
+        assertThat(run.err()).containsSubsequence("Recover prod from node1", "LOST: ", "KEPT: ", "✗ ");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.remedy.ActionKind;
 import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
@@ -145,17 +146,18 @@ final class StaleRestoreTest {
 
     @ParameterizedTest
     @CsvSource({
-        "4, node1, then AGAIN",
-        "4, node2, then AGAIN",
-        "5, node1, acknowledged since it started)",
-        "5, node2, then raftkvctl doctor",
-        "6, node1, then raftkvctl doctor"
+        "4, node1, then: AGAIN",
+        "4, node2, then: AGAIN",
+        "5, node1, acknowledged since it started",
+        "5, node2, then: raftkvctl doctor",
+        "6, node1, then: raftkvctl doctor"
     })
     void shouldAdviseStartingOverOnlyIfNoRemainingNodeHasNewWrites(int steps, String lost, String ending)
             throws IOException {
         assertThat(new LostNodeRemedy(interruptAfter(steps), NODES, List.of(lost))
-                        .advise("AGAIN")
-                        .orElseThrow())
+                        .advise(ActionKind.RESTORE.run("AGAIN"))
+                        .orElseThrow()
+                        .text())
                 .endsWith(ending);
     }
 }

@@ -158,7 +158,8 @@ final class StatusCommandTest {
 
             assertThat(setup.run("status").out())
                     .contains("DEGRADED  voters 3  tolerates 0 failures")
-                    .contains("FAIL NO_VOTE node3: is reachable, but does not vote");
+                    .containsOnlyOnce("FAIL ");
+            assertThat(setup.run("status", "-o", "json").out()).contains("NO_VOTE");
             assertThat(setup.run("health").out()).contains("3 of 3 nodes up  tolerates 0 failures");
             JsonNode nodes = Json.mapper()
                     .readTree(setup.run("status", "-o", "json").outBytes())

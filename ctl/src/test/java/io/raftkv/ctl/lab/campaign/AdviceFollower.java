@@ -1,6 +1,8 @@
 package io.raftkv.ctl.lab.campaign;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.remedy.Action;
+import io.raftkv.ctl.base.remedy.Remedy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -26,18 +28,18 @@ final class AdviceFollower {
         this.repetitions = repetitions;
     }
 
-    static Optional<Remedy> remedyOf(CommandResult result) {
-        return result.advice().map(Remedy::primary);
-    }
-
     /** Follows a failed command's advice. If that advice only leads to a diagnosis, follows the advice of doctor. */
     void follow(CommandResult failure) throws Exception {
         lastSuccess = Optional.empty();
-        Optional<Remedy> remedy = remedyOf(failure);
-        if (remedy.isPresent() && apply(remedy.get(), 0)) {
-            return;
+        if (failure.advisedCommand().isPresent()) {
+            run(failure.advisedCommand().get(), 0);
+        } else {
+            followDoctorOnce();
         }
-        applyFirst(doctor().stream()
+    }
+
+    private boolean followDoctorOnce() throws Exception {
+        return applyFirst(doctor().stream()
                 // The caller decides between resuming and aborting, and lost hosts cannot be repaired.
                 .filter(finding -> !finding.code().equals("OPERATION_INTERRUPTED"))
                 .filter(finding -> finding.node().equals(scene.target())
@@ -72,42 +74,43 @@ final class AdviceFollower {
     /** Applies the first remedy that would change the situation, and returns whether there was one. */
     private boolean applyFirst(List<Finding> findings) throws Exception {
         for (Finding finding : findings) {
-            if (apply(Remedy.primary(finding.remedy()), 0)) {
+            if (!finding.actions().isEmpty() && apply(new Remedy(finding.actions(), null, "").first())) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Returns false if the remedy contains nothing that would change the situation. */
-    private boolean apply(Remedy remedy, int depth) throws Exception {
-        if (!repaired && condition.isRepairedBy(remedy.text())) {
-            workstation.note("following the advice: " + remedy.text());
+    /** Returns false if the action would not change the situation. */
+    private boolean apply(Action action) throws Exception {
+        if (!repaired && condition.isRepairedBy(action)) {
+            workstation.note("following the advice: " + action);
             repair();
             repetitions.recordRepair();
             awaitRecovery();
             return true;
         }
-        Optional<String> command = remedy.command();
-        if (command.isEmpty()) {
-            return false;
+        Optional<String> command = Finding.commandOf(action);
+        if (command.isPresent()) {
+            run(command.get(), 0);
         }
-        CommandResult result = workstation.runConfirmed(command.get());
+        return command.isPresent();
+    }
+
+    private void run(String command, int depth) throws Exception {
+        CommandResult result = workstation.runConfirmed(command);
         repetitions.record(result);
         if (result.succeeded()) {
             lastSuccess = Optional.of(result);
-            return true;
+            return;
         }
         // An advised command may discover a deeper cause, such as an unreachable host, but it has to be valid.
-        Optional<Remedy> next = remedyOf(result);
-        if (result.is(ExitCode.USAGE)
-                || result.is(ExitCode.NOT_FOUND)
-                || depth == DEPTH_MAX
-                || next.isEmpty()
-                || !apply(next.get(), depth + 1)) {
-            throw new AssertionError("the advice '" + remedy.text() + "' does not work: " + result);
+        boolean valid = !result.is(ExitCode.USAGE) && !result.is(ExitCode.NOT_FOUND) && depth < DEPTH_MAX;
+        if (valid && result.advisedCommand().isPresent()) {
+            run(result.advisedCommand().get(), depth + 1);
+        } else if (!valid || repaired || !followDoctorOnce()) {
+            throw new AssertionError("the advice '" + command + "' does not work: " + result);
         }
-        return true;
     }
 
     /** Gives the cluster time to notice a repair. The result is ignored, because other problems may remain. */

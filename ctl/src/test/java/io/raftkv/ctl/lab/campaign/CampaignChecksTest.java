@@ -56,19 +56,6 @@ final class CampaignChecksTest {
     }
 
     @Test
-    void shouldFollowAdviceForLostHostOnlyIfThatHostIsLost() {
-        String advice = "raftkvctl context sync; then: if node2 is permanently lost: raftkvctl op abort 9f2c,"
-                + " then raftkvctl remove node2; otherwise, bring the host back";
-
-        assertThat(Remedy.steps(advice, List.of("node2")))
-                .map(Remedy::text)
-                .containsExactly("raftkvctl context sync", "raftkvctl op abort 9f2c", "raftkvctl remove node2");
-        assertThat(Remedy.steps(advice, List.of("node3")))
-                .map(Remedy::text)
-                .containsExactly("raftkvctl context sync", "bring the host back");
-    }
-
-    @Test
     void shouldPrintRoundsAsTheyAreParsed() {
         assertThat(RoundSpec.parseAll("restore-keys:frozen:resume,total-loss:none:lost-node:aged"))
                 .hasToString("[restore-keys:frozen:resume, total-loss:none:lost-node:aged]");

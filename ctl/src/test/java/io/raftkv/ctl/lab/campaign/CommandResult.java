@@ -32,6 +32,14 @@ record CommandResult(String command, int exitCode, String output) {
         return find("^ *try: (.*)");
     }
 
+    /** Returns the first command in an error's advice, as an operator would paste it. Only findings have typed actions. */
+    Optional<String> advisedCommand() {
+        return find("^ *try: (?!if )[^;,#\\n]*?(raftkvctl (?:[^;,#(\\n]|,(?! ))*)")
+                .map(String::strip)
+                .filter(command -> !command.matches(
+                        "raftkvctl (status|doctor|health|node logs|lease show|config diff|op show)\\b.*"));
+    }
+
     /** Returns the first group of the pattern's last match in the output. */
     Optional<String> find(String regex) {
         return Pattern.compile(regex, Pattern.MULTILINE)

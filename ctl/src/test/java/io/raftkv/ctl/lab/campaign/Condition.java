@@ -1,14 +1,16 @@
 package io.raftkv.ctl.lab.campaign;
 
 import io.raftkv.api.HealthProblem;
+import io.raftkv.ctl.base.remedy.Action;
+import io.raftkv.ctl.base.remedy.ActionKind;
 import io.raftkv.ctl.testing.Await;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Set;
 
 /** A fault that is present while a procedure runs. */
 enum Condition {
-    NONE(null, null) {
+    NONE(null) {
         @Override
         void inject(Scene scene) {}
 
@@ -17,7 +19,7 @@ enum Condition {
     },
 
     /** The agent is stopped. Only a printed command repairs this condition. */
-    DOWN("NODE_DOWN|SERVICE_DOWN", null) {
+    DOWN("NODE_DOWN|SERVICE_DOWN") {
         @Override
         void inject(Scene scene) throws Exception {
             scene.lab("exec", scene.target(), "systemctl kill --signal KILL raftkv; systemctl stop raftkv");
@@ -28,7 +30,7 @@ enum Condition {
     },
 
     /** A systemd override leaves the agent too few file descriptors, so starting or rebuilding the node cannot help. */
-    UNSTARTABLE("NODE_DOWN|RESOURCE_LIMIT", "LimitNOFILE") {
+    UNSTARTABLE("NODE_DOWN|RESOURCE_LIMIT", ActionKind.REPAIR_HOST) {
         @Override
         void inject(Scene scene) throws Exception {
             DOWN.inject(scene);
@@ -46,7 +48,7 @@ enum Condition {
     },
 
     /** The host is paused. It accepts TCP connections, but neither the agent nor sshd responds. */
-    FROZEN("NODE_DOWN|HUNG", "check .*host|host is (up|running)|bring the hosts? back") {
+    FROZEN("NODE_DOWN|HUNG", ActionKind.CHECK_HOST, ActionKind.REPAIR_HOST) {
         @Override
         void inject(Scene scene) throws Exception {
             scene.lab("freeze", scene.target());
@@ -58,7 +60,7 @@ enum Condition {
         }
     },
 
-    STALLED("DISK_STALLED", "dmesg") {
+    STALLED("DISK_STALLED", ActionKind.REPAIR_HOST) {
         @Override
         void inject(Scene scene) throws Exception {
             scene.lab("disk", scene.target(), "stall");
@@ -70,7 +72,7 @@ enum Condition {
         }
     },
 
-    FULL("DISK_RESERVE", "free .*space|du -axh|df -h") {
+    FULL("DISK_RESERVE", ActionKind.FREE_SPACE) {
         @Override
         void inject(Scene scene) throws Exception {
             scene.lab("disk", scene.target(), "fill");
@@ -83,7 +85,7 @@ enum Condition {
     },
 
     /** The node is isolated from all other hosts except the workstation. */
-    PARTITIONED("NO_VOTE", "check .*(reach|network)|/dev/tcp/") {
+    PARTITIONED("NO_VOTE", ActionKind.CHECK_NETWORK) {
         @Override
         void inject(Scene scene) throws Exception {
             scene.lab("partition", scene.target());
@@ -102,7 +104,7 @@ enum Condition {
     },
 
     /** The repository's file system is full. */
-    REPOSITORY("BACKUP_LAGGING|BACKUP_FAILING", "free .*space|raftkv-follow") {
+    REPOSITORY("BACKUP_LAGGING|BACKUP_FAILING", ActionKind.INSPECT) {
         @Override
         void inject(Scene scene) throws Exception {
             scene.lab("exec", Workstation.HOST, "! cat /dev/zero >/srv/filler");
@@ -120,7 +122,7 @@ enum Condition {
     },
 
     /** A round trip between the workstation and any host takes 500 ms. */
-    SLOW(null, null) {
+    SLOW(null) {
         @Override
         void inject(Scene scene) throws Exception {
             scene.lab("slow", Workstation.HOST, "250");
@@ -133,7 +135,7 @@ enum Condition {
     },
 
     /** Two members have restarted with each other's IP addresses, and the other hosts' DNS records were updated late. */
-    EXCHANGED(null, null) {
+    EXCHANGED(null) {
         @Override
         void inject(Scene scene) throws Exception {
             List<String> moved = scene.before().membersExcept(scene.target());
@@ -158,7 +160,7 @@ enum Condition {
     },
 
     /** The host is off during the procedure. It then boots with its old data, as do all other lost hosts. */
-    RETURNING("NODE_DOWN", "check .*host|host is (up|running)|bring the hosts? back") {
+    RETURNING("NODE_DOWN", ActionKind.CHECK_HOST) {
         @Override
         void inject(Scene scene) throws Exception {
             scene.deployment().powerOff(scene.target());
@@ -173,15 +175,17 @@ enum Condition {
     private static final String LIMIT_OVERRIDE = "/etc/systemd/system/raftkv.service.d/limit.conf";
 
     private final String findingCodes;
-    private final String repairInstruction;
+
+    @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable
+    private final Set<ActionKind> repairs;
 
     /**
      * @param findingCodes a pattern for the codes that report the fault, or null if the cluster must remain healthy
-     * @param repairInstruction a pattern for advice that asks for {@link #repair}, or null if there is no such advice
+     * @param repairs the manual actions that ask for {@link #repair}
      */
-    Condition(String findingCodes, String repairInstruction) {
+    Condition(String findingCodes, ActionKind... repairs) {
         this.findingCodes = findingCodes;
-        this.repairInstruction = repairInstruction;
+        this.repairs = Set.of(repairs);
     }
 
     abstract void inject(Scene scene) throws Exception;
@@ -207,8 +211,7 @@ enum Condition {
                 && (!affectsTarget() || finding.node().equals(target));
     }
 
-    boolean isRepairedBy(String instruction) {
-        return repairInstruction != null
-                && Pattern.compile(repairInstruction).matcher(instruction).find();
+    boolean isRepairedBy(Action action) {
+        return repairs.contains(action.kind());
     }
 }

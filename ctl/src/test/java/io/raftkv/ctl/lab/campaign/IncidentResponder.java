@@ -3,6 +3,8 @@ package io.raftkv.ctl.lab.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.remedy.Action;
+import io.raftkv.ctl.base.remedy.ActionKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,19 +32,11 @@ final class IncidentResponder {
         this.lostHosts = lostHosts;
     }
 
-    /** Follows a failed command's advice, which has to contain a way out or refer to doctor. */
-    void follow(CommandResult failure) throws Exception {
-        String advice = failure.advice().orElse("");
-        assertThat(apply(advice) || advice.contains(Finding.DOCTOR))
-                .as("the first error prints a way out: %s", failure)
-                .isTrue();
-    }
-
     /** Follows doctor's first remedy until only backup findings remain, which the round resolves afterward. */
     void followDoctor() throws Exception {
         Instant deadline = Instant.now().plus(SETTLE_TIMEOUT);
         for (Optional<Finding> first = firstFinding(); first.isPresent(); first = firstFinding()) {
-            if (apply(first.get().remedy())) {
+            if (apply(first.get().actionsWithout(lostHosts))) {
                 deadline = Instant.now().plus(SETTLE_TIMEOUT);
             }
             if (Instant.now().isAfter(deadline)) {
@@ -67,13 +61,13 @@ final class IncidentResponder {
     }
 
     /** Runs the advised commands in order, and returns whether there were any. */
-    private boolean apply(String advice) throws Exception {
+    private boolean apply(List<Action> actions) throws Exception {
         int before = commands.size();
-        for (Remedy step : Remedy.steps(advice, lostHosts)) {
-            if (step.asksForRepetition()) {
+        for (Action action : actions) {
+            if (action.kind() == ActionKind.REPEAT) {
                 repeatProcedure();
-            } else if (step.command().isPresent()) {
-                run(fillPlaceholders(step.command().get()));
+            } else if (Finding.commandOf(action).isPresent()) {
+                run(fillPlaceholders(action.command()));
             }
         }
         return commands.size() > before;
@@ -93,8 +87,7 @@ final class IncidentResponder {
         boolean needsArguments = result.runs("op resume")
                 && result.is(ExitCode.REFUSED)
                 && result.advice()
-                        .map(Remedy::primary)
-                        .filter(Remedy::asksForRepetition)
+                        .filter(advice -> advice.startsWith("repeat the command"))
                         .isPresent();
         assertThat(needsArguments).as("the advice works, but %s", result).isTrue();
         repeatProcedure();

@@ -27,7 +27,7 @@ final class MachineLossRun {
         this.point = new InterruptionPoint(scene, random);
     }
 
-    /** Powers off a host, and follows the command's advice and then doctor's. Returns a summary. */
+    /** Powers off a host, and follows the actions that doctor advises. Returns a summary. */
     String loseNode(String host) throws Exception {
         scene.loseHosts();
         CommandResult result = first.runUntil(scene.command(), process -> {
@@ -39,7 +39,9 @@ final class MachineLossRun {
         repetitions.record(result);
         IncidentResponder operator = new IncidentResponder(scene, first, repetitions, List.of(host));
         if (!result.succeeded()) {
-            operator.follow(result);
+            assertThat(result.advice().orElse(""))
+                    .as("the first error prints a way out: %s", result)
+                    .contains("raftkvctl ");
         }
         operator.followDoctor();
         if (!procedure.hasTakenEffect(scene, deployment.view())) {
@@ -99,7 +101,7 @@ final class MachineLossRun {
                                     .contains("running"));
             String abort = first.query("raftkvctl op abort " + operation + " --yes --timeout 3s 2>&1; echo exit $?");
             first.note(abort);
-            assertThat(abort).containsPattern("exit 9|(?s)already.*exit 6");
+            assertThat(abort).containsPattern("exit 9|has ended: done\\s+exit 6");
             Workstation.awaitExit(process);
         });
     }

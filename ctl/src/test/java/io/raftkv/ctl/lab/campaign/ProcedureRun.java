@@ -126,8 +126,8 @@ final class ProcedureRun {
             if (result.is(ExitCode.PARTIAL)) {
                 return true;
             }
-            if (AdviceFollower.remedyOf(result)
-                    .filter(remedy -> remedy.text().contains("op resume"))
+            if (result.advisedCommand()
+                    .filter(command -> command.contains("op resume"))
                     .isPresent()) {
                 return false;
             }

@@ -172,9 +172,7 @@ final class Round {
             Await.that(
                     "the old node advises a command",
                     DETECTION_TIMEOUT,
-                    () -> AdviceFollower.remedyOf(workstation.run(request))
-                            .flatMap(Remedy::command)
-                            .isPresent());
+                    () -> workstation.run(request).advisedCommand().isPresent());
         }
         boolean reported = view.epoch() == scene.before().epoch()
                 || Finding.of(workstation, Finding.DOCTOR).stream()

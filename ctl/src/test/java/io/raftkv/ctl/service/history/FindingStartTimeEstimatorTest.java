@@ -11,11 +11,11 @@ import static io.raftkv.api.history.HistoryEvent.STARTED;
 import static io.raftkv.api.history.HistoryEvent.STOPPED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.HealthProblem;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistorySample;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
+import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
 import java.time.Duration;
 import java.time.Instant;
@@ -177,6 +177,6 @@ class FindingStartTimeEstimatorTest {
 
     private Optional<Instant> since(String code, String node) {
         return new FindingStartTimeEstimator(SyntheticCluster.STATUS, pasts, List.of(), NOW)
-                .of(new ClusterFinding(FindingSeverity.FAILURE, node, new HealthProblem(code, "")));
+                .of(new ClusterFinding(FindingSeverity.FAILURE, FindingCode.valueOf(code), node, "", null));
     }
 }

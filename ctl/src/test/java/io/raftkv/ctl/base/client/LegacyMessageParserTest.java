@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The sentences are those of version 1.1.0, word for word. */
-final class LegacyHealthParserTest {
+final class LegacyMessageParserTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     SUPERSEDED | superseded: this node is in epoch 1 of cluster 7f3a, which continues in epoch 2 (according to node2). Remedy: run raftkvctl replace node1: it receives the data anew
@@ -21,7 +21,7 @@ final class LegacyHealthParserTest {
                     DIVERGED   | node3 has different data from the majority at index 1000, so it stopped serving. Remedy: restart it
                     """)
     void shouldMapLegacyMessageToProblemCode(String code, String sentence) {
-        HealthProblem problem = LegacyHealthParser.problem(sentence);
+        HealthProblem problem = LegacyMessageParser.problem(sentence);
 
         assertThat(problem.code()).isEqualTo(code);
         assertThat(problem.message()).doesNotContain("Remedy", "To let it in");
@@ -32,7 +32,7 @@ final class LegacyHealthParserTest {
     void shouldExtractHashesFromDivergenceMessage() {
         String one = "58db17fbc7ca05432ebab70cdf390c12";
         String other = "58db17fbc7ca05442ebab70cdf390c13";
-        HealthProblem problem = LegacyHealthParser.problem("replicas differ at index 1000: node1=" + one + " node3="
+        HealthProblem problem = LegacyMessageParser.problem("replicas differ at index 1000: node1=" + one + " node3="
                 + other + ". Remedy: replace the member that differs (runbooks/replace.md)");
 
         assertThat(problem.code()).isEqualTo(HealthProblem.REPLICAS_DIFFER);
@@ -45,7 +45,7 @@ final class LegacyHealthParserTest {
 
     @Test
     void shouldPassThroughUnknownMessage() {
-        HealthProblem problem = LegacyHealthParser.problem("the moon is full");
+        HealthProblem problem = LegacyMessageParser.problem("the moon is full");
 
         assertThat(problem.text()).isEqualTo("the moon is full");
         assertThat(problem.remedy()).isNull();
@@ -54,7 +54,7 @@ final class LegacyHealthParserTest {
     @Test
     void shouldReportThatAnAgentIsTooOldForTheRevisionHistory() {
         for (String name : List.of("revision", "pin_revision", "previous_values")) {
-            AgentException error = LegacyHealthParser.translateError(
+            AgentException error = LegacyMessageParser.translateError(
                     Endpoint.parse("http://127.0.0.1:8080"),
                     ErrorCode.BAD_REQUEST,
                     "unknown query parameter '" + name + "': use wait");

@@ -1,0 +1,234 @@
+package io.raftkv.ctl.feature.doctor;
+
+import static io.raftkv.ctl.base.remedy.ActionKind.FIX_CONFIG;
+import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
+import static io.raftkv.ctl.base.remedy.ActionKind.LOGS;
+import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
+import static io.raftkv.ctl.base.remedy.ActionKind.REMOVE;
+import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
+import static io.raftkv.ctl.base.remedy.ActionKind.START;
+
+import io.raftkv.api.StopCause;
+import io.raftkv.ctl.base.client.ExitReason;
+import io.raftkv.ctl.base.cluster.FindingCode;
+import io.raftkv.ctl.base.host.PosixQuoting;
+import io.raftkv.ctl.base.host.ReinstalledMemberException;
+import io.raftkv.ctl.base.host.ServiceState;
+import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.remedy.Remedy;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Determines from a host's facts why its node does not respond. A start is advised only if the node has its data and its
+ * configuration, and the cause of its last exit is known to be harmless.
+ */
+record NodeCheck(NodeFacts node, ClusterFacts facts) {
+    private static final Pattern LISTENER = Pattern.compile("(\\d+) (\\d+) (.+)");
+
+    Optional<DoctorFinding> evaluate() {
+        if (node.status().isUp()) {
+            return checkStore();
+        }
+        return checkInstallation()
+                .or(() -> node.service()
+                        .filter(service -> service.isDown() || node.isRestarting() || node.isStarting())
+                        .flatMap(service -> checkPorts(service).or(() -> checkService(service))));
+    }
+
+    /** The status reveals a standalone store only if its agent is recent, or if a member responds. */
+    private Optional<DoctorFinding> checkStore() {
+        return node.has("standalone_data") && !node.status().isStandalone() && !isSingleNode()
+                ? Optional.of(DoctorFinding.failure(
+                        FindingCode.STANDALONE_NODE,
+                        node.id(),
+                        node.status().describeOwnStore(),
+                        null,
+                        node.disableService().then(Remedy.DOCTOR)))
+                : Optional.empty();
+    }
+
+    private Optional<DoctorFinding> checkInstallation() {
+        // If no host has the service, the agents are run in another way.
+        boolean usesSystemd =
+                facts.nodes().stream().anyMatch(other -> other.service().isPresent());
+        boolean uninstalled = usesSystemd && node.has("no_agent");
+        if (isSingleNode() || !(uninstalled || node.has("default_config") || isRefusedAsStandalone())) {
+            return Optional.empty();
+        }
+        String id = node.id();
+        Remedy remedy;
+        if (!lacksData()) {
+            remedy = FIX_CONFIG
+                    .instruct(
+                            "restore the node's package and configuration (see the ServiceDown runbook); its data is still in place")
+                    .then(START.on(id));
+        } else {
+            Remedy rebuild = REBUILD.on(id).comment("sets the host up like the other members, and adds it as a voter");
+            remedy = node.status().isMember() ? REMOVE.on(id).then(rebuild) : rebuild;
+            // A service that keeps restarting would serve an empty store as soon as the cluster stops calling it.
+            if (node.service().filter(service -> !service.isDown()).isPresent()) {
+                remedy = node.disableService().then(remedy);
+            }
+        }
+        return Optional.of(DoctorFinding.failure(
+                FindingCode.NOT_CONFIGURED,
+                id,
+                uninstalled ? "the agent is not installed" : "the host has only a standalone node's configuration",
+                "the node cannot start as a member of this cluster",
+                remedy));
+    }
+
+    private Optional<DoctorFinding> checkPorts(ServiceStatus service) {
+        return node.host()
+                .flatMap(host -> host.fact("listener")
+                        .map(LISTENER::matcher)
+                        .filter(Matcher::matches)
+                        // A starting agent may already have opened one of its ports.
+                        .filter(process -> service.isDown()
+                                || service.isAwaitingRestart()
+                                || !process.group(3).equals("java"))
+                        .map(process -> DoctorFinding.failure(
+                                FindingCode.PORT_TAKEN,
+                                node.id(),
+                                "port " + process.group(1) + " is used by another program: " + process.group(3)
+                                        + ", process " + process.group(2),
+                                "the agent cannot start",
+                                onHost(host.fact("listener_unit")
+                                                .map(unit -> "systemctl stop " + PosixQuoting.argument(unit))
+                                                .orElse("kill " + process.group(2)))
+                                        .labeled("stop that program")
+                                        .then(START.on(node.id())))));
+    }
+
+    private Optional<DoctorFinding> checkService(ServiceStatus service) {
+        if (node.isStarting()) {
+            return Optional.empty();
+        }
+        // Without an exit in its log, the agent was running normally until it was killed or its host went down.
+        ExitReason exit = node.exitMessage()
+                .orElse(ExitReason.of(
+                        service.state() == ServiceState.STOPPED ? StopCause.STOPPED : StopCause.UNKNOWN, ""));
+        String evidence = describe(service) + (exit.message().isEmpty() ? "" : "; last exit: " + exit.message());
+        Remedy remedy = lacksData() ? withoutData(exit) : remedy(exit);
+        boolean rebuilds = remedy.first().kind() == REBUILD;
+        DoctorFinding finding = DoctorFinding.failure(
+                FindingCode.SERVICE_DOWN,
+                node.id(),
+                evidence,
+                node.missingDataWarning()
+                        .orElse(rebuilds ? "restarting will not help: the node's data must be replaced" : null),
+                remedy);
+        return Optional.of(rebuilds ? finding.withPage("replace") : finding);
+    }
+
+    private Remedy remedy(ExitReason exit) {
+        String id = node.id();
+        Remedy start = START.on(id);
+        Remedy logs = LOGS.on(id).comment("find and fix the cause before you start the node");
+        return switch (exit.cause()) {
+            case STOPPED, HUNG, BUG, PORT_IN_USE -> {
+                if (node.host().isEmpty() || node.isRestarting()) {
+                    yield logs;
+                }
+                yield node.host().get().isMasked()
+                        ? onHost("systemctl unmask "
+                                        + node.host().get().fact("Id").orElse("raftkv"))
+                                .labeled("unmask the service")
+                                .then(start)
+                        : start;
+            }
+            case BAD_CONFIG ->
+                FIX_CONFIG
+                        .instruct("correct " + exit.file() + ", or the file that it names, on the node's host")
+                        .then(start);
+            case FILE_UNREADABLE ->
+                node.host()
+                        .flatMap(host -> host.fact("User"))
+                        .map(user -> onHost("chgrp " + user + " " + PosixQuoting.argument(exit.file()))
+                                .then(onHost("chmod g+r " + PosixQuoting.argument(exit.file())))
+                                .then(start))
+                        .orElse(logs);
+            case CERTIFICATE_EXPIRED ->
+                REPAIR_HOST
+                        .run("raftkvctl tls renew " + id)
+                        .labeled("install a renewed certificate; with the built-in CA")
+                        .then(start);
+            case NO_SPACE ->
+                FREE_SPACE
+                        .instruct(
+                                "free disk space on the node's host if it is still full, without deleting the node's own files")
+                        .then(start);
+            case HEAP_FULL ->
+                FIX_CONFIG
+                        .instruct("the heap is too small: raise limits.memory in config.yaml on the node's host")
+                        .then(start);
+            case KILLED_BY_KERNEL ->
+                FIX_CONFIG
+                        .instruct(
+                                "the host or the unit ran out of memory: lower limits.memory in config.yaml on the node's host, or give the node more memory")
+                        .then(start);
+            case IDENTITY_CHANGED ->
+                exit.dataOwner().filter(owner -> !owner.equals(id)).isPresent()
+                        ? foreignData(exit)
+                        : FIX_CONFIG
+                                .instruct("revert the configuration on the node's host")
+                                .then(start);
+            case FOREIGN_DATA -> foreignData(exit);
+            case DATA_UNUSABLE, NOT_JOINED, NOT_CONFIGURED -> withoutData(exit);
+            case DISK_FAILED, DATA_INACCESSIBLE, CANNOT_BOOTSTRAP, RESTORE_INTERRUPTED ->
+                exit.remedy()
+                        .map(REPAIR_HOST::instruct)
+                        .map(repair -> repair.then(start))
+                        .orElse(logs);
+            case UNKNOWN -> logs;
+        };
+    }
+
+    private Remedy foreignData(ExitReason exit) {
+        return withoutData(exit)
+                .or("the host has another node's data; if the wrong volume is mounted, mount the right one instead");
+    }
+
+    /** A single node has no other member to copy the data from. */
+    private Remedy withoutData(ExitReason exit) {
+        return isSingleNode()
+                ? REPAIR_HOST.instruct(exit.remedy()
+                        .orElse("if this node has had data, " + ReinstalledMemberException.SOLE_NODE_REMEDY
+                                + "; if it is new, start it with systemctl"))
+                : REBUILD.on(node.id());
+    }
+
+    /** The data of a standalone node does not count for a member. */
+    private boolean lacksData() {
+        return node.has("no_member_data")
+                || (node.host().isEmpty() && isRefusedAsStandalone())
+                || (node.has("standalone_data") && !isSingleNode());
+    }
+
+    private boolean isRefusedAsStandalone() {
+        return node.isRestarting()
+                && node.exitMessage().map(ExitReason::cause).equals(Optional.of(StopCause.NOT_CONFIGURED));
+    }
+
+    private boolean isSingleNode() {
+        return facts.status().nodes().size() < 2;
+    }
+
+    private Remedy onHost(String command) {
+        return REPAIR_HOST.run(node.host().orElseThrow().byHand().apply(command));
+    }
+
+    private String describe(ServiceStatus status) {
+        if (node.host().filter(HostFacts::isMasked).isPresent()) {
+            return "the service is down and masked";
+        }
+        if (!node.isRestarting()) {
+            return "the service is down: " + status.detail();
+        }
+        return node.host().flatMap(host -> host.number("NRestarts")).orElse(0L) > 1
+                ? "the service is in a crash loop"
+                : "the agent exited, and systemd is restarting it";
+    }
+}

@@ -1,0 +1,176 @@
+package io.raftkv.ctl.feature.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.base.cluster.ClusterFinding;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.remedy.Action;
+import io.raftkv.ctl.feature.doctor.ModelCluster.Work;
+import io.raftkv.ctl.feature.doctor.ModelNode.Condition;
+import io.raftkv.ctl.feature.doctor.ModelObserver.Access;
+import io.raftkv.ctl.feature.doctor.ModelObserver.Unknown;
+import io.raftkv.ctl.feature.doctor.ModelOperator.WrongAdvice;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Follows the first action of {@code doctor} from every combination of three nodes' conditions, until the cluster is
+ * healthy. No state may repeat, no action may be refused, no node may begin to serve an empty store, and no data may be
+ * given up while a lossless way exists. The operations campaign checks this model on real hosts.
+ */
+@Tag("slow")
+final class AdviceModelTest {
+    /** The conditions that can be added to a node whose data a rebuild has set aside. */
+    private static final Set<Condition> DURING_REBUILD =
+            Set.of(Condition.HEALTHY, Condition.POWERED_OFF, Condition.LOST, Condition.DISK_FULL);
+
+    /** The states from which the advice is known to be right. */
+    private final Set<String> proven = new HashSet<>();
+
+    /** One example of each kind of wrong advice. */
+    private final Map<String, String> faults = new TreeMap<>();
+
+    @ParameterizedTest
+    @CsvSource({
+        "SSH,NONE",
+        "SSH,RUNNING",
+        "SSH,RESTART",
+        "SSH,REBUILD",
+        "LOGIN_DENIED,NONE",
+        "CONTAINERS,NONE",
+        "CONTAINERS,RUNNING"
+    })
+    void shouldLeadToAHealthyCluster(Access access, Work work) {
+        for (List<Condition> conditions : combinations(work, work == Work.RESTART || work == Work.REBUILD)) {
+            follow(new ModelObserver(new ModelCluster(conditions, work), access, Unknown.NOTHING, ""));
+        }
+
+        assertProven(access + " " + work);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LOG", "HOST_FACTS", "STATS"})
+    void shouldLeadToAHealthyClusterIfOneFactIsUnknown(Unknown unknown) {
+        // The first node differs from the other two, because it has bootstrapped the cluster and is its usual leader.
+        for (String node : List.of("node1", "node3")) {
+            for (List<Condition> conditions : combinations(Work.NONE, node.equals("node3"))) {
+                ModelCluster cluster = new ModelCluster(conditions, Work.NONE);
+                if (hasFact(cluster.node(node), unknown)) {
+                    follow(new ModelObserver(cluster, Access.SSH, unknown, node));
+                }
+            }
+        }
+
+        assertProven("unknown " + unknown);
+    }
+
+    @Test
+    void shouldStartASingleNodeOnlyWithItsData() {
+        for (Condition condition : List.of(
+                Condition.STOPPED,
+                Condition.FROZEN,
+                Condition.DISK_FULL,
+                Condition.SMALL_HEAP,
+                Condition.BAD_CONFIG,
+                Condition.UNKNOWN_EXIT,
+                Condition.ERASED,
+                Condition.CORRUPT,
+                Condition.REINSTALLED,
+                Condition.POWERED_OFF,
+                Condition.LOST)) {
+            follow(new ModelObserver(new ModelCluster(List.of(condition), Work.NONE), Access.SSH, Unknown.NOTHING, ""));
+        }
+
+        assertProven("one node");
+    }
+
+    private static boolean hasFact(ModelNode node, Unknown fact) {
+        return node.power == ModelNode.Power.ON
+                && (fact == Unknown.STATS ? node.responds() : !(node.responds() && node.votes()));
+    }
+
+    /** @param ordered whether the last two nodes differ in their role. Otherwise, only {@code -Ptorture} swaps them. */
+    private static List<List<Condition>> combinations(Work work, boolean ordered) {
+        boolean swaps = ordered || Campaign.scaled(0, 1) == 1;
+        List<List<Condition>> all = new ArrayList<>();
+        for (Condition first : Condition.values()) {
+            for (Condition second : Condition.values()) {
+                for (Condition third : Condition.values()) {
+                    if ((swaps || second.compareTo(third) <= 0)
+                            && (work != Work.REBUILD || DURING_REBUILD.contains(third))) {
+                        all.add(List.of(first, second, third));
+                    }
+                }
+            }
+        }
+        return all;
+    }
+
+    private void follow(ModelObserver observer) {
+        ModelCluster cluster = observer.cluster();
+        Set<String> path = new LinkedHashSet<>();
+        String advice = "";
+        String example = "";
+        List<ClusterFinding> printed = List.of();
+        try {
+            for (String state = observer.unknownAt() + cluster;
+                    !proven.contains(state);
+                    state = observer.unknownAt() + cluster) {
+                if (!path.add(state)) {
+                    throw new WrongAdvice("the state repeats");
+                }
+                ClusterStatus status = observer.status();
+                List<ClusterFinding> findings = observer.diagnose(status);
+                example = state;
+                printed = findings;
+                if (findings.isEmpty()) {
+                    advice = "nothing";
+                    requireHealthy(cluster);
+                    break;
+                }
+                ModelOperator operator = new ModelOperator(cluster, status);
+                advice = findings.get(0).code();
+                Action action = operator.choose(findings.get(0));
+                advice += " " + action.kind();
+                if (!operator.apply(action, findings.get(0).node())) {
+                    break;
+                }
+            }
+            proven.addAll(path);
+        } catch (RuntimeException wrong) {
+            String reason = wrong instanceof WrongAdvice
+                    ? wrong.getMessage()
+                    : wrong + " " + List.of(wrong.getStackTrace()).subList(0, 3);
+            faults.putIfAbsent(
+                    advice + ": " + reason.replaceAll("node\\d", "N"),
+                    example + "\n    "
+                            + printed.stream()
+                                    .map(each -> each.code() + " " + each.node() + ": " + each.remedy())
+                                    .toList());
+        }
+    }
+
+    private static void requireHealthy(ModelCluster cluster) {
+        boolean idle = cluster.work == Work.NONE || cluster.work == Work.RUNNING;
+        if (!idle || !cluster.members().stream().allMatch(node -> node.votes() && node.responds())) {
+            throw new WrongAdvice("a fault is not reported");
+        }
+    }
+
+    private void assertProven(String scope) {
+        System.out.println(scope + ": the advice is right in " + proven.size() + " states");
+        assertThat(faults.entrySet().stream().map(fault -> "\n" + fault.getKey() + "\n    " + fault.getValue()))
+                .isEmpty();
+    }
+}

@@ -1,0 +1,106 @@
+package io.raftkv.ctl.feature.doctor;
+
+import io.raftkv.api.Quorum;
+import io.raftkv.ctl.feature.doctor.ModelNode.Condition;
+import io.raftkv.ctl.feature.doctor.ModelNode.Data;
+import io.raftkv.ctl.feature.doctor.ModelNode.Power;
+import io.raftkv.ctl.feature.doctor.ModelNode.Service;
+import io.raftkv.node.bootstrap.ModeledStart;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** The true state of a cluster in {@link AdviceModelTest}, and what systemd and Raft make of it. */
+final class ModelCluster {
+    enum Work {
+        NONE,
+        /** Another administrator's process holds the lease. */
+        RUNNING,
+        /** A rolling restart was interrupted at the second node. */
+        RESTART,
+        /** A rebuild of the last node was interrupted after its data had been set aside. */
+        REBUILD
+    }
+
+    final List<ModelNode> nodes;
+    Work work;
+
+    /** Whether the last node's data is intact in a directory that the rebuild has set aside. */
+    boolean setAside;
+
+    ModelCluster(List<Condition> conditions, Work work) {
+        this.nodes = IntStream.range(0, conditions.size())
+                .mapToObj(i -> new ModelNode("node" + (i + 1), conditions.get(i)))
+                .toList();
+        this.work = work;
+        if (work == Work.REBUILD) {
+            setAside = true;
+            last().data = Data.NONE;
+            last().guarded = true;
+            last().service = Service.STOPPED;
+        }
+        settle();
+    }
+
+    ModelNode node(String id) {
+        return nodes.stream().filter(node -> node.id.equals(id)).findFirst().orElseThrow();
+    }
+
+    ModelNode last() {
+        return nodes.get(nodes.size() - 1);
+    }
+
+    List<ModelNode> members() {
+        return nodes.stream().filter(node -> node.member).toList();
+    }
+
+    Optional<ModelNode> leader() {
+        List<ModelNode> voting = nodes.stream().filter(ModelNode::votes).toList();
+        return new Quorum(members().size()).isReachedBy(voting.size()) ? Optional.of(voting.get(0)) : Optional.empty();
+    }
+
+    /** Returns whether any node sends Raft requests, as a leader or as a candidate. */
+    boolean calls() {
+        return nodes.stream().anyMatch(ModelNode::votes);
+    }
+
+    boolean hasLosslessWay() {
+        return new Quorum(members().size())
+                .isReachedBy(nodes.stream().filter(ModelNode::keepsData).count());
+    }
+
+    /**
+     * Lets systemd retry each start, beginning with the nodes that have data, because bootstrapping takes longer.
+     *
+     * @return whether a node has begun to serve an empty store
+     */
+    boolean settle() {
+        boolean servesEmptyStore = false;
+        for (boolean hasData : new boolean[] {true, false}) {
+            for (ModelNode node : nodes) {
+                if ((node.data != Data.NONE) != hasData
+                        || node.power != Power.ON
+                        || node.service != Service.RESTARTING
+                        || node.crash().isPresent()) {
+                    continue;
+                }
+                ModeledStart.Result result = node.start(calls()).result();
+                if (result == ModeledStart.Result.RESUMES || result == ModeledStart.Result.BOOTSTRAPS) {
+                    node.service = Service.RUNNING;
+                    node.restarted = true;
+                    node.data = result == ModeledStart.Result.RESUMES ? node.data : Data.STANDALONE;
+                    servesEmptyStore |= node.data == Data.STANDALONE;
+                }
+            }
+        }
+        if (leader().isPresent()) {
+            nodes.forEach(node -> node.restarted = false);
+        }
+        return servesEmptyStore;
+    }
+
+    @Override
+    public String toString() {
+        return nodes + " " + work + (setAside ? " set aside" : "");
+    }
+}

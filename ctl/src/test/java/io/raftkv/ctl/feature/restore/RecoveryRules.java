@@ -1,0 +1,47 @@
+package io.raftkv.ctl.feature.restore;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The checks of {@code recover quorum}, for tests outside this package. */
+public final class RecoveryRules {
+    private final List<KnownMember> members;
+    private final List<Survivor> found = new ArrayList<>();
+
+    public RecoveryRules(List<String> voters) {
+        this.members = voters.stream().map(id -> new KnownMember(id, true)).toList();
+    }
+
+    public void addMemberData(String node, boolean usable) {
+        add(node, "cluster", usable, members);
+    }
+
+    public void addStandaloneData(String node) {
+        add(node, "standalone " + node, true, List.of(new KnownMember(node, true)));
+    }
+
+    private void add(String node, String cluster, boolean usable, List<KnownMember> known) {
+        found.add(new Survivor(
+                node,
+                cluster,
+                1,
+                SurvivorLogExtent.reported(9, 9),
+                usable ? SurvivorHealth.WHOLE : SurvivorHealth.UNUSABLE,
+                0,
+                usable ? null : "unusable",
+                known));
+    }
+
+    /** Returns the node that the cluster would be recovered from, or throws the command's refusal. */
+    public String selectSurvivor() {
+        List<Survivor> survivors = found.stream()
+                .filter(each -> !SurvivorProbe.isImpostor(each, found))
+                .toList();
+        new QuorumLossCheck(survivors, Set.of(), members).require("");
+        return SurvivorSelection.select(survivors, Optional.empty(), "")
+                .chosen()
+                .node();
+    }
+}
