@@ -8,7 +8,9 @@ import io.raftkv.ctl.base.output.TextStyle;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -96,13 +98,14 @@ record MaintenanceReport(
                         .map(checklistResult -> checklistResult.id().toString())
                         .toList())
                 .heading(1, "Maintenance report for " + cluster + ", " + period(zone));
+        Map<String, String> gaps = new HashMap<>();
         for (Cadence cadence : Cadence.values()) {
             report.line().heading(2, cadence.title());
             of(cadence)
                     .forEach(
                             markdown
                                     ? checklistResult -> addSection(report, checklistResult)
-                                    : checklistResult -> addLines(report, checklistResult));
+                                    : checklistResult -> addLines(report, checklistResult, gaps));
         }
         String names = itemsWith(ChecklistVerdict.DUE).stream()
                 .map(ChecklistResult::title)
@@ -110,7 +113,8 @@ record MaintenanceReport(
         return report.line().wrappedLine(0, Cell.of(headline(), style(overallVerdict())), due > 0 ? ": " + names : "");
     }
 
-    private static void addLines(CommandReport report, ChecklistResult checklistResult) {
+    /** @param gaps the title of the first item that had each gap */
+    private static void addLines(CommandReport report, ChecklistResult checklistResult, Map<String, String> gaps) {
         String verdict = checklistResult.verdict() == ChecklistVerdict.DUE
                 ? "DUE"
                 : checklistResult.verdict().toString();
@@ -119,7 +123,7 @@ record MaintenanceReport(
                 Cell.of(verdict + " ".repeat(INDENT - verdict.length()), style(checklistResult.verdict())),
                 Cell.of(checklistResult.title(), TextStyle.STRONG),
                 checklistResult.figure() == null ? "" : ": " + checklistResult.figure());
-        details(checklistResult, (label, text) -> {
+        details(checklistResult, gaps, (label, text) -> {
             Cell start = Cell.of(" ".repeat(INDENT) + label, TextStyle.FAINT);
             if (text.startsWith("raftkvctl ")) {
                 report.line(start, text); // not wrapped, so that it can be copied
@@ -134,10 +138,11 @@ record MaintenanceReport(
         if (checklistResult.figure() != null) {
             report.item(checklistResult.figure());
         }
-        details(checklistResult, (label, text) -> report.item(label.equals("- ") ? "" : label, text));
+        details(checklistResult, new HashMap<>(), (label, text) -> report.item(label.equals("- ") ? "" : label, text));
     }
 
-    private static void details(ChecklistResult checklistResult, BiConsumer<String, String> line) {
+    private static void details(
+            ChecklistResult checklistResult, Map<String, String> gaps, BiConsumer<String, String> line) {
         if (checklistResult.trend() != null) {
             line.accept("trend: ", checklistResult.trend());
         }
@@ -145,7 +150,10 @@ record MaintenanceReport(
             line.accept("next: ", checklistResult.next());
         }
         checklistResult.reasons().forEach(reason -> line.accept("- ", reason));
-        checklistResult.notSeen().forEach(gap -> line.accept("not checked: ", gap));
+        checklistResult.notSeen().stream()
+                .map(gap -> gaps.putIfAbsent(gap, checklistResult.title()) == null ? gap : "see " + gaps.get(gap))
+                .distinct()
+                .forEach(gap -> line.accept("not checked: ", gap));
         checklistResult.actions().forEach(action -> line.accept("try: ", action));
         if (checklistResult.needsRunbook()) {
             line.accept("more: ", "raftkvctl runbook show " + checklistResult.page());

@@ -120,8 +120,8 @@ record PreparedRestore(
         ReplacedCluster replaced = nodes == null
                 ? ReplacedCluster.ofDirectory(parameters, status, subject)
                 : ReplacedCluster.of(invocation, nodes, status, subject);
-        List<String> notes = new ArrayList<>(selection.notes());
-        notes.addAll(replaced.notes());
+        List<String> notes = new ArrayList<>(replaced.notes());
+        notes.addAll(selection.notes());
         notes.add(subject.cost().describe());
         RevisionReuseWarning.of(
                         subject.epoch(),

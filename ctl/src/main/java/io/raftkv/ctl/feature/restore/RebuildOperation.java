@@ -102,8 +102,8 @@ public final class RebuildOperation implements OperationKind {
                 operation.id(),
                 Optional.empty(),
                 List.of(
-                        RestoreOperation.describeKept(parameters.restore().point()),
-                        RestoreOperation.describeLost(parameters.restore())));
+                        RestoreOperation.describeLost(parameters.restore()),
+                        RestoreOperation.describeKept(parameters.restore().point())));
         if (operation.ended().isEmpty()) {
             new HostStateCheck(invocation, operation.id(), parameters.restore().places()).requireRestorable();
         }

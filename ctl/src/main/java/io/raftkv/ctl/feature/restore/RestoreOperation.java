@@ -128,7 +128,7 @@ public final class RestoreOperation implements OperationKind {
      * Builds the restore procedure.
      *
      * @param verified the archives' contents, if they have already been verified
-     * @param notes additional information to show before confirmation
+     * @param notes information to show before confirmation, beginning with what is lost
      */
     Procedure procedure(RestoreParameters parameters, String id, Optional<RestorePoint> verified, List<String> notes)
             throws IOException {
@@ -340,11 +340,14 @@ public final class RestoreOperation implements OperationKind {
 
     private List<String> consequences(RestoreParameters parameters, List<String> notes) {
         RestorePointSummary point = parameters.point();
-        List<String> consequences = new ArrayList<>(List.of(describeKept(point)));
-        consequences.addAll(notes);
+        List<String> consequences = new ArrayList<>(notes);
+        int afterLoss = Math.min(1, notes.size());
+        consequences.add(afterLoss, describeKept(point));
         if (parameters.cluster() != null) {
-            consequences.add("DOWNTIME: the cluster is unavailable from the moment its nodes stop until "
-                    + parameters.nodes().get(0) + " has started");
+            consequences.add(
+                    afterLoss,
+                    "DOWNTIME: the cluster is unavailable from the moment its nodes stop until "
+                            + parameters.nodes().get(0) + " has started");
         }
         consequences.add("nothing is deleted: the current data is set aside, with everything written after that point");
         consequences.addAll(point.warnings());
