@@ -17,6 +17,7 @@ import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.remedy.Remedy;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -27,19 +28,31 @@ import java.util.regex.Pattern;
 record NodeCheck(NodeFacts node, ClusterFacts facts) {
     private static final Pattern LISTENER = Pattern.compile("(\\d+) (\\d+) (.+)");
 
+    /** The causes that have to be repaired even if the node has no data, and that may be hiding its data. */
+    private static final Set<StopCause> BLOCKS_REBUILD = Set.of(
+            StopCause.BAD_CONFIG,
+            StopCause.FILE_UNREADABLE,
+            StopCause.CERTIFICATE_EXPIRED,
+            StopCause.DATA_INACCESSIBLE,
+            StopCause.RESTORE_INTERRUPTED);
+
     Optional<DoctorFinding> evaluate() {
         if (node.status().isUp()) {
             return checkStore();
         }
-        return checkInstallation()
+        return checkStore()
+                .or(this::checkInstallation)
                 .or(() -> node.service()
                         .filter(service -> service.isDown() || node.isRestarting() || node.isStarting())
                         .flatMap(service -> checkPorts(service).or(() -> checkService(service))));
     }
 
-    /** The status reveals a standalone store only if its agent is recent, or if a member responds. */
+    /** The status can miss a standalone store, for example because a secured context cannot connect to it. */
     private Optional<DoctorFinding> checkStore() {
-        return node.has("standalone_data") && !node.status().isStandalone() && !isSingleNode()
+        boolean runs = node.service()
+                .filter(service -> service.state() == ServiceState.RUNNING)
+                .isPresent();
+        return runs && node.has("standalone_data") && !node.status().isStandalone() && !isSingleNode()
                 ? Optional.of(DoctorFinding.failure(
                         FindingCode.STANDALONE_NODE,
                         node.id(),
@@ -110,8 +123,9 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
         ExitReason exit = node.exitMessage()
                 .orElse(ExitReason.of(
                         service.state() == ServiceState.STOPPED ? StopCause.STOPPED : StopCause.UNKNOWN, ""));
-        String evidence = describe(service) + (exit.message().isEmpty() ? "" : "; last exit: " + exit.message());
-        Remedy remedy = lacksData() ? withoutData(exit) : remedy(exit);
+        String evidence =
+                describe(service) + (exit.message().isEmpty() ? "" : "; the agent's last error: " + exit.message());
+        Remedy remedy = lacksData() && !BLOCKS_REBUILD.contains(exit.cause()) ? withoutData(exit) : remedy(exit);
         boolean rebuilds = remedy.first().kind() == REBUILD;
         DoctorFinding finding = DoctorFinding.failure(
                 FindingCode.SERVICE_DOWN,

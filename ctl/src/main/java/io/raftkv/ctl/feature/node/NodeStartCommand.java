@@ -7,13 +7,16 @@ import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.LearnedClusterIds;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostService;
+import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
@@ -55,8 +58,8 @@ final class NodeStartCommand extends CtlCommand {
         ServiceStatus before = service.status();
         if (before.state() == ServiceState.RUNNING) {
             invocation.info("the service of " + node.id() + " is already running" + unresponsiveHint(invocation));
-        } else if (isKnownCluster(invocation)) {
-            NodeStarter.requireNoEmptyStore(managed);
+        } else {
+            requireNoEmptyStore(invocation, managed);
         }
         if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan(invocation, entry, before))) {
             return ExitCode.OK;
@@ -77,13 +80,38 @@ final class NodeStartCommand extends CtlCommand {
         return ExitCode.OK;
     }
 
-    /** Returns false only for the first start of a new single node. */
-    private static boolean isKnownCluster(Invocation invocation) {
+    /** An empty store is what the first start of a manually configured cluster is meant to create. */
+    private static void requireNoEmptyStore(Invocation invocation, ManagedNode node) {
+        if (invocation.context().nodes().size() > 1) {
+            NodeStarter.requireConfigured(node);
+        }
+        try {
+            NodeStarter.requireNoEmptyStore(node);
+        } catch (ReinstalledMemberException empty) {
+            if (mayExist(invocation)) {
+                throw empty;
+            }
+        }
+    }
+
+    /** Returns false only if the cluster has never responded to this machine, and no host has a member's data. */
+    private static boolean mayExist(Invocation invocation) {
         Context context = invocation.context();
-        return context.nodes().size() > 1
-                || context.clusterId().isPresent()
+        return context.clusterId().isPresent()
                 || LearnedClusterIds.of(invocation.environment()).find(context).isPresent()
-                || invocation.clusterProbe().collect().verdict() != ClusterVerdict.UNREACHABLE;
+                || invocation.clusterProbe().collect().verdict() != ClusterVerdict.UNREACHABLE
+                || Parallel.map(
+                                context.nodes(),
+                                entry -> mayHaveData(invocation.cluster().node(entry)))
+                        .contains(true);
+    }
+
+    private static boolean mayHaveData(ManagedNode node) {
+        try {
+            return node.hasMemberData();
+        } catch (IOException | CtlException unknown) {
+            return true;
+        }
     }
 
     /**

@@ -23,6 +23,7 @@ import static io.raftkv.ctl.base.cluster.FindingCode.PORT_TAKEN;
 import static io.raftkv.ctl.base.cluster.FindingCode.RESOURCE_LIMIT;
 import static io.raftkv.ctl.base.cluster.FindingCode.SERVICE_DOWN;
 import static io.raftkv.ctl.base.cluster.FindingCode.SETTINGS_DIFFER;
+import static io.raftkv.ctl.base.cluster.FindingCode.STANDALONE_NODE;
 
 import io.raftkv.api.HealthProblem;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
@@ -71,6 +72,7 @@ final class CauseRules {
                 isOnSameNode(
                         cause,
                         finding,
+                        STANDALONE_NODE,
                         HOST_WAITING,
                         SERVICE_DOWN,
                         PORT_TAKEN,

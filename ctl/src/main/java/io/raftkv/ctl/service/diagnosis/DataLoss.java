@@ -64,6 +64,7 @@ record DataLoss(List<String> nodes, List<String> unconfigured) {
         // No node can confirm the member list, and any node with data is better than a backup.
         return Optional.of(restore.or(
                 "but if the context is outdated and lacks a surviving node, add it first: raftkvctl context set "
-                        + situation.status().name() + " --node id=ID,http=URL,ssh=HOST"));
+                        + situation.status().name()
+                        + " --node id=ID,http=URL,ssh=HOST; if the cluster is new, start its bootstrap node"));
     }
 }

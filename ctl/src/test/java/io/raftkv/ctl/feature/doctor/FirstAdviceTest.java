@@ -381,6 +381,42 @@ final class FirstAdviceTest {
     }
 
     @Test
+    void shouldAdviseRestoringTheConfigurationFirstIfTheDataIsIntact() throws IOException {
+        createCluster(3);
+        stop(2);
+        hosts.program(
+                "bin/journalctl",
+                "#!/bin/sh\necho 'agent exiting cause=IDENTITY_CHANGED data_of=node2 file=/x'; echo 'raftkv-agent: refused'\n");
+
+        assertThat(findings("doctor").get(0).required("actions").findValuesAsText("kind"))
+                .containsExactly("fix_config", "start");
+    }
+
+    @Test
+    void shouldChangeNothingAfterAnUnknownExit() throws IOException {
+        createCluster(3);
+        stop(2);
+        hosts.program("bin/journalctl", "#!/bin/sh\necho 'raftkv-agent: cannot start: something new'\n");
+
+        assertThat(run("doctor --fix --yes").out())
+                .contains("try: raftkvctl node logs node2")
+                .doesNotContain("node start");
+        assertThat(hosts.calls()).doesNotContain(" start ");
+    }
+
+    @Test
+    void shouldSkipARepositoryDirectoryThatThisMachineDoesNotHave() throws IOException {
+        createCluster(3);
+        succeed("repo init " + home.resolve("repo") + " --name main");
+        Files.move(home.resolve("repo"), home.resolve("elsewhere"));
+
+        CtlRun doctor = run("doctor");
+
+        assertThat(doctor.code()).as(doctor.out()).isEqualTo(ExitCode.OK);
+        assertThat(doctor.out()).contains("SKIP the repository main").doesNotContain("repo init");
+    }
+
+    @Test
     void shouldReportARevokedToken() throws IOException {
         createCluster(1);
         cluster.node(1)

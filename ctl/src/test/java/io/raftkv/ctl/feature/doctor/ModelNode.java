@@ -43,7 +43,8 @@ final class ModelNode {
         UNKNOWN_EXIT,
         DRAINED,
         HTTP_BLOCKED,
-        HTTP_HUNG
+        HTTP_HUNG,
+        PLAINTEXT
     }
 
     /** The initial conditions. */
@@ -71,7 +72,9 @@ final class ModelNode {
         UNINSTALLED(Config.NOT_INSTALLED, Data.NONE, Service.STOPPED),
         REINSTALLED(Config.PACKAGED, Data.NONE, Service.STOPPED),
         REINSTALLED_AND_ENABLED(Config.PACKAGED, Data.NONE, Service.RESTARTING),
-        STANDALONE(Config.PACKAGED, Data.STANDALONE, Service.RUNNING);
+        STANDALONE(Config.PACKAGED, Data.STANDALONE, Service.RUNNING),
+        /** The workstation's context uses TLS, so it cannot connect to the standalone node. */
+        STANDALONE_WITHOUT_TLS(Config.PACKAGED, Data.STANDALONE, Service.RUNNING, Fault.PLAINTEXT);
 
         private final Config config;
         private final Data data;
@@ -134,7 +137,7 @@ final class ModelNode {
     }
 
     boolean responds() {
-        return runs() && fault != Fault.HTTP_BLOCKED && fault != Fault.HTTP_HUNG;
+        return runs() && fault != Fault.HTTP_BLOCKED && fault != Fault.HTTP_HUNG && fault != Fault.PLAINTEXT;
     }
 
     /** Returns whether the node can vote again without losing anything. */

@@ -51,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Produces the responses of a {@link ModelCluster}'s agents and hosts, and passes them through the real diagnosis.
@@ -75,6 +76,9 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
     }
 
     private static final Operation RESTART = interrupted("restart", "Restart prod", "node2: restart", "node3: restart");
+
+    /** Creating a context takes as long as a diagnosis. */
+    private static final Map<String, Context> CONTEXTS = new ConcurrentHashMap<>();
 
     private static Operation interrupted(String kind, String title, String... steps) {
         return Operation.begin(new JournalRecord.Begun(
@@ -120,13 +124,15 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
             } else {
                 responses.fail(
                         node.http(),
-                        node.runs() || node.service == Service.FROZEN
+                        (node.runs() && node.fault == Fault.HTTP_HUNG) || node.service == Service.FROZEN
                                 ? TransportFailures.RESPONSE_TIMEOUT
                                 : TransportFailures.REFUSED);
             }
         }
-        return responses.status(Context.of("prod", List.of(cluster.last().http()))
-                .withNodes(cluster.nodes.stream().map(this::entry).toList()));
+        return responses.status(CONTEXTS.computeIfAbsent(
+                access + " " + cluster.nodes.size(),
+                key -> Context.of("prod", List.of(cluster.last().http()))
+                        .withNodes(cluster.nodes.stream().map(this::entry).toList())));
     }
 
     private void respond(ModelNode node, ProbeResponses responses) {

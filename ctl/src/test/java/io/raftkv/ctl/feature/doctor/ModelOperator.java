@@ -82,6 +82,7 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
                 case STOP_SERVICE -> {
                     require(!node.keepsData(), "a member is stopped");
                     node.service = Service.STOPPED;
+                    node.fault = Fault.NONE;
                 }
                 case REBUILD -> rebuild(node);
                 case REMOVE -> remove(node);
