@@ -12,7 +12,7 @@ public final class OutdatedOperationException extends CtlException {
 
     /** @param next the remedy once the operation has been abandoned */
     public OutdatedOperationException(String message, Remedy next) {
-        super(ExitCode.REFUSED, message, "raftkvctl op list --unfinished");
+        super(ExitCode.REFUSED, message, next.text());
         this.next = next;
     }
 

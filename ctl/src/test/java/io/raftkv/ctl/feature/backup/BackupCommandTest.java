@@ -142,8 +142,8 @@ final class BackupCommandTest {
                 .containsSubsequence(
                         "warning: the archive is verified, but the restored keys",
                         "RAFTKV_AGENT is set to /none",
-                        "KEPT: the state at index 100, ",
                         "LOST: 0 entries in the log; the existing log ends with entry 100, 1970-01-01T00:00:01.100Z",
+                        "KEPT: the state at index 100, ",
                         "✓ unpack");
         assertThat(data.resolve("snapshots/snapshot-60/000012.sst")).hasContent("state at 60");
         assertThat(data.resolve("raft")).doesNotExist();

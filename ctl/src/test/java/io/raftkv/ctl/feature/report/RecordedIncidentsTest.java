@@ -61,6 +61,17 @@ final class RecordedIncidentsTest {
     }
 
     @Test
+    void shouldCountAFreezeButNotABriefPause() {
+        cluster.event("node1", ago(4), HistoryEvent.MEMBER_SILENT, "member", "node2");
+        cluster.event("node1", ago(4).plusSeconds(6), HistoryEvent.MEMBER_BACK, "member", "node2");
+        cluster.event("node1", ago(3), HistoryEvent.MEMBER_SILENT, "member", "node3");
+        cluster.event("node1", ago(3).plusSeconds(145), HistoryEvent.MEMBER_BACK, "member", "node3");
+
+        assertThat(cluster.item(ChecklistItem.ERRORS).toString())
+                .contains("1 node or cluster failure", "node3 stopped responding");
+    }
+
+    @Test
     void shouldCountAStalledDiskOnceWithItsCause() {
         cluster.event("node1", ago(3), HistoryEvent.MEMBER_SILENT, "member", "node3");
         cluster.event("node3", ago(3).plusSeconds(4), HistoryEvent.PROBLEM_BEGAN, "problem", "DISK_STALLED");

@@ -96,6 +96,9 @@ final class HealthCommandTest {
 
             assertThat(setup.run("wait", "--for=caught-up", "--timeout=300ms").code())
                     .isEqualTo(ExitCode.TIMEOUT);
+            assertThat(setup.run("wait", "--for=healthy", "--timeout=300ms").code())
+                    .as("no further node can be stopped yet")
+                    .isEqualTo(ExitCode.TIMEOUT);
             assertThat(setup.run("wait", "--for=caught-up", "--max-lag=200").code())
                     .isEqualTo(ExitCode.OK);
         }
