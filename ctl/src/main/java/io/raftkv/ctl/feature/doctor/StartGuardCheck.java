@@ -55,7 +55,7 @@ final class StartGuardCheck {
                                 .anyMatch(known -> known.id().equals(guard.operation())
                                         && known.operation().begun().kind().equals("recover"))
                         ? RECOVER_QUORUM
-                                .on("")
+                                .on("", " --dry-run")
                                 .labeled("repeat the recovery")
                                 .or("to use data that was set aside, see the quorum-loss runbook")
                         : CREATE_CLUSTER.run("raftkvctl recover cluster HOST... --kit FILE --package FILE");

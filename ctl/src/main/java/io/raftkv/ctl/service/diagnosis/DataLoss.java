@@ -53,7 +53,9 @@ record DataLoss(List<String> nodes, List<String> unconfigured) {
             return Optional.empty();
         }
         if (!lost.containsAll(all)) {
-            return Optional.of(RECOVER_QUORUM.on("").comment("shows what would be lost, and asks for confirmation"));
+            return Optional.of(RECOVER_QUORUM
+                    .on("", " --dry-run")
+                    .comment("shows what would be lost, and the command that accepts it"));
         }
         List<String> unusable = all.stream()
                 .filter(id -> lostHosts.contains(id) || unconfigured.contains(id))

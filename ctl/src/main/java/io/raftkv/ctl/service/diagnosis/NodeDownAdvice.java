@@ -45,7 +45,10 @@ record NodeDownAdvice(Situation situation, DataLoss loss) {
         if (situation.isHostUnreachable(node)) {
             return unreachableHost(node);
         }
-        if (node.isHostSilent() && situation.isReachedByMembers(node)) {
+        // Under packet loss, a connection may succeed and then time out, as it does with a hung node.
+        boolean silent =
+                node.isHostSilent() || (node.hasTimedOut() && situation.access(node.id()) == HostAccess.UNREACHABLE);
+        if (silent && situation.isReachedByMembers(node)) {
             return CHECK_NETWORK.instruct(
                     "other members still reach the node; check its host's load and the network path from this machine");
         }

@@ -6,6 +6,7 @@ import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.remedy.Action;
+import io.raftkv.ctl.base.remedy.ActionKind;
 import io.raftkv.ctl.feature.doctor.ModelCluster.Work;
 import io.raftkv.ctl.feature.doctor.ModelNode.Condition;
 import io.raftkv.ctl.feature.doctor.ModelObserver.Access;
@@ -73,6 +74,16 @@ final class AdviceModelTest {
         }
 
         assertProven("unknown " + unknown);
+    }
+
+    @Test
+    void shouldSuspectThisMachinesNetworkIfOnlyTheMembersReachANodeAndItsHost() {
+        ModelCluster cluster =
+                new ModelCluster(List.of(Condition.HEALTHY, Condition.HEALTHY, Condition.HTTP_HUNG), Work.NONE);
+        ModelObserver observer = new ModelObserver(cluster, Access.SSH, Unknown.HOST, "node3");
+
+        assertThat(observer.diagnose(observer.status()).get(0).advice().first().kind())
+                .isEqualTo(ActionKind.CHECK_NETWORK);
     }
 
     @Test

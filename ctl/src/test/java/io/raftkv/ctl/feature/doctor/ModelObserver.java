@@ -67,6 +67,8 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
 
     enum Unknown {
         NOTHING,
+        /** The host has not responded by the deadline. */
+        HOST,
         /** The service's log cannot be read. */
         LOG,
         /** The script that collects the host's facts has failed. */
@@ -194,7 +196,7 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
     }
 
     private HostInspection inspect(ModelNode node) {
-        if (node.power != Power.ON) {
+        if (node.power != Power.ON || lacks(Unknown.HOST, node)) {
             return HostInspection.LATE;
         }
         if (access == Access.LOGIN_DENIED) {
