@@ -11,6 +11,7 @@ import static io.raftkv.ctl.base.remedy.ActionKind.START;
 import io.raftkv.api.StopCause;
 import io.raftkv.ctl.base.client.ExitReason;
 import io.raftkv.ctl.base.cluster.FindingCode;
+import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.host.ServiceState;
@@ -52,7 +53,10 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
         boolean runs = node.service()
                 .filter(service -> service.state() == ServiceState.RUNNING)
                 .isPresent();
-        return runs && node.has("standalone_data") && !node.status().isStandalone() && !isSingleNode()
+        return runs
+                        && node.has("standalone_data")
+                        && !node.status().isStandalone()
+                        && facts.hosts().size() > 1
                 ? Optional.of(DoctorFinding.failure(
                         FindingCode.STANDALONE_NODE,
                         node.id(),
@@ -227,7 +231,7 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
     }
 
     private boolean isSingleNode() {
-        return facts.status().nodes().size() < 2;
+        return facts.status().nodes().stream().filter(NodeStatus::hasId).count() < 2;
     }
 
     private Remedy onHost(String command) {
