@@ -54,6 +54,10 @@ public final class Output {
         return verbosity == Verbosity.QUIET;
     }
 
+    public boolean isVerbose() {
+        return verbosity == Verbosity.VERBOSE;
+    }
+
     /** Opens a file that the user has named. If it is stdout, later results go to stderr, apart from the data. */
     public OutputFile openFile(Path path, OutputMode mode) throws IOException {
         if (!UserPath.isStandardOutput(path)) {
@@ -178,7 +182,7 @@ public final class Output {
 
     /** Prints a message only with {@code --verbose}. */
     public void verbose(String line) {
-        if (verbosity == Verbosity.VERBOSE) {
+        if (isVerbose()) {
             console.err().println(errPalette.paint(TerminalEscaper.escapeMessage(line), TextStyle.FAINT));
         }
     }

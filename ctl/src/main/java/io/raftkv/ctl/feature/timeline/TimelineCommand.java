@@ -60,7 +60,7 @@ public final class TimelineCommand extends CtlCommand {
                 all ? TimelineBuilder.ungrouped(sources, timeRange) : TimelineBuilder.grouped(sources, timeRange);
         invocation.print(
                 new TimelineFormatter(invocation.context().name(), timeRange, zone, sources, timelineCollector.gaps())
-                        .render(entries));
+                        .render(entries, all || invocation.output().isVerbose()));
         return timelineCollector.isComplete() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 }

@@ -61,7 +61,11 @@ record TimelineFormatter(
         }
     }
 
-    CommandReport render(List<TimelineEntry> entries) {
+    /** @param showsRoutine whether the table includes the routine entries, which structured output always has */
+    CommandReport render(List<TimelineEntry> entries, boolean showsRoutine) {
+        List<TimelineEntry> shown = entries.stream()
+                .filter(entry -> showsRoutine || entry.weight() != TimelineSeverity.ROUTINE)
+                .toList();
         List<String> notes = notes();
         entries.stream()
                 .filter(entry ->
@@ -94,13 +98,17 @@ record TimelineFormatter(
                         "Timeline of " + cluster + ", " + minute(timeRange.since()) + " to " + minute(timeRange.until())
                                 + " " + format("zzz", timeRange.until()))
                 .table(
-                        table(entries),
+                        table(shown),
                         gaps.isEmpty()
-                                ? "No events were recorded in this period."
+                                ? "No " + (entries.isEmpty() ? "" : "notable ") + "events were recorded in this period."
                                 : "No events were found, but some sources could not be read.");
-        if (!notes.isEmpty()) {
+        List<String> footer = new ArrayList<>(notes);
+        if (shown.size() < entries.size()) {
+            footer.add("to also see routine backups, snapshots and single denied requests, add --verbose");
+        }
+        if (!footer.isEmpty()) {
             report.line();
-            notes.forEach(report::item);
+            footer.forEach(report::item);
         }
         return report;
     }

@@ -49,20 +49,7 @@ final class TimelineCommandTest {
             RotatingAuditWriter auditLog =
                     new RotatingAuditWriter(home.resolve(".local/state/raftkvctl/audit"), 1 << 20, 1);
             for (int minutes = 8; minutes > 0; minutes -= 2) {
-                auditLog.append(Json.text(new CommandAuditEntry(
-                        1,
-                        Instant.now().minusSeconds(60L * minutes).toString(),
-                        CommandAuditEntry.Phase.ENDED,
-                        "id" + minutes,
-                        new OperatorIdentity("eva", null, "ops1", null),
-                        7,
-                        "1.3.0",
-                        "endpoints",
-                        null,
-                        List.of("compact"),
-                        null,
-                        0,
-                        0L)));
+                auditLog.append(completed(minutes, "compact"));
             }
 
             assertThat(run(cluster, "timeline").out())
@@ -89,5 +76,36 @@ final class TimelineCommandTest {
 
             assertThat(run(cluster, "timeline").out()).contains("doctor --fix, found problems");
         }
+    }
+
+    @Test
+    void shouldListRoutineCommandsOnlyOnRequestAndInJson() throws Exception {
+        try (FakeCluster cluster = FakeCluster.of(1)) {
+            new RotatingAuditWriter(home.resolve(".local/state/raftkvctl/audit"), 1 << 20, 1)
+                    .append(completed(1, "snapshot"));
+
+            assertThat(run(cluster, "timeline").out())
+                    .doesNotContain("eva@ops1")
+                    .contains("add --verbose");
+            assertThat(run(cluster, "timeline", "--verbose").out()).contains("eva@ops1: snapshot");
+            assertThat(run(cluster, "timeline", "-o", "json").out()).contains("eva@ops1: snapshot");
+        }
+    }
+
+    private static String completed(int minutesAgo, String command) {
+        return Json.text(new CommandAuditEntry(
+                1,
+                Instant.now().minusSeconds(60L * minutesAgo).toString(),
+                CommandAuditEntry.Phase.ENDED,
+                "id" + minutesAgo,
+                new OperatorIdentity("eva", null, "ops1", null),
+                7,
+                "1.3.0",
+                "endpoints",
+                null,
+                List.of(command),
+                null,
+                0,
+                0L));
     }
 }
