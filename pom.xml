@@ -27,6 +27,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
+    <accp.version>2.5.0</accp.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awssdk.version>2.59.7</awssdk.version>
@@ -73,7 +74,7 @@
     <!-- The optimizing compiler and deep inlining cost more than they save in tests that run most code only a few
          times. -->
     <raftkv.test.brief>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=8 -XX:C1MaxInlineLevel=2 -XX:+UseSerialGC</raftkv.test.brief>
-    <!-- The programs that integration tests start inherit these options. Large values over TLS need the C2 compiler. -->
+    <!-- The programs that integration tests start inherit these options. -->
     <raftkv.it.javaOpts>${raftkv.test.brief}</raftkv.it.javaOpts>
     <!-- A hanging test times out and is reported by name, and the remaining tests still run. -->
     <raftkv.test.limit>-Djunit.jupiter.execution.timeout.default=12m</raftkv.test.limit>

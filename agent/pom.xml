@@ -60,6 +60,12 @@
       <classifier>${rocksdb.classifier}</classifier>
     </dependency>
     <dependency>
+      <groupId>software.amazon.cryptools</groupId>
+      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+      <version>${accp.version}</version>
+      <classifier>linux-x86_64</classifier>
+    </dependency>
+    <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
     </dependency>
@@ -205,7 +211,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeGroupIds>info.picocli</excludeGroupIds>
+              <excludeGroupIds>info.picocli,software.amazon.cryptools</excludeGroupIds>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
             </configuration>
           </execution>
@@ -299,6 +305,16 @@
                     <include name="librocksdbjni-${rocksdb.classifier}.so"/>
                   </patternset>
                 </unzip>
+                <property name="accp" location="${software.amazon.cryptools:AmazonCorrettoCryptoProvider:jar:linux-x86_64}"/>
+                <unzip src="${accp}" dest="${project.build.directory}/dist/native">
+                  <patternset includes="**/*.so"/>
+                  <flattenmapper/>
+                </unzip>
+                <!-- Omits the signature too, because a class cache cannot contain the classes of a signed jar. -->
+                <zip destfile="${project.build.directory}/dist/lib/corretto-crypto-provider-${accp.version}.jar"
+                     modificationtime="01/01/2026 12:00 AM">
+                  <zipfileset src="${accp}" excludes="META-INF/**,**/*.so"/>
+                </zip>
                 <copy file="${basedir}/core/src/main/dist/lib/launcher.sh"
                       todir="${project.build.directory}/dist/lib"/>
                 <copy todir="${project.build.directory}/dist/bin">

@@ -76,6 +76,12 @@ restore, join, remove, restart, health and recovery.</ctl.description>
                   <version>${netty.version}</version>
                   <classifier>linux-aarch_64</classifier>
                 </artifactItem>
+                <artifactItem>
+                  <groupId>software.amazon.cryptools</groupId>
+                  <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+                  <version>${accp.version}</version>
+                  <classifier>linux-aarch_64</classifier>
+                </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/arm64</outputDirectory>
             </configuration>
@@ -97,6 +103,13 @@ restore, join, remove, restart, health and recovery.</ctl.description>
                 <property name="classes" location="${project.build.directory}/rocksdbjni-${rocksdb.version}.jar"/>
                 <unzip src="${rocksdb}" dest="${trees}/native">
                   <patternset includes="librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so"/>
+                </unzip>
+                <copy file="${project.basedir}/../agent/target/dist/native/libamazonCorrettoCryptoProvider.so"
+                      todir="${trees}/native/x86_64"/>
+                <unzip src="${project.build.directory}/arm64/AmazonCorrettoCryptoProvider-${accp.version}-linux-aarch_64.jar"
+                       dest="${trees}/native/aarch64">
+                  <patternset includes="**/*.so"/>
+                  <flattenmapper/>
                 </unzip>
                 <delete file="${classes}"/>
                 <!-- Packages from a build of another version. -->
@@ -219,7 +232,7 @@ restore, join, remove, restart, health and recovery.</ctl.description>
               <architecture>x86_64</architecture>
               <outputFileName>raftkv-agent-${project.version}-1.x86_64.rpm</outputFileName>
               <summary>Replicated key-value store, the server</summary>
-              <license>Apache-2.0 AND BSD-2-Clause AND BSD-3-Clause AND EPL-2.0 AND MIT</license>
+              <license>Apache-2.0 AND BSD-2-Clause AND BSD-3-Clause AND EPL-2.0 AND ISC AND MIT AND OpenSSL</license>
               <description>${agent.description}</description>
               <beforeInstallation>
                 <file>${trees}/agent-amd64/rpm/pre</file>
@@ -331,7 +344,7 @@ restore, join, remove, restart, health and recovery.</ctl.description>
               <architecture>aarch64</architecture>
               <outputFileName>raftkv-agent-${project.version}-1.aarch64.rpm</outputFileName>
               <summary>Replicated key-value store, the server</summary>
-              <license>Apache-2.0 AND BSD-2-Clause AND BSD-3-Clause AND EPL-2.0 AND MIT</license>
+              <license>Apache-2.0 AND BSD-2-Clause AND BSD-3-Clause AND EPL-2.0 AND ISC AND MIT AND OpenSSL</license>
               <description>${agent.description}</description>
               <beforeInstallation>
                 <file>${trees}/agent-arm64/rpm/pre</file>

@@ -114,6 +114,7 @@ final class Agent {
             throws StartRefusedException, IOException, InterruptedException {
         AgentConfig config = loaded.config();
         Disk disk = new LocalDisk();
+        NativeCryptography.installFor(config);
         PortCertificateMonitor certificates = PortCertificateMonitor.watch(config);
         HttpClient client = startClient(certificates.http());
         Optional<String> token = config.auth().clusterToken().map(Secret::value);

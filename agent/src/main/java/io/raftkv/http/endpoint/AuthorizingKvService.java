@@ -173,8 +173,12 @@ public final class AuthorizingKvService {
     }
 
     public static boolean permits(Caller caller, Role role, Bytes key) {
-        return caller.hasRole(role)
-                || caller.prefixesOf(role).stream().anyMatch(prefix -> key.startsWith(Bytes.utf8(prefix)));
+        for (String prefix : caller.prefixesOf(role)) {
+            if (key.startsWith(Bytes.utf8(prefix))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public static boolean permits(Caller caller, Role role, KeyRange range) {

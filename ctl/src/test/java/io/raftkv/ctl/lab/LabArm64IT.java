@@ -55,6 +55,26 @@ final class LabArm64IT {
         assertWritten(node, "arm64");
     }
 
+    @Test
+    void shouldLoadTheNativeCryptography() throws Exception {
+        cluster.shell(
+                "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=node1 -keyout node.pem -out - >node.crt; cat node.crt >>node.pem");
+        String pem = cluster.home().resolve("node.pem").toAbsolutePath().toString();
+        TestNode node = cluster.newNode("node1")
+                .set("raft.enabled", "false")
+                .set("tls.enabled", "true")
+                .set("tls.certificate", pem)
+                .set("tls.key", pem)
+                .running(unpack("arm64"))
+                .setEnvironment("JAVA_HOME", ARM64_JAVA.toString())
+                .launch();
+
+        node.await(
+                "has started", START_TIMEOUT, () -> Files.readString(node.log()).contains("agent started"));
+
+        assertThat(Files.readString(node.log())).contains("tls uses native cryptography");
+    }
+
     private Path unpack(String architecture) throws Exception {
         Path root = home.resolve(architecture);
         String file = Lab.built("raftkv-agent_*_" + architecture + ".deb").toString();

@@ -44,7 +44,7 @@ final class LargeListsIT {
 
     private final ExecutorService clients = Executors.newFixedThreadPool(16);
 
-    /** These tests send gigabytes over TLS, and only the C2 compiler uses the CPU's AES instructions. */
+    /** These tests send gigabytes, and their memory limits apply to the production JVM options. */
     @BeforeAll
     static void restartWithProductionJvmOptions() throws IOException {
         CLUSTER.useProductionJvmOptionsAfterRestart();

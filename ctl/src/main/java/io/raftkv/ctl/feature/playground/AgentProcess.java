@@ -19,8 +19,7 @@ final class AgentProcess {
     private static final long POLL_MILLIS = 20;
     /**
      * Several short-lived agents share one machine, so they use only the first JIT tier and no GC threads, which halves
-     * the startup cost. The user's JAVA_OPTS come later on the command line and take precedence. An agent with TLS
-     * keeps the C2 compiler: without its intrinsics, AES-GCM is so slow that heartbeats time out behind a large value.
+     * the startup cost. The user's JAVA_OPTS come later on the command line and take precedence.
      */
     private static final String FAST_START_OPTIONS = "-XX:TieredStopAtLevel=1";
 
@@ -93,9 +92,7 @@ final class AgentProcess {
                 .anyMatch(name -> COLLECTOR
                         .matcher(builder.environment().getOrDefault(name, ""))
                         .find());
-        String options = (directory.hasTls() ? "" : FAST_START_OPTIONS)
-                + (collectorChosen ? "" : " -XX:+UseSerialGC")
-                + extraOptions;
+        String options = FAST_START_OPTIONS + (collectorChosen ? "" : " -XX:+UseSerialGC") + extraOptions;
         builder.environment().merge("JAVA_OPTS", options, (userOptions, defaults) -> defaults + " " + userOptions);
         Process process = builder.start();
         Optional<ProcessIdentity> identity = ProcessIdentity.of(process.pid());

@@ -12,16 +12,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class AgentJvmOptionsTest {
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldUseTheOptimizingCompilerOnlyWithTls(boolean tls, @TempDir Path path) throws Exception {
-        NodeDirectory node = new NodeDirectory(path);
-        Files.writeString(node.config(), "tls:\n  enabled: " + tls + "\n");
-
-        new AgentProcess(node).start(printingAgent(path));
-
-        assertThat(optionsOf(node).startsWith("-XX:TieredStopAtLevel=1")).isEqualTo(!tls);
-    }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
