@@ -2,6 +2,11 @@ package io.raftkv.ctl;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.Console;
+import io.raftkv.tls.CertificateChain;
+import io.raftkv.tls.CertificateGenerator;
+import io.raftkv.tls.IssuedCertificate;
+import io.raftkv.tls.KeyStores;
+import io.raftkv.tls.PemFiles;
 import io.raftkv.util.DaemonThreads;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -13,9 +18,13 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
 
 /**
  * Runs the common commands in one process, so that {@code class-archive} can record the classes they load. The commands
@@ -25,6 +34,7 @@ final class CliTrainingRun {
     /** The hidden command that {@code class-archive} runs. Its only argument is an empty directory. */
     static final String COMMAND_NAME = "__rehearse";
 
+    private static final String LOOPBACK = "127.0.0.1";
     private static final String MISSING_KEY = "missing";
 
     private static final List<String> COMMANDS = List.of(
@@ -91,13 +101,16 @@ final class CliTrainingRun {
 
     /** Runs all selected commands and returns the status of the first one that failed, if any. */
     static int run(Path directory, Console console) {
-        try (ServerSocket agent = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
+        Path authority = directory.resolve("ca.pem");
+        try (ServerSocket agent = new ServerSocket(0, 0, InetAddress.getByName(LOOPBACK));
+                ServerSocket secured = listenWithTls(authority)) {
             DaemonThreads.start("rehearsal", () -> accept(agent));
+            DaemonThreads.start("rehearsal", () -> accept(secured));
             Path token = Files.writeString(directory.resolve("token"), "rehearsal");
             Path contexts = Files.writeString(
                     Files.createDirectories(directory.resolve(".config/raftkvctl"))
                             .resolve("config.yaml"),
-                    CONTEXTS.replace("URL", "http://127.0.0.1:" + agent.getLocalPort())
+                    CONTEXTS.replace("URL", "http://" + LOOPBACK + ":" + agent.getLocalPort())
                             .replace("TOKEN", token.toString().replace("'", "''")));
             // Remove every variable that could refer to a real cluster or its token.
             Map<String, String> environment = new HashMap<>(System.getenv());
@@ -111,9 +124,30 @@ final class CliTrainingRun {
                 boolean expectedFailure = command.endsWith(MISSING_KEY) && status == ExitCode.NOT_FOUND.value();
                 failure = failure == ExitCode.OK.value() && !expectedFailure ? status : failure;
             }
-            return failure;
+            String url = "https://" + LOOPBACK + ":" + secured.getLocalPort();
+            int status = RaftkvCtl.run(
+                    List.of("kv", "list", "--endpoints", url, "--ca", authority.toString()), environment, console);
+            return failure == ExitCode.OK.value() ? status : failure;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Opens a port with a new certificate, and writes the certificate of its CA to the file. */
+    private static ServerSocket listenWithTls(Path authorityFile) throws IOException {
+        Instant now = Instant.now();
+        CertificateGenerator generator = new CertificateGenerator(now.minusSeconds(60), now.plus(Duration.ofDays(1)));
+        IssuedCertificate authority = generator.authority("rehearsal");
+        Files.writeString(authorityFile, PemFiles.text(authority.certificate()));
+        IssuedCertificate node = generator.issueNode(authority, "node1", List.of(LOOPBACK));
+        CertificateChain chain =
+                CertificateChain.of(List.of(node.certificate()), node.key()).orElseThrow();
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(KeyStores.keyManagers(chain, node.key()), null, null);
+            return context.getServerSocketFactory().createServerSocket(0, 0, InetAddress.getByName(LOOPBACK));
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot set up TLS: " + e.getMessage(), e);
         }
     }
 

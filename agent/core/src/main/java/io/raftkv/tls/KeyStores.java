@@ -56,7 +56,8 @@ public final class KeyStores {
     }
 
     private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
+        // The store never leaves memory. PKCS12 would derive a key from the password, with thousands of iterations.
+        KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, NO_PASSWORD);
         return store;
     }

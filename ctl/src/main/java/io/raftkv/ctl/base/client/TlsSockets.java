@@ -1,11 +1,13 @@
 package io.raftkv.ctl.base.client;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.tls.CertificateChain;
 import io.raftkv.tls.KeyStores;
 import io.raftkv.tls.PemFiles;
+import io.raftkv.util.DaemonThreads;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.net.Socket;
@@ -54,6 +56,8 @@ public final class TlsSockets {
 
     private synchronized SSLContext context() {
         if (context == null) {
+            // A process's first handshake takes longer than loading the JSON library, which most commands need next.
+            DaemonThreads.start("load-json", Json::mapper);
             try {
                 SSLContext created = SSLContext.getInstance("TLS");
                 created.init(keyManagers(), trustManagers(), null);
