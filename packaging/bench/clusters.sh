@@ -232,4 +232,11 @@ load_member() { # TARGET NODE OPTIONS...: runs kv-load with the cluster's creden
     "$here/kv-load" --target "$target" --port "$port" "${options[@]}" "$@"
 }
 
+in_turn() { # ROUND ITEM...: prints the items, beginning with another one in each round, so that none gains from its position
+    local first=$((2 + $1 % ($# - 1)))
+    echo "${@:first}" "${@:2:first-2}"
+}
+
+cpu_micros() { awk -v hertz="$(getconf CLK_TCK)" '{ printf "%.0f", ($14 + $15) * 1e6 / hertz }' "/proc/$1/stat"; } # PID
+
 print_load_average() { awk '{ printf "load average at the end: %s on %d CPUs\n", $1, n }' n="$(nproc)" /proc/loadavg; }
