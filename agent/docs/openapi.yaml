@@ -2631,6 +2631,38 @@ components:
         nodes: {type: array, items: {$ref: '#/components/schemas/Member'}}
         count: {type: integer, format: int32}
         removed: {type: array, items: {$ref: '#/components/schemas/RemovedNode'}}
+        placement: {$ref: '#/components/schemas/Placement'}
+
+    Placement:
+      type: object
+      description: The spares and zones. Absent if the cluster has none, and no related setting.
+      required: [zones, spares, swap_after_ms]
+      properties:
+        zones: {type: object, additionalProperties: {type: string}}
+        spares: {type: array, items: {type: string}}
+        swap_after_ms: {type: integer, format: int64}
+        leader_zone: {type: string}
+        swap: {$ref: '#/components/schemas/VoterSwap'}
+        waiting: {$ref: '#/components/schemas/SwapWait'}
+
+    VoterSwap:
+      type: object
+      description: The latest swap of a failed voter with a spare.
+      required: [voter, spare]
+      properties:
+        voter: {type: string}
+        spare: {type: string}
+        finished_ms: {type: integer, format: int64}
+
+    SwapWait:
+      type: object
+      description: The reason that a failed voter has not been swapped. Only the leader reports it.
+      required: [voter, reason, remaining_ms, members]
+      properties:
+        voter: {type: string}
+        reason: {type: string, enum: [WAITING_PERIOD, LEASE, OPERATION, OLD_VERSION, NO_READY_SPARE]}
+        remaining_ms: {type: integer, format: int64}
+        members: {type: array, items: {type: string}}
 
     RemovedNode:
       type: object

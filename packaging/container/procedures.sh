@@ -36,11 +36,12 @@ update_image() { # update_image IMAGE
     fi
 }
 
-set_node_count() { # set_node_count 3|5
+set_node_count() { # set_node_count 3|4|5
     case ${1:-} in
         3) _require_removed raftkv-3 raftkv-4 && _set_node_count 3 ;;
+        4) _require_removed raftkv-4 && _set_node_count 4 ;;
         5) _set_node_count 5 ;;
-        *) _fail "usage: set_node_count 3|5" ;;
+        *) _fail "usage: set_node_count 3|4|5" ;;
     esac
 }
 
@@ -71,11 +72,15 @@ _restart() { # _restart NODE
     fi
 }
 
+# Spares do not count. A node that is not ready counts as a voter, because its role is unknown.
 _has_quorum_without() { # _has_quorum_without NODE
     local node total=0 remaining=0
     for node in $(nodes); do
+        if _is_ready "$node"; then
+            [[ $(in_container "$node" raftkv-probe live </dev/null 2>&1) != *'"votes":false'* ]] || continue
+            [[ $node == "$1" ]] || remaining=$((remaining + 1))
+        fi
         total=$((total + 1))
-        if [[ $node != "$1" ]] && _is_ready "$node"; then remaining=$((remaining + 1)); fi
     done
     ((2 * remaining > total))
 }

@@ -55,7 +55,11 @@ _set_node_image() { # _set_node_image IMAGE
 
 _set_node_count() { # _set_node_count COUNT
     _record MEMBERS "$(seq -f 'http://raftkv-%g:8080' 0 $(($1 - 1)) | paste -s -d , -)" || return
-    if (($1 == 3)); then docker compose rm --stop --force raftkv-3 raftkv-4; else start_nodes; fi
+    case $1 in
+        3) docker compose rm --stop --force raftkv-3 raftkv-4 ;;
+        4) docker compose rm --stop --force raftkv-4 && start_nodes ;;
+        *) start_nodes ;;
+    esac
 }
 
 _delete_volume() { # _delete_volume NODE

@@ -1,5 +1,6 @@
 package io.raftkv.main;
 
+import io.raftkv.api.cluster.VoterSwap;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.auth.Authenticator;
@@ -351,6 +352,12 @@ final class Agent {
                     eventsPreserved,
                     "members",
                     String.join(",", origin.members()) + ",");
+        }
+
+        @Override
+        public void voterSwapped(VoterSwap swap) {
+            metrics.raft().voterSwapped();
+            historyRecorder.recordEvent(HistoryEvent.VOTER_SWAPPED, "member", swap.voter(), "spare", swap.spare());
         }
 
         @Override

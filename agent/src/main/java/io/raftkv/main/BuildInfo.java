@@ -1,6 +1,7 @@
 package io.raftkv.main;
 
 import io.raftkv.api.access.TokenApi;
+import io.raftkv.api.cluster.PlacementRecords;
 import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.backup.BackupManifest;
 import io.raftkv.command.CommandCodec;
@@ -40,7 +41,9 @@ record BuildInfo(String version, String revision) {
             "protocol",
             AgentFormats.READABLE.oldest("protocol"),
             TokenApi.FORMAT,
-            AgentFormats.READABLE.oldest(TokenApi.FORMAT));
+            AgentFormats.READABLE.oldest(TokenApi.FORMAT),
+            PlacementRecords.FORMAT,
+            AgentFormats.READABLE.oldest(PlacementRecords.FORMAT));
 
     private static final String RESOURCE = "build.properties";
 
@@ -67,6 +70,7 @@ record BuildInfo(String version, String revision) {
     AgentBinaryInfo formats() {
         Map<String, Integer> writable = new HashMap<>(FORMATS);
         writable.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
+        writable.putAll(AgentFormats.WITH_SWAP);
         return new AgentBinaryInfo(version, revision, writable, OLDEST_READABLE_FORMATS, AgentFormats.WITH_HISTORY);
     }
 }

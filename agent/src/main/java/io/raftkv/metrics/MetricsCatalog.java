@@ -215,6 +215,10 @@ public enum MetricsCatalog {
     RAFT_VOTERS("raftkv_raft_voters", GAUGE, "Voters in the committed configuration."),
     RAFT_FAILURE_TOLERANCE(
             "raftkv_raft_failure_tolerance", GAUGE, "How many of the voters can fail without losing quorum."),
+    RAFT_VOTER_SWAPS(
+            "raftkv_raft_voter_swaps_total",
+            COUNTER,
+            "Failed voters that this node, as the leader, has swapped with a spare."),
     RAFT_FOLLOWER_LAG(
             "raftkv_raft_follower_lag_entries",
             GAUGE,

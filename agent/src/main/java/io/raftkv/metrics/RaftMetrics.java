@@ -18,6 +18,7 @@ public final class RaftMetrics {
     private final Deque<Long> recentLeaderChanges = new ArrayDeque<>();
 
     private final LongAdder electionsWon;
+    private final LongAdder voterSwaps;
     private final LongAdder pending = new LongAdder();
     private final LongAdder committed;
     private final LongAdder failed;
@@ -31,6 +32,7 @@ public final class RaftMetrics {
     RaftMetrics(Metrics metrics) {
         leaderChanges = metrics.counter(MetricsCatalog.RAFT_LEADER_CHANGES);
         electionsWon = metrics.counter(MetricsCatalog.RAFT_ELECTIONS, "won");
+        voterSwaps = metrics.counter(MetricsCatalog.RAFT_VOTER_SWAPS);
         committed = metrics.counter(MetricsCatalog.RAFT_PROPOSALS, "committed");
         failed = metrics.counter(MetricsCatalog.RAFT_PROPOSALS, "failed");
         for (ProposalFailure failure : ProposalFailure.values()) {
@@ -76,6 +78,10 @@ public final class RaftMetrics {
     /** Records that this node won an election. */
     public void elected() {
         electionsWon.increment();
+    }
+
+    public void voterSwapped() {
+        voterSwaps.increment();
     }
 
     public void proposed() {

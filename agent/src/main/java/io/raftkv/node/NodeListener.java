@@ -1,5 +1,6 @@
 package io.raftkv.node;
 
+import io.raftkv.api.cluster.VoterSwap;
 import io.raftkv.node.member.EpochOrigin;
 import io.raftkv.node.revision.HistoryLoss;
 import io.raftkv.raft.ProposerListener;
@@ -42,4 +43,7 @@ public interface NodeListener extends ProposerListener {
 
     /** Called on the leader when the revision history is erased outside routine compaction. */
     default void historyLost(HistoryLoss loss) {}
+
+    /** Called on the leader when it has finished swapping a failed voter with a spare. */
+    default void voterSwapped(VoterSwap swap) {}
 }

@@ -5,6 +5,7 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.cluster.PeerStorageStatus;
+import io.raftkv.api.cluster.Placement;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.auth.TokenLookup;
 import io.raftkv.config.AgentConfig;
@@ -25,6 +26,7 @@ import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.NotServingReason;
 import io.raftkv.node.cluster.OperationLeaseCache;
 import io.raftkv.node.cluster.OperationLeaseService;
+import io.raftkv.node.cluster.PlacementStore;
 import io.raftkv.node.cluster.RaftRecordService;
 import io.raftkv.node.cluster.RecordService;
 import io.raftkv.node.cluster.ServingGate;
@@ -56,6 +58,7 @@ import io.raftkv.node.member.JoinProcedure;
 import io.raftkv.node.member.LeadershipTransferProcedure;
 import io.raftkv.node.member.MembershipReconciler;
 import io.raftkv.node.member.MembershipService;
+import io.raftkv.node.member.PlacementTask;
 import io.raftkv.node.member.PromoteProcedure;
 import io.raftkv.node.member.RemoveProcedure;
 import io.raftkv.node.member.VoterDiskMonitor;
@@ -90,6 +93,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -112,6 +116,7 @@ public final class RunningNode implements AutoCloseable {
     private final PeerUrlSupplier peerUrls;
     private final OperationLeaseCache leaseRecord = new OperationLeaseCache();
     private final ClusterRecordCache recordCache = new ClusterRecordCache();
+    private final PlacementStore placementStore = new PlacementStore(recordCache, directory);
     private final RecordService records;
     private final RaftEventLog eventLog;
     private final MatchIndexCache matchIndexStore = new MatchIndexCache();
@@ -281,7 +286,10 @@ public final class RunningNode implements AutoCloseable {
                 parts.state(),
                 directory,
                 leaseRecord,
-                () -> access.forNewEpoch(carried.tokens()),
+                () -> Stream.concat(
+                                access.forNewEpoch(carried.tokens()).stream(),
+                                placementStore.forNewEpoch(self.nodeId()).stream())
+                        .toList(),
                 origin -> listener.epochOpening(origin, eventsPreserved),
                 timeout);
         JoinProcedure joining = new JoinProcedure(
@@ -296,6 +304,19 @@ public final class RunningNode implements AutoCloseable {
         MembershipReconciler reconciler =
                 new MembershipReconciler(self, directory, changes, epoch, promotion, removal, upToDate);
         leaderExecutor = new LeaderExecutor(onFatalError);
+        leases = new OperationLeaseService(
+                leaseRecord, changes, leaderExecutor, gate, System::nanoTime, System::currentTimeMillis);
+        PlacementTask placement = new PlacementTask(
+                self,
+                placementStore,
+                view,
+                changes,
+                transfer,
+                () -> upToDate.getAsBoolean() && epoch.isOpen(),
+                () -> leases.activeOperation().isPresent(),
+                listener::voterSwapped,
+                System::nanoTime);
+        leaderExecutor.addPeriodicTask(placement);
         leaderExecutor.addPeriodicTask(reconciler::reconcile);
         voterDiskMonitor = new VoterDiskMonitor(self, this::storage, engine, view, transfer, System::nanoTime);
         leaderExecutor.addPeriodicTask(voterDiskMonitor::check);
@@ -304,8 +325,6 @@ public final class RunningNode implements AutoCloseable {
                 new CompactionSupportTask(self.nodeId(), this::storage, view, changes, expiryState.revisions()));
         stalls = new StallMonitor(config.storage().dataDir(), engine, proposer::hasEntriesInFlight, view::isStalled);
         drainController = new DrainController(self, gate, transfer, leaderExecutor);
-        leases = new OperationLeaseService(
-                leaseRecord, changes, leaderExecutor, gate, System::nanoTime, System::currentTimeMillis);
         leaderExecutor.addPeriodicTask(leases::observeRenewal);
         records = new RaftRecordService(recordCache, changes, leaderExecutor, gate);
         tokens = new RaftTokenService(
@@ -419,7 +438,8 @@ public final class RunningNode implements AutoCloseable {
                 transfer,
                 helloHandler,
                 peerVerification,
-                leases);
+                leases,
+                placement);
         StatsCollector statsCollector = new StatsCollector(
                 self,
                 !config.raft().enabled(),
@@ -639,6 +659,10 @@ public final class RunningNode implements AutoCloseable {
         if (access.isUsed()) {
             raised.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
         }
+        placementStore
+                .read()
+                .flatMap(Placement::unfinishedSwap)
+                .ifPresent(swap -> raised.putAll(AgentFormats.WITH_SWAP));
         return raised;
     }
 

@@ -194,7 +194,8 @@ public final class SteppedNode {
         exchange = new HelloSender(contacts, urls, helloHandler::localHello, helloHandler::onResponse);
         HelloVerifier askingBack = new HelloVerifier(
                 self, true, directory, contacts, helloHandler::localHello, helloHandler::onResponse, clockNanos);
-        service = new MembershipService(null, gate, null, null, null, null, null, null, helloHandler, askingBack, null);
+        service = new MembershipService(
+                null, gate, null, null, null, null, null, null, helloHandler, askingBack, null, null);
         keyValues = new ReplicatedKvService(
                 engine,
                 writer,

@@ -2,6 +2,7 @@ package io.raftkv.node.bootstrap;
 
 import io.raftkv.api.SupportedFormats;
 import io.raftkv.api.access.TokenApi;
+import io.raftkv.api.cluster.PlacementRecords;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.FormatVersions;
 import io.raftkv.snapshot.SnapshotManifest;
@@ -25,7 +26,9 @@ public final class AgentFormats {
                     "protocol",
                     PROTOCOL_VERSION,
                     TokenApi.FORMAT,
-                    TokenApi.FORMAT_VERSION),
+                    TokenApi.FORMAT_VERSION,
+                    PlacementRecords.FORMAT,
+                    PlacementRecords.FORMAT_VERSION),
             Map.of("command", 1, "snapshot", 1, "protocol", 1));
 
     /** The versions that a cluster writes after its first TTL key or session. */
@@ -39,6 +42,10 @@ public final class AgentFormats {
     /** The versions that a cluster writes once the revision history is enabled. */
     public static final Map<String, Integer> WITH_HISTORY =
             Map.of("command", FormatVersions.HISTORY, "snapshot", FormatVersions.HISTORY);
+
+    /** The version that a cluster writes while it swaps a voter with a spare. */
+    public static final Map<String, Integer> WITH_SWAP =
+            Map.of(PlacementRecords.FORMAT, PlacementRecords.FORMAT_VERSION);
 
     private AgentFormats() {}
 }

@@ -10,6 +10,7 @@ import io.raftkv.command.KeyRange;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.StoredValue;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -28,6 +29,21 @@ public final class ClusterRecordCache implements SystemRecordCache {
         // The copy constructor would read the size first, which can change during the iteration.
         records.subMap(prefix, prefix + Character.MAX_VALUE).forEach(copy::put);
         return copy;
+    }
+
+    public Optional<ClusterRecord<JsonNode>> get(String name) {
+        return Optional.ofNullable(records.get(name));
+    }
+
+    /** Returns whether raftkvctl has recorded an operation of this epoch without its end ({@code docs/formats/operation.md}). */
+    public boolean hasUnfinishedOperation(NodeIdentity self) {
+        return list("operation/").values().stream()
+                .map(ClusterRecord::value)
+                .filter(operation -> operation.path("cluster").asText().equals(self.clusterId() + "/" + self.epoch()))
+                .anyMatch(operation -> operation
+                        .path("journal")
+                        .valueStream()
+                        .noneMatch(entry -> entry.path("type").asText().equals("ended")));
     }
 
     @Override

@@ -30,6 +30,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -65,6 +68,11 @@ public final class ClusterView {
     }
 
     public NodesResponse nodes() {
+        return nodes(Optional.empty());
+    }
+
+    /** @param swapped a member to list even if it is not in the configuration */
+    NodesResponse nodes(Optional<String> swapped) {
         EngineStatus status = engine.status();
         Map<PeerAddress, PeerProgress> progress = engine.progress();
         List<NodeView> nodes = new ArrayList<>();
@@ -73,7 +81,9 @@ public final class ClusterView {
         for (VersionedRecord<MemberRecord> member :
                 directory.contents().members().values()) {
             PeerAddress peer = PeerAddress.parse(member.value().address());
-            if (member.value().intent() == MemberIntent.PROMOTING && !contains(status, peer)) {
+            boolean changing = member.value().intent() == MemberIntent.PROMOTING
+                    || swapped.equals(Optional.of(member.value().nodeId()));
+            if (changing && !contains(status, peer)) {
                 nodes.add(view(peer, NONVOTER, status, progress));
             }
         }
@@ -222,6 +232,35 @@ public final class ClusterView {
         return progress != null
                 && progress.matchIndex() > 0
                 && status.lastLogIndex() - progress.matchIndex() > Quorum.LAG_MAX;
+    }
+
+    /** Returns the IDs of the members that do not respond to this leader, or whose disks are stalled. */
+    Set<String> failedMembers() {
+        Map<PeerAddress, PeerProgress> progress = engine.progress();
+        return members(peer -> !isAlive(peer, progress) || isStalled(peer));
+    }
+
+    /** Returns the IDs of the members that respond to this leader, serve clients and have disk space. */
+    Set<String> stableMembers() {
+        Set<String> failed = failedMembers();
+        return members(peer -> !failed.contains(idOf(peer)) && !isDrained(peer) && !isLowOnDisk(peer));
+    }
+
+    /** Returns the IDs of the stable members that have caught up with this leader. */
+    Set<String> readyMembers() {
+        Set<String> stable = stableMembers();
+        long lastIndex = engine.status().lastLogIndex();
+        Map<PeerAddress, PeerProgress> progress = engine.progress();
+        return members(peer ->
+                stable.contains(idOf(peer)) && PromoteProcedure.lag(progress.get(peer), lastIndex) <= Quorum.LAG_MAX);
+    }
+
+    private Set<String> members(Predicate<PeerAddress> filter) {
+        return directory.contents().members().values().stream()
+                .map(VersionedRecord::value)
+                .filter(member -> filter.test(PeerAddress.parse(member.address())))
+                .map(MemberRecord::nodeId)
+                .collect(Collectors.toSet());
     }
 
     /** Returns the voters and their last contact times for the leader's quorum check. */

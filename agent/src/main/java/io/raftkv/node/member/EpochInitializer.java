@@ -11,6 +11,7 @@ import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.OperationLeaseCache;
+import io.raftkv.node.cluster.PlacementStore;
 import io.raftkv.node.cluster.VersionedRecord;
 import io.raftkv.node.token.ReplicatedTokenStore;
 import io.raftkv.raft.RaftEngine;
@@ -40,19 +41,19 @@ public final class EpochInitializer {
     private final KeySpaceReader state;
     private final MemberRecordCache directory;
     private final OperationLeaseCache lease;
-    private final Supplier<List<Mutation>> tokenChanges;
+    private final Supplier<List<Mutation>> recordChanges;
     private final Consumer<EpochOrigin> originListener;
     private final Duration timeout;
     private boolean originReported;
 
-    /** @param tokenChanges see {@link ReplicatedTokenStore#forNewEpoch} */
+    /** @param recordChanges see {@link ReplicatedTokenStore#forNewEpoch} and {@link PlacementStore#forNewEpoch} */
     public EpochInitializer(
             NodeIdentity self,
             RaftEngine engine,
             KeySpaceReader state,
             MemberRecordCache directory,
             OperationLeaseCache lease,
-            Supplier<List<Mutation>> tokenChanges,
+            Supplier<List<Mutation>> recordChanges,
             Consumer<EpochOrigin> originListener,
             Duration timeout) {
         this.self = self;
@@ -60,7 +61,7 @@ public final class EpochInitializer {
         this.state = state;
         this.directory = directory;
         this.lease = lease;
-        this.tokenChanges = tokenChanges;
+        this.recordChanges = recordChanges;
         this.originListener = originListener;
         this.timeout = timeout;
     }
@@ -102,7 +103,7 @@ public final class EpochInitializer {
 
     /** Returns the commands in the epoch's first entry. */
     public List<Command> commands() {
-        List<Mutation> mutations = new ArrayList<>(tokenChanges.get());
+        List<Mutation> mutations = new ArrayList<>(recordChanges.get());
         directory.contents().members().keySet().forEach(id -> mutations.add(MemberRecordCache.delete(id)));
         directory.contents().tombstones().keySet().forEach(id -> mutations.add(MemberRecordCache.deleteTombstone(id)));
         mutations.add(MemberRecordCache.put(new MemberRecord(self.description(), MemberIntent.VOTER)));

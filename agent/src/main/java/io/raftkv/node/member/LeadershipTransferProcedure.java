@@ -63,7 +63,8 @@ public final class LeadershipTransferProcedure {
         gainedAtNanos = System.nanoTime();
     }
 
-    TransferResponse transfer(TransferRequest request) {
+    /** @param beforeStart runs once the target has been accepted */
+    TransferResponse transfer(TransferRequest request, Runnable beforeStart) {
         leaderTracker.notLeader().ifPresent(notLeader -> {
             throw notLeader;
         });
@@ -74,6 +75,7 @@ public final class LeadershipTransferProcedure {
             return new TransferResponse(view.idOf(target), before.term(), 0);
         }
         requireReachable(target);
+        beforeStart.run();
         log.info("leadership transfer started to={} term={}", view.idOf(target), before.term());
         begin(target);
         EngineStatus after = awaitCommit(target, before, start, timeout);

@@ -75,6 +75,10 @@ public final class MembershipReconciler {
         epoch.openIfNeeded();
         updateOwnRecord();
         queuedHellos.keySet().forEach(nodeId -> updateFromHello(queuedHellos.remove(nodeId)));
+        reconcileMembers();
+    }
+
+    void reconcileMembers() {
         ApiException failed = null;
         for (VersionedRecord<MemberRecord> record :
                 directory.contents().members().values()) {

@@ -40,6 +40,7 @@ public final class MembershipService implements ClusterService {
     private final HelloHandler helloHandler;
     private final HelloVerifier verifier;
     private final OperationLeaseService leases;
+    private final PlacementTask placement;
 
     public MembershipService(
             ClusterView view,
@@ -52,7 +53,8 @@ public final class MembershipService implements ClusterService {
             LeadershipTransferProcedure transfer,
             HelloHandler helloHandler,
             HelloVerifier verifier,
-            OperationLeaseService leases) {
+            OperationLeaseService leases,
+            PlacementTask placement) {
         this.view = view;
         this.gate = gate;
         this.leaderTracker = leaderTracker;
@@ -64,11 +66,12 @@ public final class MembershipService implements ClusterService {
         this.helloHandler = helloHandler;
         this.verifier = verifier;
         this.leases = leases;
+        this.placement = placement;
     }
 
     @Override
     public NodesResponse nodes() {
-        return view.nodes();
+        return placement.nodes();
     }
 
     @Override
@@ -96,7 +99,7 @@ public final class MembershipService implements ClusterService {
         return onLeader(
                 gate.faultRejection(),
                 isAutomatic(request) ? leases::awaitLeadership : () -> leases.require(lease),
-                () -> joinProcedure.join(request, fromMember));
+                () -> joinProcedure.join(placement.withRole(request), fromMember));
     }
 
     @Override
@@ -111,7 +114,7 @@ public final class MembershipService implements ClusterService {
 
     @Override
     public CompletableFuture<TransferResponse> transfer(TransferRequest request, OptionalLong lease) {
-        return onLeader(lease, () -> transfer.transfer(request));
+        return onLeader(lease, () -> transfer.transfer(request, placement::beforeManualTransfer));
     }
 
     @Override

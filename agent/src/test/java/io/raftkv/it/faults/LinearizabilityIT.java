@@ -4,6 +4,7 @@ import io.raftkv.campaign.Campaign;
 import io.raftkv.it.clients.VerifiedClients;
 import io.raftkv.it.cluster.TestCluster;
 import java.net.URI;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -33,5 +34,16 @@ class LinearizabilityIT {
                         Campaign.scaled(3_000, 11_000),
                         network -> new Nemesis(cluster, network, seed, 0).run(FAULTS),
                         () -> VerifiedClients.startOnAllApis(cluster.nodes(), ETCD_PORT, seed)));
+    }
+
+    @Test
+    @Tag("release-processes")
+    void shouldStayLinearizableIfTheLeaderIsKilledAtEachStepOfASwap() {
+        Campaign.of("swaps with a spare", 1, 10)
+                .forEachSeed(seed -> VerifiedClusterRun.run(cluster, 4, seed, 1_000, network -> {
+                    SwapInterrupter swaps = new SwapInterrupter(cluster, network, new Random(seed));
+                    swaps.addSpare();
+                    return swaps.run();
+                }));
     }
 }

@@ -97,8 +97,8 @@ public final class HelloFixture {
                 introductions::localHello,
                 introductions::onResponse,
                 clockNanos::get);
-        service =
-                new MembershipService(null, gate, null, null, null, null, null, null, introductions, askingBack, null);
+        service = new MembershipService(
+                null, gate, null, null, null, null, null, null, introductions, askingBack, null, null);
     }
 
     /** What outlives the process. */

@@ -172,7 +172,7 @@ final class LeadershipTransferProcedureTest {
 
     private String chosen() {
         return transfer(new ObedientEngine(), Duration.ofSeconds(5))
-                .transfer(new TransferRequest(null))
+                .transfer(new TransferRequest(null), () -> {})
                 .leader();
     }
 

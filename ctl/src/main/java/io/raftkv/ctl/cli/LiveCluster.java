@@ -4,6 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.NodeView;
 import io.raftkv.api.cluster.NodesResponse;
+import io.raftkv.api.cluster.Placement;
 import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.api.node.DrainResponse;
 import io.raftkv.api.node.RaftStats;
@@ -19,6 +20,7 @@ import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeProgress;
 import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.PlacementClient;
 import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -83,6 +85,11 @@ final class LiveCluster implements Cluster {
     @Override
     public void transferLeadership(String toNode) {
         membershipClient().transfer(Optional.of(toNode));
+        if (Optional.ofNullable(invocation.client().nodes().placement())
+                .map(Placement::leaderZone)
+                .isPresent()) {
+            new PlacementClient(invocation.client()).releaseLeader(); // a drain does not choose a permanent leader
+        }
     }
 
     @Override

@@ -39,4 +39,8 @@ public record JoinRequest(
             String clusterId) {
         this(nodeId, addr, http, auto, instanceId, bootId, version, nonvoter, clusterId, null, null);
     }
+
+    public JoinRequest asNonvoter() {
+        return new JoinRequest(nodeId, addr, http, auto, instanceId, bootId, version, true, clusterId, reads, etcd);
+    }
 }

@@ -38,6 +38,9 @@ public record HistoryEvent(long timeMillis, String code, Map<String, String> det
     public static final String MEMBER_SILENT = "MEMBER_SILENT";
     /** A {@code member} that this process found unresponsive is responding again. */
     public static final String MEMBER_BACK = "MEMBER_BACK";
+    /** This node is the leader, and has promoted a {@code spare} in place of a failed {@code member}. */
+    public static final String VOTER_SWAPPED = "VOTER_SWAPPED";
+
     /** A {@code member} was removed from the cluster. */
     public static final String MEMBER_REMOVED = "MEMBER_REMOVED";
     /**

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Waits until the given nodes are caught-up voters. New nodes join as nonvoters, so the cluster lacks its full fault
+ * Waits until the given nodes have caught up, and are voters or spares. New nodes join as nonvoters, so the cluster lacks its full fault
  * tolerance until then.
  */
 public record AwaitVotersStep(String name, Cluster cluster, List<String> ids) implements WaitStep {
@@ -20,7 +20,10 @@ public record AwaitVotersStep(String name, Cluster cluster, List<String> ids) im
     private Optional<UnmetCondition> unmetCondition(ClusterStatus status) {
         List<String> pending = ids.stream()
                 .filter(id -> !status.hasLeader()
-                        || status.node(id).filter(NodeStatus::isAble).isEmpty())
+                        || status.node(id)
+                                .filter(node ->
+                                        node.isAble() || (status.isSpare(id) && node.replicates() && node.isCaughtUp()))
+                                .isEmpty())
                 .toList();
         long maxLag = status.nodes().stream()
                 .mapToLong(node -> node.lag() == null ? 0 : node.lag())

@@ -4,6 +4,7 @@ import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_NETWORK;
 import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
 import static io.raftkv.ctl.base.remedy.ActionKind.JOIN;
 import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
+import static io.raftkv.ctl.base.remedy.ActionKind.PROMOTE;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPLACE;
 import static io.raftkv.ctl.base.remedy.ActionKind.STOP_SERVICE;
@@ -46,7 +47,8 @@ final class ClusterHealthEvaluator {
                 status.tolerates(),
                 status.nodes(),
                 clusterHealthEvaluator.findings,
-                status.drift());
+                status.drift(),
+                status.placement());
     }
 
     private ClusterVerdict verdict(boolean anyResponded) {
@@ -97,14 +99,24 @@ final class ClusterHealthEvaluator {
                             .map(node -> RejoinAdvice.of(node.id()))
                             .orElse(null));
         }
+        findings.addAll(SpareFindings.of(status));
         new Quorum(status.voters())
                 .evenCountWarning()
-                .ifPresent(warning -> warn(
-                        FindingCode.EVEN_VOTERS, null, warning, JOIN.on("ID").or("or: raftkvctl remove ID")));
+                .filter(warning -> status.placementOrDefault().unfinishedSwap().isEmpty())
+                .ifPresent(warning -> warn(FindingCode.EVEN_VOTERS, null, warning, oddVotersRemedy()));
         Map<String, List<String>> versions = nodesBy(NodeStatus::version);
         if (versions.size() > 1) {
             warn(FindingCode.MIXED_VERSIONS, null, "the nodes run " + formatGroups(versions), null);
         }
+    }
+
+    private Remedy oddVotersRemedy() {
+        return status.standby()
+                .map(NodeStatus::id)
+                .filter(status::isSpare)
+                .map(PROMOTE::on)
+                .orElse(JOIN.on("ID"))
+                .or("or: raftkvctl remove ID");
     }
 
     /** Groups the node IDs by the given value, skipping nodes that have none. */
@@ -240,8 +252,11 @@ final class ClusterHealthEvaluator {
         return reason.startsWith(id) ? reason.substring(id.length()).replaceFirst("^:? ", "") : reason;
     }
 
+    /** A spare's fault is only a warning, because the voters tolerate as many failures as before. */
     private void fail(FindingCode code, String node, String evidence, Remedy remedy) {
-        findings.add(new ClusterFinding(FindingSeverity.FAILURE, code, node, evidence, remedy));
+        boolean minor = node != null && status.isSpare(node) && code != FindingCode.STANDALONE_NODE;
+        findings.add(new ClusterFinding(
+                minor ? FindingSeverity.WARNING : FindingSeverity.FAILURE, code, node, evidence, remedy));
     }
 
     private void warn(FindingCode code, String node, String evidence, Remedy remedy) {

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
+import io.raftkv.api.cluster.Placement;
 import io.raftkv.ctl.base.output.CtlException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -20,6 +22,7 @@ import java.util.stream.Stream;
  * @param tolerates how many more {@link NodeStatus#isAble working} voters can fail before writes stop; negative if too
  *     many have already failed
  * @param nodes the members, and any other nodes in the context that the cluster has not removed
+ * @param placement {@code null} if the cluster has no spares, zones or related settings
  */
 public record ClusterStatus(
         String name,
@@ -32,7 +35,8 @@ public record ClusterStatus(
         int tolerates,
         List<NodeStatus> nodes,
         List<ClusterFinding> findings,
-        @JsonIgnore ContextDrift drift) {
+        @JsonIgnore ContextDrift drift,
+        Placement placement) {
     public ClusterStatus {
         nodes = List.copyOf(nodes);
         findings = List.copyOf(findings);
@@ -50,7 +54,19 @@ public record ClusterStatus(
             int tolerates,
             List<NodeStatus> nodes,
             List<ClusterFinding> findings) {
-        this(name, clusterId, epoch, verdict, leader, term, voters, tolerates, nodes, findings, ContextDrift.NONE);
+        this(
+                name,
+                clusterId,
+                epoch,
+                verdict,
+                leader,
+                term,
+                voters,
+                tolerates,
+                nodes,
+                findings,
+                ContextDrift.NONE,
+                null);
     }
 
     /** Returns a node's disk reserve. A node that does not report it is assumed to have the leader's. */
@@ -62,7 +78,15 @@ public record ClusterStatus(
 
     public ClusterStatus withFindings(List<ClusterFinding> others) {
         return new ClusterStatus(
-                name, clusterId, epoch, verdict, leader, term, voters, tolerates, nodes, others, drift);
+                name, clusterId, epoch, verdict, leader, term, voters, tolerates, nodes, others, drift, placement);
+    }
+
+    public Placement placementOrDefault() {
+        return placement == null ? Placement.NONE : placement;
+    }
+
+    public boolean isSpare(String id) {
+        return placementOrDefault().spares().contains(id);
     }
 
     /** Returns a node by ID. Includes removed nodes, because an operator may still stop or inspect them. */
@@ -75,6 +99,10 @@ public record ClusterStatus(
     /** Returns the members, excluding agents that respond but are not listed by the cluster. */
     public List<NodeStatus> members() {
         return nodes.stream().filter(NodeStatus::isMember).toList();
+    }
+
+    public List<String> voterIds() {
+        return nodes.stream().filter(NodeStatus::isVoter).map(NodeStatus::id).toList();
     }
 
     public Optional<NodeStatus> member(String id) {
@@ -143,11 +171,11 @@ public record ClusterStatus(
         }
     }
 
-    /** Returns a caught-up nonvoter that could replace a voter. */
+    /** Returns a caught-up nonvoter that could replace a voter, preferably a spare. */
     public Optional<NodeStatus> standby() {
         return members().stream()
                 .filter(node -> !node.isVoter() && node.state().equals("up") && node.replicates() && node.isCaughtUp())
-                .findFirst();
+                .min(Comparator.comparing(node -> !isSpare(node.id())));
     }
 
     /** Returns whether the cluster continues without all queried nodes, so that its state is unknown. */
@@ -169,7 +197,8 @@ public record ClusterStatus(
      */
     @JsonIgnore
     public boolean isSettled() {
-        return nodes.stream().noneMatch(NodeStatus::isChanging);
+        return nodes.stream().noneMatch(NodeStatus::isChanging)
+                && placementOrDefault().unfinishedSwap().isEmpty();
     }
 
     /**

@@ -76,7 +76,11 @@ final class ClusterStatusAssembler {
                 faultTolerance(new Quorum(voters), leader, counted),
                 nodes,
                 List.of(),
-                drift);
+                drift,
+                authoritativeProbe
+                        .flatMap(NodeProbeResult::nodes)
+                        .map(NodesResponse::placement)
+                        .orElse(null));
         return ClusterHealthEvaluator.of(undiagnosed, authoritativeProbe.isPresent());
     }
 

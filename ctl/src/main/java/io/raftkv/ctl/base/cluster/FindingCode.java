@@ -79,8 +79,11 @@ public enum FindingCode {
     SESSION_WITHOUT_TTL(Rank.OTHER, "consul"),
     SETTINGS_DIFFER(Rank.OTHER, "config-apply"),
     SNAPSHOT_DAMAGED(Rank.OTHER, "SnapshotDamaged"),
+    SWAP_UNFINISHED(Rank.OTHER, "spares"),
+    SWAP_WAITING(Rank.OTHER, "spares"),
     TOKEN(Rank.OTHER, "tokens"),
     TOKEN_EXPIRY(Rank.OTHER, "TokenExpiresSoon"),
+    VOTER_SWAPPED(Rank.OTHER, "spares"),
     WRITES_FAIL(Rank.OTHER, "ProposalsFailing"),
     WRITE_LATENCY(Rank.OTHER, "HighWriteLatency");
 

@@ -4,6 +4,7 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.api.cluster.ClusterRecord;
+import io.raftkv.api.cluster.PlacementRecords;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.RecordClient;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Reads and writes the cluster's {@link HostRecord}s, which are named {@code host/<node>}. */
 public record HostRecordClient(AgentClient client) {
@@ -60,6 +62,8 @@ public record HostRecordClient(AgentClient client) {
         removals().entrySet().stream()
                 .sorted(Comparator.comparingLong(entry -> -entry.getValue().updatedMs()))
                 .skip(REMOVALS_MAX)
-                .forEach(entry -> new RecordClient(client).delete(PREFIX + entry.getKey()));
+                .flatMap(entry -> Stream.of(PlacementRecords.ZONE, PlacementRecords.SPARE, PREFIX)
+                        .map(prefix -> prefix + entry.getKey()))
+                .forEach(new RecordClient(client)::delete);
     }
 }

@@ -25,7 +25,7 @@ public record SourceNode(NodeStatus node, String why) {
     public static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(10);
 
     /**
-     * Chooses the caught-up follower with the highest applied index, to keep load off the leader. Falls back to the
+     * Chooses a caught-up spare, or else the follower with the highest applied index, to keep load off the leader. Falls back to the
      * leader.
      *
      * @throws CtlException with {@link ExitCode#NO_LEADER} if nodes respond but there is no leader, so it is unknown
@@ -98,6 +98,7 @@ public record SourceNode(NodeStatus node, String why) {
                 .filter(node -> !node.id().equals(status.leader()))
                 .filter(node -> node.isCaughtUp() && !node.reports(HealthProblem.DISK_STALLED))
                 .max(Comparator.comparing((NodeStatus node) -> !node.isBelowDiskReserve())
+                        .thenComparing(node -> status.isSpare(node.id()))
                         .thenComparingLong(NodeStatus::appliedIndex));
         if (follower.isPresent()) {
             return Optional.of(new SourceNode(

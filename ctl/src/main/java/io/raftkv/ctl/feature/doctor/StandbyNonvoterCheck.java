@@ -9,7 +9,7 @@ import io.raftkv.ctl.base.cluster.FindingCode;
 import java.util.List;
 import java.util.Optional;
 
-/** Reports a caught-up nonvoter that could replace a failed voter. */
+/** Reports a caught-up nonvoter that could replace a failed voter, unless the leader will promote a spare. */
 final class StandbyNonvoterCheck {
     private StandbyNonvoterCheck() {}
 
@@ -21,7 +21,9 @@ final class StandbyNonvoterCheck {
         return status.members().stream()
                 .filter(node -> node.isVoter() && !node.isAnsweringVoter())
                 .findFirst()
-                .flatMap(failed -> status.standby().map(nonvoter -> finding(failed.id(), nonvoter.id())));
+                .flatMap(failed -> status.standby()
+                        .filter(nonvoter -> !status.isSpare(nonvoter.id()))
+                        .map(nonvoter -> finding(failed.id(), nonvoter.id())));
     }
 
     /** The removal comes first, because an additional voter would raise the quorum while the failed voter still counts. */

@@ -6,9 +6,10 @@ import picocli.CommandLine.Command;
 /** Groups the {@code raftkvctl cluster} subcommands. */
 @Command(
         name = "cluster",
-        description = "Create or destroy a cluster, or list its members.",
+        description = "Create or destroy a cluster, list its members, or set its zones and spares.",
         subcommands = {
             ClusterNodesCommand.class,
+            ClusterPlacementCommand.class,
             ClusterCreateCommand.class,
             ClusterInitCommand.class,
             ClusterDestroyCommand.class

@@ -61,6 +61,12 @@ public class JoinCommand extends CtlCommand {
     @Option(names = "--nonvoter", description = "Keep the node as a nonvoter after it has caught up.")
     private boolean nonvoter;
 
+    @Option(names = "--spare", description = "Keep the node as a nonvoter until a voter fails, and then promote it.")
+    private boolean spare;
+
+    @Option(names = "--zone", paramLabel = "ZONE", description = "The node's failure zone, such as its rack or site.")
+    private String zone;
+
     @Option(names = "--no-wait", description = "Do not wait for the node to catch up.")
     private boolean noWait;
 
@@ -84,6 +90,10 @@ public class JoinCommand extends CtlCommand {
 
     private ExitCode join(Invocation invocation, String address) throws IOException {
         ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
+        spare |= !nonvoter
+                && status.member(id).filter(NodeStatus::isVoter).isEmpty()
+                && new MemberChangePlanner(invocation, status).returnsAsSpare(id);
+        nonvoter |= spare;
         if (install) {
             return install(invocation, status, address);
         }
@@ -92,6 +102,7 @@ public class JoinCommand extends CtlCommand {
         if (!new ConfirmationPrompt(invocation, change).confirm(plan(invocation, status, address))) {
             return ExitCode.OK;
         }
+        placement(address).save(invocation.client());
         JoinRequest request =
                 new JoinRequest(id, address, url, null, null, null, null, nonvoter ? Boolean.TRUE : null, null);
         JoinResponse response = invocation.changeMembers("join " + id, leader -> leader.join(request));
@@ -111,7 +122,12 @@ public class JoinCommand extends CtlCommand {
         return ExitCode.OK;
     }
 
+    private NewMemberPlacement placement(String address) {
+        return new NewMemberPlacement(id, address, nonvoter, spare, zone);
+    }
+
     private void validateOptions() {
+        ZoneName.requireValid(zone);
         if (!install && machine.isGiven()) {
             throw new CtlException(ExitCode.USAGE, "--package and --ssh require --install", "add --install");
         }
@@ -132,6 +148,7 @@ public class JoinCommand extends CtlCommand {
                 .planJoin(
                         machine.entry(id, address, http), address, nonvoter, machine.agentPackage(), Optional.empty());
         List<String> remarks = new ArrayList<>();
+        placement(address).zoneWarning(status, Optional.empty()).ifPresent(remarks::add);
         if (status.member(id).filter(NodeStatus::isVoter).isEmpty()) {
             remarks.add(describeResultingVoters(status));
         }
@@ -140,10 +157,14 @@ public class JoinCommand extends CtlCommand {
         }
         MemberChangeParameters requested =
                 new MemberChangeParameters(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);
-        return new MemberChangeOperation(invocation).execute(requested, change);
+        return new MemberChangeOperation(invocation)
+                .execute(requested, change, () -> placement(address).save(invocation.client()));
     }
 
     private String describeResultingVoters(ClusterStatus status) {
+        if (spare) {
+            return "the node stays a nonvoter until a voter fails, and then takes its place";
+        }
         return nonvoter
                 ? "the node stays a nonvoter: the cluster tolerates as many failures as before"
                 : MemberChangePlanner.describeQuorumChange(status, 1);
@@ -153,6 +174,7 @@ public class JoinCommand extends CtlCommand {
         List<String> steps =
                 new ArrayList<>(List.of("add " + id + " (" + address + ") as a nonvoter", "wait for it to catch up"));
         List<String> consequences = new ArrayList<>();
+        placement(address).zoneWarning(status, Optional.empty()).ifPresent(consequences::add);
         Optional<NodeStatus> existingVoter = status.node(id).filter(NodeStatus::isVoter);
         if (nonvoter) {
             consequences.add(describeResultingVoters(status));

@@ -78,6 +78,11 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
 
     /** Shows the plan, asks for confirmation, and runs the operation. */
     ExitCode execute(MemberChangeParameters change, ChangeOptions options) throws IOException {
+        return execute(change, options, () -> {});
+    }
+
+    /** @param onConfirmed runs before the first step */
+    ExitCode execute(MemberChangeParameters change, ChangeOptions options, Runnable onConfirmed) throws IOException {
         OperationRunner operationRunner = new OperationRunner(invocation);
         String id = operationRunner.store().newId();
         Procedure procedure = procedure(change, id);
@@ -90,6 +95,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
             }
         }
         if (confirmed) {
+            onConfirmed.run();
             prepare(change);
             invocation.print(report(operationRunner.execute(this, procedure, id)));
         }
@@ -120,8 +126,9 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
     void prepare(MemberChangeParameters change) {}
 
     /** @return {@link ExitCode#PARTIAL} if a host that should be wiped was skipped */
-    ExitCode executeAndWipe(MemberChangeParameters change, ChangeOptions options) throws IOException {
-        ExitCode code = execute(change, options);
+    ExitCode executeAndWipe(MemberChangeParameters change, ChangeOptions options, Runnable onConfirmed)
+            throws IOException {
+        ExitCode code = execute(change, options, onConfirmed);
         boolean left = change.departures().stream().anyMatch(leavingNode -> leavingNode.place() == null);
         return left && !options.dryRun() ? ExitCode.PARTIAL : code;
     }

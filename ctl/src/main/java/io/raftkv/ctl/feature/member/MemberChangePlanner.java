@@ -13,7 +13,9 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.PlacementClient;
 import io.raftkv.ctl.base.cluster.RemovedHost;
+import io.raftkv.ctl.base.cluster.ZoneTolerance;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentBinaryReport;
@@ -347,6 +349,7 @@ final class MemberChangePlanner {
         String asVoter = MemberChangeSteps.catchUpStepName(member.id(), false);
         String asNonvoter = MemberChangeSteps.catchUpStepName(member.id(), true);
         return member.replicates()
+                || status.isSpare(member.id())
                 || new OperationCatalog(invocation)
                         .list().stream()
                                 .flatMap(known -> known.operation().steps().stream())
@@ -355,6 +358,21 @@ final class MemberChangePlanner {
                                 .findFirst()
                                 .filter(step -> step.name().equals(asVoter) && step.progress() != StepPhase.DONE)
                                 .isEmpty();
+    }
+
+    /** Returns whether the cluster has recorded the node as a spare, which it still does after a removal. */
+    boolean returnsAsSpare(String id) {
+        return status.placement() != null && new PlacementClient(invocation.client()).isMarkedAsSpare(id);
+    }
+
+    /** Warns if the cluster would no longer survive the loss of a zone once the member has gained or lost its vote. */
+    static Optional<String> zoneWarning(ClusterStatus status, String id, boolean votes) {
+        List<String> voters = new ArrayList<>(status.voterIds());
+        voters.remove(id);
+        if (votes) {
+            voters.add(id);
+        }
+        return ZoneTolerance.warning(status, voters, status.placementOrDefault().zones());
     }
 
     /** Returns the URLs through which a node joins, with the working members first. */

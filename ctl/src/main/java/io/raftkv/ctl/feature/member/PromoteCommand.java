@@ -11,6 +11,7 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -33,7 +34,10 @@ public final class PromoteCommand extends CtlCommand {
         Plan plan = new Plan(
                 "Promote " + id + " in " + invocation.context().name(),
                 List.of("make " + id + " a voter, if it is at most 100 entries behind"),
-                List.of(MemberChangePlanner.describeQuorumChange(status, 1)));
+                Stream.concat(
+                                MemberChangePlanner.zoneWarning(status, id, true).stream(),
+                                Stream.of(MemberChangePlanner.describeQuorumChange(status, 1)))
+                        .toList());
         if (!new ConfirmationPrompt(invocation, change).confirm(plan)) {
             return ExitCode.OK;
         }

@@ -53,7 +53,7 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
                 UUID.randomUUID().toString(),
                 aside,
                 ran,
-                member.filter(members::staysNonvoter).isPresent(),
+                member.map(members::staysNonvoter).orElseGet(() -> members.returnsAsSpare(id)),
                 true,
                 bytes,
                 null,
@@ -124,7 +124,7 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
                     "raftkvctl remove " + id + "; then: raftkvctl replace " + id);
         }
         String address = NewHostOptions.raftAddress(Endpoint.parse(entry.http()).host());
-        return members.planJoin(entry, address, false, Optional.empty(), Optional.empty());
+        return members.planJoin(entry, address, members.returnsAsSpare(id), Optional.empty(), Optional.empty());
     }
 
     /** Checks, before the irreversible removal, that the node will start, find the cluster and have space for its data. */

@@ -114,13 +114,14 @@ public class RemoveCommand extends CtlCommand {
         List<String> remarks = new ArrayList<>();
         status.node(id).filter(NodeStatus::isVoter).ifPresent(node -> {
             MemberChangePlanner.requireQuorum(status, node);
+            MemberChangePlanner.zoneWarning(status, id, false).ifPresent(remarks::add);
             remarks.add(MemberChangePlanner.describeQuorumChange(status, -1));
         });
         LeavingNode leavingNode =
                 new MemberChangePlanner(invocation, status).planRemoval(id, true, deleteData, remarks);
         MemberChangeParameters requested =
                 new MemberChangeParameters(status.name(), status.clusterId(), List.of(), List.of(leavingNode), remarks);
-        return new MemberChangeOperation(invocation).executeAndWipe(requested, change);
+        return new MemberChangeOperation(invocation).executeAndWipe(requested, change, () -> {});
     }
 
     private Plan plan(Invocation invocation, ClusterStatus status, NodeStatus node) {
@@ -132,6 +133,7 @@ public class RemoveCommand extends CtlCommand {
         steps.add("remove " + id + " (" + node.role() + ", " + node.state() + ") from the Raft configuration");
         steps.add("record the removal so that the node does not rejoin automatically");
         if (node.isVoter()) {
+            MemberChangePlanner.zoneWarning(status, id, false).ifPresent(consequences::add);
             consequences.add(MemberChangePlanner.describeQuorumChange(status, -1));
         }
         consequences.add("the node's process and data are left in place");

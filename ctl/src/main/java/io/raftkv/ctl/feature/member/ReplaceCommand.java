@@ -65,6 +65,12 @@ public final class ReplaceCommand extends CtlCommand {
     private NewHostOptions machine;
 
     @Option(
+            names = "--zone",
+            paramLabel = "ZONE",
+            description = "The new node's failure zone, such as its rack or site.")
+    private String zone;
+
+    @Option(
             names = "--wipe",
             description = "Also stop and disable the old node's service, and set its data aside on its host.")
     private boolean wipe;
@@ -85,14 +91,19 @@ public final class ReplaceCommand extends CtlCommand {
         }
         MemberChangePlanner planner = new MemberChangePlanner(invocation, status);
         List<String> remarks = new ArrayList<>();
-        MemberChangeParameters requested = newId == null
-                ? planRebuild(invocation, status, planner, remarks)
-                : planReplacement(status, planner, remarks);
-
-        return wipe ? kind.executeAndWipe(requested, change) : kind.execute(requested, change);
+        if (newId == null) {
+            return kind.execute(planRebuild(invocation, status, planner, remarks), change);
+        }
+        boolean nonvoter = planner.staysNonvoter(MemberChangePlanner.member(status, id));
+        NewMemberPlacement placement =
+                new NewMemberPlacement(newId, NewHostOptions.raftAddress(host), nonvoter, status.isSpare(id), zone);
+        MemberChangeParameters requested = planReplacement(status, planner, placement, remarks);
+        Runnable save = () -> placement.save(invocation.client());
+        return wipe ? kind.executeAndWipe(requested, change, save) : kind.execute(requested, change, save);
     }
 
     private void validateOptions() {
+        ZoneName.requireValid(zone);
         if (newId != null && host == null) {
             throw new CtlException(
                     ExitCode.USAGE,
@@ -100,10 +111,10 @@ public final class ReplaceCommand extends CtlCommand {
                     "raftkvctl replace " + id + " " + newId + " HOST, or raftkvctl replace " + id
                             + " to rebuild the node on the same host");
         }
-        if (newId == null && (machine.isGiven() || http != null || wipe)) {
+        if (newId == null && (machine.isGiven() || http != null || wipe || zone != null)) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "--http, --package, --ssh and --wipe require a new host",
+                    "--http, --package, --ssh, --wipe and --zone require a new host",
                     "raftkvctl replace " + id + " NEW_ID HOST");
         }
         if (id.equals(newId)) {
@@ -153,20 +164,24 @@ public final class ReplaceCommand extends CtlCommand {
         NodeEntry entry = removed.entry(context);
         String address = NewHostOptions.raftAddress(Objects.requireNonNullElse(
                 removed.record().address(), Endpoint.parse(entry.http()).host()));
-        JoiningNode joiningNode = planner.planJoin(entry, address, false, Optional.empty(), Optional.empty());
+        JoiningNode joiningNode =
+                planner.planJoin(entry, address, planner.returnsAsSpare(id), Optional.empty(), Optional.empty());
         remarks.add(id + " is a former member; the cluster recorded its host as "
                 + entry.ssh().orElseThrow());
-        remarks.add(MemberChangePlanner.describeQuorumChange(status, 1));
+        remarks.add(
+                joiningNode.nonvoter()
+                        ? id + " returns as a spare"
+                        : MemberChangePlanner.describeQuorumChange(status, 1));
         return new MemberChangeParameters(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);
     }
 
     private MemberChangeParameters planReplacement(
-            ClusterStatus status, MemberChangePlanner planner, List<String> remarks) throws IOException {
-        NodeStatus old = MemberChangePlanner.member(status, id);
-        boolean nonvoter = planner.staysNonvoter(old);
-        String address = NewHostOptions.raftAddress(host);
-        NodeEntry entry = machine.entry(newId, address, http);
-        JoiningNode joiningNode = planner.planJoin(entry, address, nonvoter, machine.agentPackage(), Optional.of(id));
+            ClusterStatus status, MemberChangePlanner planner, NewMemberPlacement placement, List<String> remarks)
+            throws IOException {
+        NodeEntry entry = machine.entry(newId, placement.address(), http);
+        JoiningNode joiningNode = planner.planJoin(
+                entry, placement.address(), placement.nonvoter(), machine.agentPackage(), Optional.of(id));
+        placement.zoneWarning(status, Optional.of(id)).ifPresent(remarks::add);
         remarks.add(newId + " joins before " + id
                 + " leaves, so the cluster never tolerates fewer failures than it does now");
         LeavingNode leavingNode = planner.planRemoval(id, wipe, false, remarks);

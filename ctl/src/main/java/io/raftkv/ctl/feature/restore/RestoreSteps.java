@@ -147,7 +147,7 @@ record RestoreSteps(
     static Step awaitVotersStep(Cluster cluster, List<String> ids) {
         return new AwaitVotersStep(
                         "wait until all " + ids.size() + " nodes have a vote and have caught up", cluster, ids)
-                .describedAs("wait until all " + ids.size() + " nodes are voters and have caught up");
+                .describedAs("wait until all " + ids.size() + " nodes have their roles and have caught up");
     }
 
     /**

@@ -5,6 +5,7 @@ import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.ZoneTolerance;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
@@ -19,6 +20,8 @@ import io.raftkv.ctl.service.diagnosis.FindingPrinter;
 import io.raftkv.ctl.service.diagnosis.FindingRole;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Formats a cluster's status for output. */
 final class StatusFormatter {
@@ -27,7 +30,10 @@ final class StatusFormatter {
     private StatusFormatter() {}
 
     private record StatusView(
-            @JsonUnwrapped ClusterStatus status, List<ClusterFinding> reminders, List<ClusterNote> notes) {}
+            @JsonUnwrapped ClusterStatus status,
+            List<ClusterFinding> reminders,
+            List<ClusterNote> notes,
+            ZoneTolerance zoneTolerance) {}
 
     /** Returns the status screen: a headline, one row per node, and any problems. */
     static CommandReport status(
@@ -36,8 +42,10 @@ final class StatusFormatter {
             List<DiagnosedFinding> diagnosis,
             List<ClusterFinding> reminders,
             List<ClusterNote> notes) {
+        Optional<ZoneTolerance> zones = ZoneTolerance.current(status);
         CommandReport report = CommandReport.of(
-                        "ClusterStatus", new StatusView(diagnosed(status, diagnosis), reminders, notes))
+                        "ClusterStatus",
+                        new StatusView(diagnosed(status, diagnosis), reminders, notes, zones.orElse(null)))
                 .wrappedLine(
                         "CLUSTER ".length(),
                         Cell.of("CLUSTER ", TextStyle.STRONG),
@@ -47,8 +55,10 @@ final class StatusFormatter {
                         Cell.of(status.verdict(), style(status.verdict())),
                         "  voters " + (status.voters() == 0 ? "unknown" : status.voters()),
                         "  " + tolerance(status),
-                        status.term() == null ? "" : "  term " + status.term())
-                .table(nodes(status));
+                        status.term() == null ? "" : "  term " + status.term());
+        zones.ifPresent(each -> report.wrappedLine(
+                "CLUSTER ".length(), Cell.of("ZONES   ", TextStyle.STRONG), "the cluster " + each.describe()));
+        report.table(nodes(status));
         addFindings(context, report, diagnosis, reminders);
         notes.forEach(note -> note.addTo(report));
         status.nodes().forEach(node -> report.name(node.id()));
@@ -109,6 +119,7 @@ final class StatusFormatter {
     }
 
     private static Table nodes(ClusterStatus status) {
+        Map<String, String> zones = status.placementOrDefault().zones();
         Table table = Table.of(
                 Column.left("NODE"),
                 Column.left("ROLE"),
@@ -124,12 +135,13 @@ final class StatusFormatter {
                 Column.right("SNAPSHOT").wide(),
                 Column.left("SUFFRAGE").wide(),
                 Column.left("RAFT").wide(),
-                Column.left("HTTP").wide());
+                Column.left("HTTP").wide(),
+                zones.isEmpty() ? Column.left("ZONE").wide() : Column.left("ZONE"));
         for (NodeStatus node : status.nodes()) {
             boolean isLeader = node.id().equals(status.leader());
             table.row(
                     Cell.of(node.id(), isLeader ? TextStyle.STRONG : TextStyle.PLAIN),
-                    node.role(),
+                    status.isSpare(node.id()) ? "spare" : node.role(),
                     Cell.of(node.state(), style(node.state())),
                     node.version(),
                     node.appliedIndex(),
@@ -144,7 +156,8 @@ final class StatusFormatter {
                     node.snapshotIndex(),
                     node.suffrage(),
                     node.address(),
-                    node.http());
+                    node.http(),
+                    zones.get(node.id()));
         }
         return table.withOptionalColumns("WAL", "APPLIED", "UPTIME", "VERSION", "DISK", "LAG");
     }

@@ -112,6 +112,8 @@ record NodeEventFormatter(NodeEvent event) {
             case HistoryEvent.DATA_DIFFERS -> "detected replica divergence";
             case HistoryEvent.FENCED -> "was fenced";
             case HistoryEvent.MEMBER_REMOVED -> "recorded the removal of " + event.member();
+            case HistoryEvent.VOTER_SWAPPED ->
+                "promoted the spare " + event.detail("spare").orElse("?") + " in place of " + event.member();
             case HistoryEvent.NO_LEADER -> "had no leader";
             case HistoryEvent.LEADER_FOUND -> "had a leader again";
             case HistoryEvent.FSYNC_SLOW -> "had a slow disk";
@@ -136,6 +138,7 @@ record NodeEventFormatter(NodeEvent event) {
                     HistoryEvent.MEMBER_BACK,
                     HistoryEvent.FILES_GONE,
                     HistoryEvent.MEMBER_REMOVED,
+                    HistoryEvent.VOTER_SWAPPED,
                     HistoryEvent.DATA_DIFFERS -> "";
             case HistoryEvent.NO_LEADER ->
                 event.detail("silent")

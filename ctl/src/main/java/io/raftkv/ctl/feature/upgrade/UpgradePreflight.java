@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.upgrade;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.TokenApi;
+import io.raftkv.api.cluster.PlacementRecords;
 import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.ctl.base.cluster.AgentVersions;
@@ -244,11 +245,14 @@ final class UpgradePreflight {
                         ExitCode.REFUSED,
                         node + " writes version " + written + " of the format '" + format + "', which raftkv-agent "
                                 + next.version() + " cannot read",
-                        format.equals(TokenApi.FORMAT)
-                                ? "that version does not support tokens: run raftkvctl token list, then"
-                                        + " token revoke for each token (runbook page access)"
-                                : "use an intermediate version, or restore a backup with the target"
-                                        + " version (runbook page restore)");
+                        switch (format) {
+                            case TokenApi.FORMAT ->
+                                "that version does not support tokens: run raftkvctl token list, then token revoke for each token (runbook page access)";
+                            case PlacementRecords.FORMAT ->
+                                "that version cannot finish the current swap of a voter; first: raftkvctl wait --for=healthy";
+                            default ->
+                                "use an intermediate version, or restore a backup with the target version (runbook page restore)";
+                        });
             }
             int writes = next.formats().get(format);
             if (writes > written) {

@@ -56,7 +56,9 @@ final class CauseRules {
 
     /** Returns whether the fault has to be repaired before an operation can continue. */
     static boolean blocksOperations(ClusterFinding finding) {
-        return finding.isFailure() && finding.kind().rank() != FindingCode.Rank.OTHER;
+        // A spare that is down is only a warning.
+        return (finding.isFailure() || finding.kind() == NODE_DOWN)
+                && finding.kind().rank() != FindingCode.Rank.OTHER;
     }
 
     static boolean isEffectOf(UnfinishedOperation operation, ClusterFinding finding) {

@@ -114,10 +114,11 @@ record NodeDownAdvice(Situation situation, DataLoss loss) {
         }
         Remedy remove = REMOVE.on(node.id());
         // With an even number of voters, the node's replacement has usually joined already.
-        if (!node.isVoter() || status.voters() % 2 == 0) {
+        if (node.isVoter() ? status.voters() % 2 == 0 : !status.isSpare(node.id())) {
             return remove;
         }
         return status.standby()
+                .filter(any -> node.isVoter())
                 .map(nonvoter -> remove.then(PROMOTE.on(nonvoter.id())))
                 .orElse(
                         situation.access(status.leader()) == HostAccess.NOT_CONFIGURED

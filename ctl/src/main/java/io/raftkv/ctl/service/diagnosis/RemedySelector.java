@@ -57,7 +57,9 @@ record RemedySelector(Situation situation, DataLoss loss) {
         if (finding.kind() == FindingCode.NO_LEADER) {
             return loss.recovery(situation, List.of()).orElse(finding.advice());
         }
-        if (finding.kind() == FindingCode.EVEN_VOTERS && situation.hosts().isEmpty()) {
+        if (finding.kind() == FindingCode.EVEN_VOTERS
+                && finding.advice().first().kind() == JOIN
+                && situation.hosts().isEmpty()) {
             return JOIN.run("raftkvctl join ID HOST")
                     .labeled(
                             "start a new or removed node with an empty data directory (see \"Replace a volume\" in the containers runbook), and run")

@@ -13,6 +13,7 @@ import io.raftkv.ctl.feature.doctor.ModelObserver.Access;
 import io.raftkv.ctl.feature.doctor.ModelObserver.Unknown;
 import io.raftkv.ctl.feature.doctor.ModelOperator.WrongAdvice;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,6 +36,9 @@ final class AdviceModelTest {
     /** The conditions that can be added to a node whose data a rebuild has set aside. */
     private static final Set<Condition> DURING_REBUILD =
             Set.of(Condition.HEALTHY, Condition.POWERED_OFF, Condition.LOST, Condition.DISK_FULL);
+
+    /** The conditions of the fourth node, unless {@code -Ptorture} selects all. */
+    private static final Set<Condition> SPARE_CONDITIONS = EnumSet.of(Condition.HEALTHY, Condition.LOST);
 
     /** The states from which the advice is known to be right. */
     private final Set<String> proven = new HashSet<>();
@@ -74,6 +78,21 @@ final class AdviceModelTest {
         }
 
         assertProven("unknown " + unknown);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SSH,NONE", "SSH,SWAP", "CONTAINERS,SWAP"})
+    void shouldLeadToAHealthyClusterWithASpare(Access access, Work work) {
+        // During a swap, the first two nodes are the voters.
+        for (List<Condition> three : combinations(Work.NONE, false)) {
+            for (Condition fourth : Campaign.scaled(0, 1) == 1 ? EnumSet.allOf(Condition.class) : SPARE_CONDITIONS) {
+                List<Condition> conditions = work == Work.SWAP
+                        ? List.of(three.get(1), three.get(2), three.get(0), fourth)
+                        : List.of(three.get(0), three.get(1), three.get(2), fourth);
+                follow(new ModelObserver(new ModelCluster(conditions, work), access, Unknown.NOTHING, ""));
+            }
+        }
+        assertProven("a spare, " + access + " " + work);
     }
 
     @Test
@@ -174,7 +193,7 @@ final class AdviceModelTest {
 
     private static void requireHealthy(ModelCluster cluster) {
         boolean idle = cluster.work == Work.NONE || cluster.work == Work.RUNNING;
-        if (!idle || !cluster.members().stream().allMatch(node -> node.votes() && node.responds())) {
+        if (!idle || !cluster.members().stream().allMatch(node -> node.replicates() && node.responds())) {
             throw new WrongAdvice("a fault is not reported");
         }
     }

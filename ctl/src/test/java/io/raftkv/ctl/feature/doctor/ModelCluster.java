@@ -3,7 +3,9 @@ package io.raftkv.ctl.feature.doctor;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.feature.doctor.ModelNode.Condition;
 import io.raftkv.ctl.feature.doctor.ModelNode.Data;
+import io.raftkv.ctl.feature.doctor.ModelNode.Fault;
 import io.raftkv.ctl.feature.doctor.ModelNode.Power;
+import io.raftkv.ctl.feature.doctor.ModelNode.Role;
 import io.raftkv.ctl.feature.doctor.ModelNode.Service;
 import io.raftkv.node.bootstrap.ModeledStart;
 import java.util.List;
@@ -19,7 +21,9 @@ final class ModelCluster {
         /** A rolling restart was interrupted at the second node. */
         RESTART,
         /** A rebuild of the last node was interrupted after its data had been set aside. */
-        REBUILD
+        REBUILD,
+        /** The leader has made the third node a spare, and has yet to promote the fourth. */
+        SWAP
     }
 
     final List<ModelNode> nodes;
@@ -32,7 +36,11 @@ final class ModelCluster {
         this.nodes = IntStream.range(0, conditions.size())
                 .mapToObj(i -> new ModelNode("node" + (i + 1), conditions.get(i)))
                 .toList();
-        this.work = work;
+        this.work = work == Work.SWAP ? Work.NONE : work;
+        if (nodes.size() > 3) {
+            last().role = work == Work.SWAP ? Role.SUCCESSOR : Role.SPARE;
+            nodes.get(2).role = work == Work.SWAP ? Role.SPARE : Role.VOTER;
+        }
         if (work == Work.REBUILD) {
             setAside = true;
             last().data = Data.NONE;
@@ -54,19 +62,54 @@ final class ModelCluster {
         return nodes.stream().filter(node -> node.member).toList();
     }
 
-    Optional<ModelNode> leader() {
-        List<ModelNode> voting = nodes.stream().filter(ModelNode::votes).toList();
-        return new Quorum(members().size()).isReachedBy(voting.size()) ? Optional.of(voting.get(0)) : Optional.empty();
+    List<ModelNode> members(Role role) {
+        return nodes.stream().filter(node -> node.member && node.role == role).toList();
     }
 
-    /** Returns whether any node sends Raft requests, as a leader or as a candidate. */
-    boolean calls() {
-        return nodes.stream().anyMatch(ModelNode::votes);
+    /** Returns the member that the leader would swap next, if there is a spare. */
+    Optional<ModelNode> vacancy() {
+        return members(members(Role.SUCCESSOR).isEmpty() ? Role.VOTER : Role.SUCCESSOR).stream()
+                .filter(node -> !node.replicates() && !members(Role.SPARE).isEmpty())
+                .findFirst();
+    }
+
+    Optional<ModelNode> readySpare() {
+        return members(Role.SPARE).stream()
+                .filter(node -> node.replicates() && node.fault != Fault.DRAINED)
+                .findFirst();
+    }
+
+    /** Lets the waiting period pass. */
+    void swap() {
+        if (leader().isEmpty()) {
+            return;
+        }
+        vacancy()
+                .filter(any -> work == Work.NONE)
+                .ifPresent(failed -> readySpare().ifPresent(spare -> {
+                    failed.role = Role.SPARE;
+                    spare.role = Role.SUCCESSOR;
+                }));
+        members(Role.SUCCESSOR).stream().filter(ModelNode::replicates).forEach(node -> node.role = Role.VOTER);
+    }
+
+    Optional<ModelNode> leader() {
+        List<ModelNode> voting = nodes.stream().filter(ModelNode::votes).toList();
+        return new Quorum(members(Role.VOTER).size()).isReachedBy(voting.size())
+                ? Optional.of(voting.get(0))
+                : Optional.empty();
+    }
+
+    /** Returns whether the node receives Raft requests from a leader or, if it is a voter, from a candidate. */
+    boolean calls(ModelNode node) {
+        return node.role == Role.VOTER ? nodes.stream().anyMatch(ModelNode::votes) : leader().isPresent();
     }
 
     boolean hasLosslessWay() {
-        return new Quorum(members().size())
-                .isReachedBy(nodes.stream().filter(ModelNode::keepsData).count());
+        return new Quorum(members(Role.VOTER).size())
+                .isReachedBy(members(Role.VOTER).stream()
+                        .filter(ModelNode::keepsData)
+                        .count());
     }
 
     /**
@@ -84,7 +127,7 @@ final class ModelCluster {
                         || node.crash().isPresent()) {
                     continue;
                 }
-                ModeledStart.Result result = node.start(calls()).result();
+                ModeledStart.Result result = node.start(calls(node)).result();
                 if (result == ModeledStart.Result.RESUMES || result == ModeledStart.Result.BOOTSTRAPS) {
                     node.service = Service.RUNNING;
                     node.restarted = true;

@@ -6,6 +6,13 @@ import java.util.Optional;
 
 /** One host in the model of {@link AdviceModelTest}. The fields are the truth, which raftkvctl sees only in part. */
 final class ModelNode {
+    enum Role {
+        VOTER,
+        SPARE,
+        /** A former spare whose promotion is the last step of a swap. */
+        SUCCESSOR
+    }
+
     enum Power {
         ON,
         OFF,
@@ -110,6 +117,8 @@ final class ModelNode {
     boolean guarded;
     boolean member = true;
 
+    Role role = Role.VOTER;
+
     /** Whether the process has had no leader since it started, and so lists only the members of its first snapshot. */
     boolean restarted;
 
@@ -133,6 +142,10 @@ final class ModelNode {
     }
 
     boolean votes() {
+        return replicates() && role == Role.VOTER;
+    }
+
+    boolean replicates() {
         return runs() && member && data == Data.OWN;
     }
 
@@ -181,6 +194,7 @@ final class ModelNode {
     @Override
     public String toString() {
         return String.join(" ", id, power.name(), config.name(), data.name(), service.name(), fault.name())
+                + (role == Role.VOTER ? "" : " " + role)
                 + (guarded ? " guarded" : "")
                 + (member ? "" : " removed")
                 + (restarted ? " restarted" : "");

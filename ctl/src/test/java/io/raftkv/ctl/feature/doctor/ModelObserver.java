@@ -4,7 +4,10 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.api.StopCause;
 import io.raftkv.api.cluster.NodeView;
 import io.raftkv.api.cluster.NodesResponse;
+import io.raftkv.api.cluster.Placement;
 import io.raftkv.api.cluster.RemovedNode;
+import io.raftkv.api.cluster.SwapWait;
+import io.raftkv.api.cluster.VoterSwap;
 import io.raftkv.api.node.DiskStats;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.api.node.NodeStats;
@@ -38,6 +41,7 @@ import io.raftkv.ctl.feature.doctor.ModelNode.Config;
 import io.raftkv.ctl.feature.doctor.ModelNode.Data;
 import io.raftkv.ctl.feature.doctor.ModelNode.Fault;
 import io.raftkv.ctl.feature.doctor.ModelNode.Power;
+import io.raftkv.ctl.feature.doctor.ModelNode.Role;
 import io.raftkv.ctl.feature.doctor.ModelNode.Service;
 import io.raftkv.ctl.feature.member.MembershipRules;
 import io.raftkv.ctl.service.diagnosis.DiagnosedFinding;
@@ -140,7 +144,7 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
     private void respond(ModelNode node, ProbeResponses responses) {
         boolean standalone = node.data == Data.STANDALONE;
         Optional<ModelNode> leader =
-                standalone ? Optional.of(node) : cluster.leader().filter(each -> node.votes());
+                standalone ? Optional.of(node) : cluster.leader().filter(each -> node.replicates());
         boolean leads = leader.equals(Optional.of(node));
         List<ModelNode> members = standalone ? List.of(node) : cluster.members();
         boolean outdated = node.restarted && !standalone;
@@ -149,12 +153,14 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
                         .map(member -> new NodeView(
                                 member.id,
                                 member.address(),
-                                "Voter",
+                                standalone || member.role == Role.VOTER ? "Voter" : "Nonvoter",
                                 member.http(),
                                 leader.equals(Optional.of(member)) ? "leader" : "follower",
-                                member == node || (leads && member.votes()) ? "up" : leads ? "down" : "unknown",
+                                member == node || (leads && member.replicates())
+                                        ? (member.role == Role.SUCCESSOR && !standalone ? "joining" : "up")
+                                        : leads ? "down" : "unknown",
                                 null,
-                                leads && member.votes() ? 0L : null,
+                                leads && member.replicates() ? 0L : null,
                                 "1.5.0"))
                         .toList();
         List<RemovedNode> removed = cluster.nodes.stream()
@@ -162,7 +168,7 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
                 .map(each -> new RemovedNode(each.id, each.http(), 1L))
                 .toList();
         List<HealthProblem> problems = new ArrayList<>();
-        if (!standalone && !node.votes()) {
+        if (!standalone && !node.replicates()) {
             problems.add(new HealthProblem(node.member ? HealthProblem.OLD_COPY : HealthProblem.REMOVED, "is fenced"));
         } else if (leader.isEmpty()) {
             problems.add(new HealthProblem(HealthProblem.NO_LEADER, "no leader"));
@@ -183,7 +189,10 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
                         views.size(),
                         0,
                         0,
-                        members.stream().map(ModelNode::address).toList()),
+                        members.stream()
+                                .filter(each -> standalone || each.role == Role.VOTER)
+                                .map(ModelNode::address)
+                                .toList()),
                 new SnapshotStats(1, 1, 0, 0),
                 new DiskStats(900, 1000, 100));
         responses.respond(
@@ -191,8 +200,36 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
                 new ClusterTag(standalone ? "standalone " + node.id : "cluster", 1),
                 HealthResponse.of(
                         problems.isEmpty() ? "healthy" : "degraded", node.id, problems, standalone || node.votes()),
-                new NodesResponse(views, views.size(), removed),
+                new NodesResponse(views, views.size(), removed, standalone || outdated ? null : placement(leads)),
                 Optional.of(stats).filter(each -> !lacks(Unknown.STATS, node)));
+    }
+
+    private Placement placement(boolean fromLeader) {
+        if (cluster.nodes.size() <= 3) {
+            return null;
+        }
+        List<String> spares =
+                cluster.members(Role.SPARE).stream().map(node -> node.id).toList();
+        Optional<VoterSwap> unfinished = cluster.members(Role.SUCCESSOR).stream()
+                .flatMap(successor -> spares.stream().map(voter -> new VoterSwap(voter, successor.id, null)))
+                .findFirst();
+        Optional<VoterSwap> finished = spares.stream()
+                .filter(id -> !id.equals("node4"))
+                .map(id -> new VoterSwap(id, "node4", 0L))
+                .findFirst();
+        SwapWait.Reason reason = cluster.readySpare().isEmpty()
+                ? SwapWait.Reason.NO_READY_SPARE
+                : cluster.work == Work.NONE ? SwapWait.Reason.WAITING_PERIOD : SwapWait.Reason.OPERATION;
+        return new Placement(
+                Map.of(),
+                spares,
+                1,
+                null,
+                unfinished.or(() -> finished).orElse(null),
+                cluster.vacancy()
+                        .filter(any -> fromLeader)
+                        .map(node -> new SwapWait(node.id, reason, 1, spares))
+                        .orElse(null));
     }
 
     private HostInspection inspect(ModelNode node) {
@@ -224,7 +261,7 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
             case RUNNING, FROZEN -> new ServiceStatus(ServiceState.RUNNING, Optional.of(7L), "active");
         };
         Optional<ExitReason> exit = node.crash()
-                .or(() -> node.start(cluster.calls()).cause())
+                .or(() -> node.start(cluster.calls(node)).cause())
                 .filter(cause -> node.service == Service.RESTARTING)
                 .map(cause -> new ExitReason(
                         cause,

@@ -13,6 +13,7 @@ import io.raftkv.ctl.feature.doctor.ModelNode.Config;
 import io.raftkv.ctl.feature.doctor.ModelNode.Data;
 import io.raftkv.ctl.feature.doctor.ModelNode.Fault;
 import io.raftkv.ctl.feature.doctor.ModelNode.Power;
+import io.raftkv.ctl.feature.doctor.ModelNode.Role;
 import io.raftkv.ctl.feature.doctor.ModelNode.Service;
 import io.raftkv.ctl.feature.member.MembershipRules;
 import io.raftkv.ctl.feature.restore.RecoveryRules;
@@ -86,15 +87,21 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
                 }
                 case REBUILD -> rebuild(node);
                 case REMOVE -> remove(node);
+                case PROMOTE -> {
+                    require(node.replicates(), "refused: the node has not caught up");
+                    node.role = Role.VOTER;
+                }
                 case REPLACE -> {
                     require(node.power == Power.LOST, "a host that can return is replaced");
                     node.become(Condition.HEALTHY);
                 }
                 case JOIN ->
                     join(cluster.nodes.stream()
-                            .filter(each -> !each.member)
-                            .findFirst()
-                            .orElseThrow(() -> new WrongAdvice("no voter is missing")));
+                                            .filter(each -> !each.member)
+                                            .findFirst()
+                                            .orElseThrow(() -> new WrongAdvice("no voter is missing")))
+                                    .role =
+                            Role.VOTER;
                 case RECOVER_QUORUM -> recoverQuorum();
                 case RESTORE, CREATE_CLUSTER -> restore(action);
                 case RESUME -> resume();
@@ -111,6 +118,7 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
 
     private void passTime() {
         cluster.work = cluster.work == Work.RUNNING ? Work.NONE : cluster.work;
+        cluster.swap();
     }
 
     private static void reconnect(ModelNode node) {
@@ -134,7 +142,7 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
 
     /** The operator reads the log on the host, and repairs whatever needs no other node. */
     private boolean investigate(ModelNode node) {
-        require(node.power == Power.ON && !(node.responds() && node.votes()), "the log shows no fault");
+        require(node.power == Power.ON && !(node.responds() && node.replicates()), "the log shows no fault");
         if (node.data != Data.OWN) {
             return false;
         }
@@ -172,9 +180,11 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
         join(node);
     }
 
-    private void join(ModelNode node) {
+    private ModelNode join(ModelNode node) {
         node.become(Condition.HEALTHY);
         node.member = true;
+        node.role = node.role == Role.SPARE ? Role.SPARE : Role.VOTER;
+        return node;
     }
 
     private void remove(ModelNode node) {
@@ -207,11 +217,12 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
         for (ModelNode node : cluster.nodes) {
             node.member = reachable.contains(node) && node.data != Data.STANDALONE;
             if (node.member) {
-                node.become(Condition.HEALTHY);
+                join(node);
             } else {
                 node.become(Condition.LOST); // a former member is no longer diagnosed
             }
         }
+        survivor.role = Role.VOTER;
     }
 
     private void restore(Action action) {
@@ -245,7 +256,7 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
             own.fault = Fault.NONE;
             start(own);
             require(
-                    cluster.nodes.stream().allMatch(node -> node.votes() && node.responds()),
+                    cluster.nodes.stream().allMatch(node -> node.replicates() && node.responds()),
                     "refused: a node cannot be restarted safely");
         }
         cluster.work = Work.NONE;

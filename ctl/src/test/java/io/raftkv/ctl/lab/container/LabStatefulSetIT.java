@@ -64,6 +64,24 @@ final class LabStatefulSetIT {
         cluster.awaitBackup();
     }
 
+    @Test
+    @Tag("weekly-platforms")
+    void shouldSurviveTheLossOfTwoVotersWithASpare() throws Exception {
+        host.require(runbook("Add a spare") + "ctl cluster placement --swap-after 10s");
+
+        // The quota keeps the controller from recreating the pods.
+        host.require("kubectl create quota full --hard requests.cpu=1m; kubectl delete --now pod raftkv-1");
+        host.await("ctl cluster placement --output json | jq --exit-status .swap.finished_ms");
+        host.require("kubectl delete --now pod raftkv-2");
+        cluster.awaitWrites();
+
+        host.require("kubectl delete quota full; kubectl annotate statefulset/raftkv retry=now");
+        cluster.assertServesAllWrites();
+        host.require("ctl wait --for=healthy; ctl cluster placement --swap-after 5m; restart_nodes raftkv-3");
+        assertThat(host.require("ctl status")).contains("voters 3").containsOnlyOnce("spare");
+        cluster.awaitBackup();
+    }
+
     private void assertSshCommandsPointToTheRunbook() throws Exception {
         for (String command : List.of(
                 "replace raftkv-1",

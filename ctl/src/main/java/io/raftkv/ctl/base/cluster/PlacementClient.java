@@ -1,0 +1,56 @@
+package io.raftkv.ctl.base.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.PlacementRecords;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.RecordClient;
+import io.raftkv.ctl.base.output.CtlException;
+import java.time.Duration;
+import java.util.Map;
+
+/** Writes the cluster's {@link PlacementRecords}. They outlive a node's removal, so that a rebuilt node keeps its role and zone. */
+public record PlacementClient(AgentClient client) {
+    /** Returns whether the node is a spare, or would join as one. */
+    public boolean isMarkedAsSpare(String node) {
+        return new RecordClient(client)
+                .list(PlacementRecords.SPARE, JsonNode.class)
+                .filter(spares -> spares.containsKey(node))
+                .isPresent();
+    }
+
+    public void setSpare(String node, boolean spare) {
+        if (spare || isMarkedAsSpare(node)) {
+            set(PlacementRecords.SPARE + node, spare ? Map.of() : null);
+        }
+    }
+
+    /** @param zone empty to remove the node's zone */
+    public void setZone(String node, String address, String zone) {
+        set(PlacementRecords.ZONE + node, zone.isEmpty() ? null : new PlacementRecords.Zone(zone, address));
+    }
+
+    /** @param zone empty to remove the preference */
+    public void setLeaderZone(String zone) {
+        set(PlacementRecords.LEADER_ZONE, zone.isEmpty() ? null : new PlacementRecords.Zone(zone, null));
+        releaseLeader();
+    }
+
+    /** Lets leadership return to the preferred zone, although it was transferred on request. */
+    public void releaseLeader() {
+        set(PlacementRecords.MANUAL_TRANSFER, null);
+    }
+
+    public void setSwapAfter(Duration period) {
+        set(PlacementRecords.SWAP_AFTER, new PlacementRecords.SwapAfter(period.toMillis()));
+    }
+
+    /** @param value {@code null} to delete the record */
+    private void set(String name, Object value) {
+        RecordClient records = new RecordClient(client);
+        if (!(value == null ? records.delete(name) : records.put(name, value))) {
+            throw new CtlException(
+                    ExitCode.REFUSED, "the agents are too old for spares and zones", "raftkvctl runbook show upgrade");
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.Placement;
+import io.raftkv.api.cluster.PlacementRecords;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.PlacementClient;
+import io.raftkv.ctl.base.cluster.ZoneTolerance;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Implements {@code raftkvctl cluster placement}, which shows and changes the zones and spares. */
+@Command(
+        name = "placement",
+        description = {
+            "Show or change the members' zones, the spares and the leader's preferred zone.",
+            "A spare is a nonvoter that the leader promotes when a voter has failed. Changes apply without a restart."
+        },
+        footer = {
+            "raftkvctl cluster placement",
+            "raftkvctl cluster placement --zone node1=a,node2=b,node3=c",
+            "raftkvctl cluster placement --spare node4 --swap-after 10m"
+        })
+final class ClusterPlacementCommand extends CtlCommand {
+    @Option(
+            names = "--zone",
+            paramLabel = "ID=ZONE",
+            split = ",",
+            description = "Set a member's zone. 'ID=' removes it.")
+    private List<String> zones = List.of();
+
+    @Option(
+            names = "--spare",
+            paramLabel = "ID",
+            split = ",",
+            description = "Make a nonvoter a spare, or a node that will join automatically.")
+    private List<String> spares = List.of();
+
+    @Option(names = "--no-spare", paramLabel = "ID", split = ",", description = "Make a spare an ordinary nonvoter.")
+    private List<String> formerSpares = List.of();
+
+    @Option(
+            names = "--swap-after",
+            paramLabel = "DURATION",
+            description = "Time for which a voter must fail before a spare takes its place (initially 5m).")
+    private Duration swapAfter;
+
+    @Option(
+            names = "--leader-zone",
+            paramLabel = "ZONE",
+            description = "Zone to which leadership returns. An empty value removes the preference.")
+    private String leaderZone;
+
+    @Mixin
+    private ChangeOptions change;
+
+    /** The changes in order, by their descriptions. */
+    private final Map<String, Runnable> steps = new LinkedHashMap<>();
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
+        if (status.members().isEmpty()) {
+            throw new CtlException(ExitCode.UNHEALTHY, "no node reports the members", "raftkvctl status");
+        }
+        PlacementClient records = new PlacementClient(invocation.client());
+        List<String> consequences = new ArrayList<>();
+        Map<String, String> zonesAfter = planZones(status, records);
+        ZoneTolerance.warning(status, status.voterIds(), zonesAfter).ifPresent(consequences::add);
+        planSpares(status, records);
+        planSettings(zonesAfter, records);
+        if (!steps.isEmpty()) {
+            Plan plan = new Plan("Change the placement of " + status.name(), List.copyOf(steps.keySet()), consequences);
+            if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)) {
+                return ExitCode.OK;
+            }
+            steps.values().forEach(Runnable::run);
+            steps.keySet().forEach(invocation.output()::done);
+            status = invocation.clusterProbe().collect();
+            if (status.placement() == null && !(spares.isEmpty() && zonesAfter.isEmpty() && swapAfter == null)) {
+                invocation.warn(
+                        "the leader's agent is too old for spares and zones, so they apply only after an upgrade");
+            }
+        }
+        invocation.print(report(status));
+        return ExitCode.OK;
+    }
+
+    private Map<String, String> planZones(ClusterStatus status, PlacementClient records) {
+        Map<String, String> after = new HashMap<>(status.placementOrDefault().zones());
+        for (String assignment : zones) {
+            String[] parts = assignment.split("=", 2);
+            if (parts.length < 2) {
+                throw new CtlException(ExitCode.USAGE, "--zone " + assignment + " names no node", "--zone ID=ZONE");
+            }
+            NodeStatus member = MemberChangePlanner.member(status, parts[0]);
+            String zone = ZoneName.requireValid(parts[1]);
+            after.compute(member.id(), (id, before) -> zone.isEmpty() ? null : zone);
+            steps.put(
+                    zone.isEmpty() ? "remove the zone of " + member.id() : "place " + member.id() + " in zone " + zone,
+                    () -> records.setZone(member.id(), member.address(), zone));
+        }
+        return after;
+    }
+
+    private void planSpares(ClusterStatus status, PlacementClient records) {
+        for (String id : spares) {
+            if (status.member(id)
+                    .filter(node -> node.isVoter() || node.isChanging())
+                    .isPresent()) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        id + " is a voter or is being promoted, and only a nonvoter can be a spare",
+                        "add a node: raftkvctl join NEW_ID HOST --install --spare");
+            }
+            steps.put(
+                    "make " + id + " a spare"
+                            + (status.member(id).isPresent() ? "" : " when it joins; it is not a member now"),
+                    () -> records.setSpare(id, true));
+        }
+        for (String id : formerSpares) {
+            if (!records.isMarkedAsSpare(id)) {
+                MemberChangePlanner.member(status, id);
+            }
+            steps.put("do not use " + id + " as a spare", () -> records.setSpare(id, false));
+        }
+    }
+
+    private void planSettings(Map<String, String> zonesAfter, PlacementClient records) {
+        if (swapAfter != null) {
+            if (swapAfter.compareTo(PlacementRecords.SWAP_AFTER_MIN) < 0) {
+                throw new CtlException(ExitCode.USAGE, "--swap-after must be at least 1s");
+            }
+            steps.put(
+                    "swap a voter after it has failed for " + HumanDuration.format(swapAfter),
+                    () -> records.setSwapAfter(swapAfter));
+        }
+        if (ZoneName.requireValid(leaderZone) != null) {
+            if (!leaderZone.isEmpty() && !zonesAfter.containsValue(leaderZone)) {
+                throw new CtlException(
+                        ExitCode.NOT_FOUND, "no member is in zone " + leaderZone, "add --zone ID=" + leaderZone);
+            }
+            steps.put(
+                    leaderZone.isEmpty()
+                            ? "prefer no zone for the leader"
+                            : "prefer zone " + leaderZone + " for the leader",
+                    () -> records.setLeaderZone(leaderZone));
+        }
+    }
+
+    private static CommandReport report(ClusterStatus status) {
+        Placement placement = status.placementOrDefault();
+        Table table = Table.withHeadings("NODE", "ROLE", "ZONE");
+        CommandReport report = CommandReport.of("Placement", placement).table(table);
+        for (NodeStatus node : status.members()) {
+            table.row(
+                    node.id(),
+                    node.isVoter() ? "voter" : status.isSpare(node.id()) ? "spare" : "nonvoter",
+                    placement.zones().get(node.id()));
+            report.name(node.id());
+        }
+        report.line("waiting period: " + HumanDuration.format(Duration.ofMillis(placement.swapAfterMs())))
+                .line("leader's preferred zone: " + Objects.requireNonNullElse(placement.leaderZone(), "none"));
+        ZoneTolerance.current(status).ifPresent(zones -> report.line("the cluster " + zones.describe()));
+        return report;
+    }
+}

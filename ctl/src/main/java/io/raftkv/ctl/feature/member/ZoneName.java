@@ -1,0 +1,20 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+
+/** Validates the zones that an operator enters. */
+final class ZoneName {
+    private ZoneName() {}
+
+    /** Returns the name, which may be empty or {@code null}. */
+    static String requireValid(String name) {
+        if (name != null && !name.matches("([A-Za-z0-9][\\w.-]{0,62})?")) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "'" + name + "' is not a zone name",
+                    "use up to 63 letters, digits, dots, hyphens and underscores, as in eu-west-1a");
+        }
+        return name;
+    }
+}
