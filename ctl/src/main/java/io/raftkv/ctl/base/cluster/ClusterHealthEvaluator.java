@@ -252,9 +252,10 @@ final class ClusterHealthEvaluator {
         return reason.startsWith(id) ? reason.substring(id.length()).replaceFirst("^:? ", "") : reason;
     }
 
-    /** A spare's fault is only a warning, because the voters tolerate as many failures as before. */
+    /** A spare's fault is only a warning, unless there is no leader: its data may then be the best that is left. */
     private void fail(FindingCode code, String node, String evidence, Remedy remedy) {
-        boolean minor = node != null && status.isSpare(node) && code != FindingCode.STANDALONE_NODE;
+        boolean minor =
+                node != null && status.isSpare(node) && status.hasLeader() && code != FindingCode.STANDALONE_NODE;
         findings.add(new ClusterFinding(
                 minor ? FindingSeverity.WARNING : FindingSeverity.FAILURE, code, node, evidence, remedy));
     }

@@ -16,6 +16,7 @@ import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OptionValueParser;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ final class ClusterPlacementCommand extends CtlCommand {
             names = "--swap-after",
             paramLabel = "DURATION",
             description = "Time for which a voter must fail before a spare takes its place (initially 5m).")
-    private Duration swapAfter;
+    private String swapAfter;
 
     @Option(
             names = "--leader-zone",
@@ -147,12 +148,13 @@ final class ClusterPlacementCommand extends CtlCommand {
 
     private void planSettings(Map<String, String> zonesAfter, PlacementClient records) {
         if (swapAfter != null) {
-            if (swapAfter.compareTo(PlacementRecords.SWAP_AFTER_MIN) < 0) {
+            Duration delay = OptionValueParser.parse("--swap-after", () -> HumanDuration.parse(swapAfter));
+            if (delay.compareTo(PlacementRecords.SWAP_AFTER_MIN) < 0) {
                 throw new CtlException(ExitCode.USAGE, "--swap-after must be at least 1s");
             }
             steps.put(
-                    "swap a voter after it has failed for " + HumanDuration.format(swapAfter),
-                    () -> records.setSwapAfter(swapAfter));
+                    "swap a voter after it has failed for " + HumanDuration.format(delay),
+                    () -> records.setSwapAfter(delay));
         }
         if (ZoneName.requireValid(leaderZone) != null) {
             if (!leaderZone.isEmpty() && !zonesAfter.containsValue(leaderZone)) {

@@ -197,7 +197,7 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
         require(!cluster.hasLosslessWay(), "writes may be lost although a quorum has its data");
         require(status.leader().isEmpty(), "refused: there is a leader");
         RecoveryRules rules = new RecoveryRules(
-                cluster.members().stream().map(node -> node.id).toList());
+                cluster.members().stream().map(node -> node.id).toList(), id -> cluster.node(id).role == Role.VOTER);
         List<ModelNode> reachable = cluster.members().stream()
                 .filter(node -> node.power == Power.ON && node.data != Data.NONE)
                 .toList();
@@ -214,6 +214,10 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
                         && survivor.config == Config.MEMBER
                         && survivor.crash().isEmpty(),
                 "refused: the survivor cannot start");
+        if (survivor.role == Role.SPARE) {
+            // The bootstrap node votes, so the new epoch gives its role to a former voter.
+            cluster.members(Role.VOTER).stream().reduce((first, last) -> last).orElseThrow().role = Role.SPARE;
+        }
         for (ModelNode node : cluster.nodes) {
             node.member = reachable.contains(node) && node.data != Data.STANDALONE;
             if (node.member) {

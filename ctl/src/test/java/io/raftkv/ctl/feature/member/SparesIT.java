@@ -7,6 +7,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +31,7 @@ final class SparesIT {
     @BeforeEach
     void start() throws Exception {
         ctl = new KillableCtl(home, new Random(1));
-        run("playground start --nodes 4");
+        run("playground start --nodes 4 --dir " + home.resolve("nodes"));
         run("context use playground");
         run("remove node4 --yes");
         run("cluster placement --zone node1=a,node2=b,node3=c --spare node4");
@@ -87,12 +88,15 @@ final class SparesIT {
 
     @Test
     @Tag("release-processes")
-    void shouldRecoverTheQuorumAndPromoteTheSpareAsAdvised() throws Exception {
+    void shouldKeepTheSpareThroughAQuorumRecovery() throws Exception {
         run("kv put key value");
         run("wait --for=caught-up");
-        run("playground kill node2");
-        run("playground kill node3");
-        run("recover quorum --yes --accept-data-loss="
+        for (String node : List.of("node2", "node3")) {
+            run("playground kill " + node);
+            new LocalDisk().deleteTree(home.resolve("nodes/" + node + "/data"));
+        }
+        awaitOutput("status", "no leader");
+        run("recover quorum --lost node2,node3 --yes --accept-data-loss="
                 + status().path("cluster_id").asText());
 
         assertThat(run("kv get key")).contains("value");

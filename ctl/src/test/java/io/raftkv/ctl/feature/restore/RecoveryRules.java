@@ -4,14 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** The checks of {@code recover quorum}, for tests outside this package. */
 public final class RecoveryRules {
     private final List<KnownMember> members;
     private final List<Survivor> found = new ArrayList<>();
 
-    public RecoveryRules(List<String> voters) {
-        this.members = voters.stream().map(id -> new KnownMember(id, true)).toList();
+    public RecoveryRules(List<String> all, Predicate<String> isVoter) {
+        this.members =
+                all.stream().map(id -> new KnownMember(id, isVoter.test(id))).toList();
     }
 
     public void addMemberData(String node, boolean usable) {
