@@ -2503,6 +2503,7 @@ components:
         bytes: {type: integer, format: int64}
         max_age_ms: {type: integer, format: int64}
         max_bytes: {type: integer, format: int64}
+        nested_transactions: {type: boolean}
 
     RevisionSettings:
       type: object
@@ -2510,6 +2511,7 @@ components:
         max_age_ms: {type: integer, format: int64, description: From 10 seconds to 366 days.}
         max_bytes: {type: integer, format: int64, description: From 1 MiB to 1 TiB.}
         revision_above: {type: integer, format: int64, description: A number that all later revisions exceed.}
+        nested_transactions: {type: boolean, description: Also enables the etcd API's nested transactions.}
 
     BatchRequest:
       description: A batch needs at least one operation or condition.

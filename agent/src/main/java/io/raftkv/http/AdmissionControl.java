@@ -79,7 +79,7 @@ public final class AdmissionControl {
                 || (mark.canVerify() ? mark.isVerifiedIn(headers) : ForwardingAuthenticator.isPresentIn(headers));
         if (member) {
             exchange.connection().socket().markAsMember();
-        } else if (!exchange.connection().isMultiplexed() && connections.isNearlyExhausted()) {
+        } else if (!exchange.connection().isRpc() && connections.isNearlyExhausted()) {
             exchange.response().header(HttpFields.CONNECTION_CLOSE);
         }
         exchange.permits().requestSlot(limitsFor(exchange, member));

@@ -10,7 +10,7 @@ public sealed interface ApiProtocol permits NativeProtocol, ConsulProtocol, Etcd
 
     /** Returns the protocol of a request's path or a route's template. */
     static ApiProtocol of(String path) {
-        if (path.startsWith(RoutePaths.ETCD_PREFIX)) {
+        if (RoutePaths.isEtcdRpc(path)) {
             return EtcdProtocol.INSTANCE;
         }
         return ConsulProtocol.handles(path) ? ConsulProtocol.INSTANCE : NATIVE;
@@ -29,7 +29,7 @@ public sealed interface ApiProtocol permits NativeProtocol, ConsulProtocol, Etcd
         return true;
     }
 
-    default BodySizeLimit bodyLimit(Route route, BodySizeLimit configured) {
+    default BodySizeLimit bodyLimit(Exchange exchange, BodySizeLimit configured) {
         return configured;
     }
 
@@ -39,7 +39,7 @@ public sealed interface ApiProtocol permits NativeProtocol, ConsulProtocol, Etcd
     }
 
     /** Returns the length that a body announces in its first {@code received} bytes, or 0 if it announces none. */
-    default long announcedBodyBytes(byte[] body, int received) {
+    default long announcedBodyBytes(Exchange exchange, byte[] body, int received) {
         return 0;
     }
 

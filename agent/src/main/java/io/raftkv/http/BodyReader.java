@@ -20,7 +20,7 @@ final class BodyReader implements Runnable, Invocable {
      * The bytes of each body that are exempt from the budget, so that large uploads cannot block members and
      * administrators.
      */
-    private static final int UNCOUNTED_BYTES = 1024;
+    static final int UNCOUNTED_BYTES = 1024;
 
     private static final byte[] EMPTY = new byte[0];
     private static final int INITIAL_CAPACITY_MAX = 64 * 1024;
@@ -122,13 +122,13 @@ final class BodyReader implements Runnable, Invocable {
         if (permits.body().tryGrowTo(total - UNCOUNTED_BYTES)) {
             return true;
         }
-        long retained = Math.min(total, (long) buffer.length + MultiplexedRequest.RECEIVE_WINDOW_BYTES);
+        long retained = Math.min(total, (long) buffer.length + RpcRequest.RECEIVE_WINDOW_BYTES);
         permits.awaitBodyMemory(total - UNCOUNTED_BYTES, retained, this);
         return false;
     }
 
     private long announcedBytes() {
-        return Math.min(limit.bytes(), exchange.protocol().announcedBodyBytes(buffer, length));
+        return Math.min(limit.bytes(), exchange.protocol().announcedBodyBytes(exchange, buffer, length));
     }
 
     private ApiException tooLarge() {

@@ -9,20 +9,16 @@ import org.eclipse.jetty.server.Request;
 public final class ClientConnection {
     private final Request request;
     private final ClientSocket socket;
-    /** {@code null} for HTTP/1.1. */
-    private final MultiplexedRequest stream;
+    /** {@code null} on the HTTP port. */
+    private final RpcRequest rpc;
 
     /** The connection's idle timeout before a wait or large response changed it, or 0 if unchanged. */
     private long savedIdleTimeoutMillis;
 
     ClientConnection(Request request) {
         this.request = request;
-        this.stream = Request.as(request, MultiplexedRequest.class);
+        this.rpc = Request.as(request, RpcRequest.class);
         this.socket = ClientSocket.of(endPoint());
-    }
-
-    private RawTargetConnection http() {
-        return (RawTargetConnection) request.getConnectionMetaData().getConnection();
     }
 
     public ClientSocket socket() {
@@ -30,11 +26,28 @@ public final class ClientConnection {
     }
 
     String target() {
-        return stream == null ? http().target() : request.getHttpURI().getPathQuery();
+        return rpc == null
+                ? ((RawTargetConnection) request.getConnectionMetaData().getConnection()).target()
+                : rpc.path();
+    }
+
+    /** Returns whether the request arrived on the etcd port, and not from a follower. */
+    public boolean isRpc() {
+        return rpc != null;
     }
 
     public boolean isMultiplexed() {
-        return stream != null;
+        return rpc != null && rpc.isMultiplexed();
+    }
+
+    /** Returns whether the body is a request of etcd's JSON gateway. The messages of a stream have already been converted. */
+    boolean hasGatewayBody() {
+        return request == rpc && rpc.isJson();
+    }
+
+    /** See {@link ClientSocket#onInput}. The request's body must have been read. */
+    public void onInput(Runnable listener) {
+        socket.onInput(listener);
     }
 
     boolean isEncrypted() {
@@ -42,24 +55,20 @@ public final class ClientConnection {
     }
 
     Optional<String> certificateName() {
-        return stream == null ? Optional.empty() : stream.certificateName();
+        return rpc == null ? Optional.empty() : rpc.certificateName();
     }
 
     /** Runs a task on the connection's thread if the client cancels this HTTP/2 request, as it does at its deadline. */
     void onReset(Runnable listener) {
         // A stream's messages are excluded, because their listeners would accumulate for as long as the stream is open.
-        if (request instanceof MultiplexedRequest) {
+        if (request instanceof RpcRequest) {
             request.addFailureListener(failure -> execute(listener));
         }
     }
 
     /** Runs a task on the connection's thread. */
     void execute(Runnable task) {
-        if (stream == null) {
-            http().execute(task);
-        } else {
-            socket().execute(task);
-        }
+        socket.execute(task);
     }
 
     /**
@@ -76,10 +85,11 @@ public final class ClientConnection {
     }
 
     void setIdleTimeoutUntilComplete(long millis) {
-        if (stream != null) {
+        if (isMultiplexed()) {
             return; // each stream has its own idle timeout
         }
-        long before = setIdleTimeout(millis);
+        // A streaming RPC ignores the timeout unless a write is blocked.
+        long before = setIdleTimeout(isRpc() ? ResponseWriter.WRITE_TIMEOUT.toMillis() : millis);
         if (savedIdleTimeoutMillis == 0) {
             savedIdleTimeoutMillis = before;
         }
@@ -93,10 +103,10 @@ public final class ClientConnection {
 
     /** Drops a client that has stopped reading. Its other streams continue, unless the whole socket is blocked. */
     public void disconnect() {
-        if (stream == null || socket().getWriteFlusher().isPending()) {
+        if (!isMultiplexed() || socket().getWriteFlusher().isPending()) {
             endPoint().close();
         } else {
-            stream.reset();
+            rpc.reset();
         }
     }
 

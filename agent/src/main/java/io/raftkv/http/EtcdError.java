@@ -26,7 +26,11 @@ public enum EtcdError {
     INVALID_TOKEN(ErrorCode.UNAUTHENTICATED, GrpcCode.UNAUTHENTICATED, "invalid auth token"),
     PERMISSION_DENIED(ErrorCode.FORBIDDEN, GrpcCode.PERMISSION_DENIED, "permission denied"),
     NO_LEADER(ErrorCode.NO_LEADER, GrpcCode.UNAVAILABLE, "no leader"),
-    TIMEOUT(ErrorCode.TIMEOUT, GrpcCode.UNAVAILABLE, "request timed out");
+    TIMEOUT(ErrorCode.TIMEOUT, GrpcCode.UNAVAILABLE, "request timed out"),
+    LOCK_LOST("mutex: session is expired"),
+    NOT_ELECTED("election: not leader"),
+    NOBODY_ELECTED("election: no leader"),
+    LEADER_KEY_MISSING("\"leader\" field must be provided");
 
     private final ErrorCode nativeCode;
     private final GrpcCode code;
@@ -36,6 +40,13 @@ public enum EtcdError {
         this.nativeCode = nativeCode;
         this.code = code;
         this.message = "etcdserver: " + text;
+    }
+
+    /** etcd passes on the errors of its lock and election services without a code or prefix. */
+    EtcdError(String message) {
+        this.nativeCode = ErrorCode.CONFLICT;
+        this.code = GrpcCode.UNKNOWN;
+        this.message = message;
     }
 
     /** Returns an exception that reaches the client as this error, even through a follower. */

@@ -14,8 +14,11 @@ import org.eclipse.jetty.http.HttpHeader;
 enum EtcdProtocol implements ApiProtocol {
     INSTANCE;
 
-    /** Kubernetes relies on etcd's default limit. */
-    private static final BodySizeLimit REQUEST_LIMIT = new BodySizeLimit(1536 << 10, "etcd allows");
+    private static final BodySizeLimit REQUEST_LIMIT = new BodySizeLimit(RpcRequest.FRAME_BYTES_MAX, "etcd allows");
+
+    /** Base64 adds a third, and the fields' names and indentation the rest. */
+    private static final BodySizeLimit JSON_LIMIT =
+            new BodySizeLimit(RpcRequest.FRAME_BYTES_MAX * 3 / 2, "etcd allows");
 
     private static final BodySizeLimit UNAUTHENTICATED_LIMIT = new BodySizeLimit(1024, "a login may have");
 
@@ -35,13 +38,16 @@ enum EtcdProtocol implements ApiProtocol {
 
     @Override
     public boolean isServedTo(Exchange exchange) {
-        return exchange.connection().isMultiplexed()
+        return exchange.connection().isRpc()
                 || (exchange.isForwarded() && !exchange.target().path().equals(RoutePaths.ETCD_AUTHENTICATE));
     }
 
     @Override
-    public BodySizeLimit bodyLimit(Route route, BodySizeLimit configured) {
-        return route.role() == Role.PUBLIC ? UNAUTHENTICATED_LIMIT : REQUEST_LIMIT;
+    public BodySizeLimit bodyLimit(Exchange exchange, BodySizeLimit configured) {
+        if (exchange.route().role() == Role.PUBLIC) {
+            return UNAUTHENTICATED_LIMIT;
+        }
+        return exchange.connection().hasGatewayBody() ? JSON_LIMIT : REQUEST_LIMIT;
     }
 
     @Override
@@ -49,9 +55,13 @@ enum EtcdProtocol implements ApiProtocol {
         return true;
     }
 
-    /** A gRPC message begins with a flag and its length. */
+    /** A gRPC message begins with a flag and its length. JSON of unknown length may reach the limit, unless it is small. */
     @Override
-    public long announcedBodyBytes(byte[] body, int received) {
+    public long announcedBodyBytes(Exchange exchange, byte[] body, int received) {
+        if (exchange.connection().hasGatewayBody()) {
+            long length = exchange.request().getLength();
+            return length < 0 && received > BodyReader.UNCOUNTED_BYTES ? JSON_LIMIT.bytes() : Math.max(0, length);
+        }
         int prefixBytes = 1 + Integer.BYTES;
         return received < prefixBytes
                 ? 0
@@ -70,7 +80,7 @@ enum EtcdProtocol implements ApiProtocol {
 
     @Override
     public Optional<HttpFields> trailers(Exchange exchange) {
-        return exchange.connection().isMultiplexed() ? Optional.of(GrpcStatus.OK) : Optional.empty();
+        return exchange.connection().isRpc() ? Optional.of(GrpcStatus.OK) : Optional.empty();
     }
 
     @Override
@@ -112,7 +122,7 @@ enum EtcdProtocol implements ApiProtocol {
 
     @Override
     public Optional<ProtocolError> translate(int status, byte[] body, Exchange exchange) {
-        if (!exchange.connection().isMultiplexed()) {
+        if (!exchange.connection().isRpc()) {
             return Optional.empty();
         }
         try {

@@ -207,7 +207,7 @@ public final class Exchange {
 
     /** Returns the time from which the request timeout runs. A forwarding node waits no longer if the request was queued. */
     long timeoutStartNanos() {
-        return permits != null && connection.isMultiplexed() ? permits.resumedNanos() : startNanos;
+        return permits != null && connection.isRpc() ? permits.resumedNanos() : startNanos;
     }
 
     /** Calls the endpoint. The call may be repeated as long as the request has had no effect. */

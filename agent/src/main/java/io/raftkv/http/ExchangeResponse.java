@@ -187,7 +187,7 @@ public final class ExchangeResponse implements Callback {
 
     /** Only the node that the client contacted translates an error, because a forwarding node reads the native form. */
     private boolean sendTranslated(int status, byte[] content, HttpField extraHeader) {
-        if (!exchange.connection().isMultiplexed()
+        if (!exchange.connection().isRpc()
                 && ForwardingAuthenticator.isPresentIn(exchange.request().getHeaders())) {
             return false;
         }

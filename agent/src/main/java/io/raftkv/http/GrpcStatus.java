@@ -1,6 +1,7 @@
 package io.raftkv.http;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
@@ -13,6 +14,21 @@ public record GrpcStatus(GrpcCode code, String message) implements ProtocolError
     public static final String MESSAGE_HEADER = "grpc-message";
     public static final HttpFields OK =
             HttpFields.build().put(CODE_HEADER, GrpcCode.OK.number).asImmutable();
+
+    /** Returns the error in the headers or trailers of one of this node's own responses. */
+    public static Optional<GrpcStatus> errorIn(HttpFields fields) {
+        HttpField code = fields.getField(CODE_HEADER);
+        if (code == null || code.getIntValue() == GrpcCode.OK.number) {
+            return Optional.empty();
+        }
+        String escaped = fields.get(MESSAGE_HEADER);
+        return Optional.of(new GrpcStatus(
+                GrpcCode.of(code.getIntValue()),
+                new String(
+                        PercentEncoding.decode(escaped, 0, escaped.length(), false)
+                                .unsafeArray(),
+                        StandardCharsets.UTF_8)));
+    }
 
     @Override
     public int status() {

@@ -94,8 +94,7 @@ public final class InFlightRequests {
     }
 
     private void expireIfTimedOut(Exchange exchange, long now) {
-        Duration limit =
-                exchange.isQueued() && exchange.connection().isMultiplexed() ? QUEUE_TIMEOUT : limit(exchange.route());
+        Duration limit = exchange.isQueued() && exchange.connection().isRpc() ? QUEUE_TIMEOUT : limit(exchange.route());
         if (now - exchange.timeoutStartNanos() > limit.toNanos()) {
             exchange.response().expire(limit);
         }

@@ -40,11 +40,6 @@ public final class RawTargetConnection extends HttpConnection {
         return socket == null ? super.getExecutor() : socket::executeSoon;
     }
 
-    /** See {@link ClientSocket#execute}. */
-    void execute(Runnable task) {
-        socket.execute(task);
-    }
-
     public ClientSocket socket() {
         return socket;
     }

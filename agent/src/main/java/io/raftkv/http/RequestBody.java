@@ -1,5 +1,6 @@
 package io.raftkv.http;
 
+import io.raftkv.api.ApiException;
 import java.util.function.Consumer;
 import org.eclipse.jetty.server.Request;
 
@@ -22,8 +23,13 @@ final class RequestBody {
                 exchange,
                 limit,
                 received -> {
-                    content = received;
                     complete = true;
+                    try {
+                        content = request instanceof RpcRequest rpc ? rpc.toFrame(received) : received;
+                    } catch (ApiException invalid) {
+                        onFailure.accept(invalid);
+                        return;
+                    }
                     next.run();
                 },
                 onFailure);

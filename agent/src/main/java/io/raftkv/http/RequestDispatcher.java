@@ -145,7 +145,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
                     .read(
                             exchange.isParked()
                                     ? waitingBodyLimit
-                                    : exchange.protocol().bodyLimit(route, bodyLimit),
+                                    : exchange.protocol().bodyLimit(exchange, bodyLimit),
                             () -> exchange.permits().whenAdmitted(() -> serve(exchange)),
                             exchange::fail);
         } else {

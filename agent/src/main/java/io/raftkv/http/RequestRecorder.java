@@ -60,7 +60,7 @@ public final class RequestRecorder {
             AccessLog.enable();
         }
         for (Route route : routes) {
-            if (!route.template().startsWith(RoutePaths.ETCD_PREFIX)) {
+            if (!RoutePaths.isEtcdRpc(route.template())) {
                 meters.put(route, metrics.route(route.method(), route.template()));
             }
         }

@@ -12,7 +12,13 @@ public final class RoutePaths {
     public static final String SESSIONS = "/sessions";
 
     public static final String ETCD_PREFIX = "/etcdserverpb.";
+    public static final String ETCD_LOCK = "/v3lockpb.Lock/";
+    public static final String ETCD_ELECTION = "/v3electionpb.Election/";
     public static final String ETCD_AUTHENTICATE = ETCD_PREFIX + "Auth/Authenticate";
 
     private RoutePaths() {}
+
+    public static boolean isEtcdRpc(String path) {
+        return path.startsWith(ETCD_PREFIX) || path.startsWith(ETCD_LOCK) || path.startsWith(ETCD_ELECTION);
+    }
 }

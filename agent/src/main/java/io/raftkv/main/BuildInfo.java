@@ -71,6 +71,6 @@ record BuildInfo(String version, String revision) {
         Map<String, Integer> writable = new HashMap<>(FORMATS);
         writable.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
         writable.putAll(AgentFormats.WITH_SWAP);
-        return new AgentBinaryInfo(version, revision, writable, OLDEST_READABLE_FORMATS, AgentFormats.WITH_HISTORY);
+        return new AgentBinaryInfo(version, revision, writable, OLDEST_READABLE_FORMATS, AgentFormats.WITH_NESTING);
     }
 }

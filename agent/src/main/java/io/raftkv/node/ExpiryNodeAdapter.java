@@ -3,9 +3,9 @@ package io.raftkv.node;
 import io.raftkv.api.ApiException;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
+import io.raftkv.node.cluster.FeatureActivator;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.NotLeaderException;
-import io.raftkv.node.cluster.TtlActivator;
 import io.raftkv.node.expiry.LeaderOperations;
 import io.raftkv.node.write.CommandSubmitter;
 import io.raftkv.node.write.RequestTrace;
@@ -21,7 +21,7 @@ record ExpiryNodeAdapter(
         LeaderTracker leadership,
         ReadIndexBatcher rounds,
         CommandSubmitter writer,
-        TtlActivator formats,
+        FeatureActivator formats,
         Supplier<Optional<ApiException>> diskSpaceCheck)
         implements LeaderOperations {
 

@@ -2,6 +2,7 @@ package io.raftkv.node;
 
 import io.raftkv.command.Command;
 import io.raftkv.command.StateHeader;
+import io.raftkv.node.cluster.FeatureActivator;
 import io.raftkv.node.cluster.FeatureGate;
 import io.raftkv.node.cluster.GatedFeature;
 import io.raftkv.node.expiry.SessionService;
@@ -16,11 +17,13 @@ import java.util.function.Supplier;
  *
  * @param applied supplies the record that this node has applied, if the history is enabled
  * @param header supplies the header of this node's state
+ * @param nesting enables nested transactions
  */
 public record RevisionServices(
         Supplier<Optional<RevisionsRecord>> applied,
         Supplier<StateHeader> header,
         FeatureGate features,
+        FeatureActivator nesting,
         TransactionService transactions,
         SessionService sessions) {
 

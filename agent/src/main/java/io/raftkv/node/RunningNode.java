@@ -8,6 +8,7 @@ import io.raftkv.api.cluster.PeerStorageStatus;
 import io.raftkv.api.cluster.Placement;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.auth.TokenLookup;
+import io.raftkv.command.Command;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.MemoryBudget;
 import io.raftkv.limit.LimitLog;
@@ -16,7 +17,9 @@ import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.bootstrap.StartRefusedException;
 import io.raftkv.node.cluster.BootIdCodec;
 import io.raftkv.node.cluster.ClusterRecordCache;
+import io.raftkv.node.cluster.FeatureActivator;
 import io.raftkv.node.cluster.FeatureGate;
+import io.raftkv.node.cluster.GatedFeature;
 import io.raftkv.node.cluster.LeaderExecutor;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.LeaseService;
@@ -30,7 +33,6 @@ import io.raftkv.node.cluster.PlacementStore;
 import io.raftkv.node.cluster.RaftRecordService;
 import io.raftkv.node.cluster.RecordService;
 import io.raftkv.node.cluster.ServingGate;
-import io.raftkv.node.cluster.TtlActivator;
 import io.raftkv.node.event.EventBacklog;
 import io.raftkv.node.event.RaftEventLog;
 import io.raftkv.node.expiry.ExpiryScheduler;
@@ -403,7 +405,8 @@ public final class RunningNode implements AutoCloseable {
         keyValues = keysBehind.apply(gate::rejection);
 
         FeatureGate features = new FeatureGate(directory, changes, writer, leases, leaderExecutor, gate);
-        TtlActivator formats = new TtlActivator(features, expiryState::isInUse);
+        FeatureActivator formats =
+                new FeatureActivator(features, GatedFeature.TTL, Command.Expire.TICK, expiryState::isInUse);
         ReadIndexBatcher rounds =
                 new ReadIndexBatcher(new ReadBarrier(engine, timeout)::await, ReadIndexBatcher.MIN_INTERVAL_NANOS);
         ExpiryNodeAdapter expiryNode = new ExpiryNodeAdapter(
@@ -426,7 +429,16 @@ public final class RunningNode implements AutoCloseable {
                         formats,
                         this::diskSpaceError)));
         revisions = new RevisionServices(
-                expiryState.revisions()::record, state::header, features, keysIgnoringDrain, consul.sessions());
+                expiryState.revisions()::record,
+                state::header,
+                features,
+                new FeatureActivator(
+                        features,
+                        GatedFeature.NESTING,
+                        Command.RangeTransaction.ENABLE_NESTING,
+                        expiryState::usesNesting),
+                keysIgnoringDrain,
+                consul.sessions());
         membership = new MembershipService(
                 view,
                 gate,
@@ -655,6 +667,9 @@ public final class RunningNode implements AutoCloseable {
         }
         if (expiryState.revisions().record().isPresent()) {
             raised.putAll(AgentFormats.WITH_HISTORY);
+        }
+        if (expiryState.usesNesting()) {
+            raised.putAll(AgentFormats.WITH_NESTING);
         }
         if (access.isUsed()) {
             raised.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);

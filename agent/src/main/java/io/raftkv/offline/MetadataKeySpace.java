@@ -22,7 +22,6 @@ import io.raftkv.statemachine.StoredValue;
 import io.raftkv.util.Sha256;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -71,28 +70,21 @@ final class MetadataKeySpace implements KeySpace {
                     .toList());
         }
         if (command instanceof Command.RangeTransaction transaction) {
-            return new Command.RangeTransaction(
-                    transaction.conditions().stream()
-                            .map(MetadataKeySpace::withPlaceholder)
-                            .toList(),
-                    withPlaceholders(transaction.success()),
-                    withPlaceholders(transaction.failure()));
+            return transaction.map(MetadataKeySpace::withPlaceholder, MetadataKeySpace::withPlaceholder);
         }
         return command;
     }
 
-    private static List<RangeOperation> withPlaceholders(List<RangeOperation> branch) {
-        return branch.stream()
-                .map(operation -> operation instanceof RangeOperation.Put put
-                        ? new RangeOperation.Put(
-                                put.key(),
-                                placeholder(put.value()),
-                                put.session(),
-                                put.keepsValue(),
-                                put.keepsExpiry(),
-                                put.returnsPrevious())
-                        : operation)
-                .toList();
+    private static RangeOperation withPlaceholder(RangeOperation operation) {
+        return operation instanceof RangeOperation.Put put
+                ? new RangeOperation.Put(
+                        put.key(),
+                        placeholder(put.value()),
+                        put.session(),
+                        put.keepsValue(),
+                        put.keepsExpiry(),
+                        put.returnsPrevious())
+                : operation;
     }
 
     private static RangeCondition withPlaceholder(RangeCondition condition) {

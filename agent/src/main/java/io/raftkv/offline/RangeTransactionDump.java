@@ -9,6 +9,7 @@ import io.raftkv.command.KeyRange;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.RangeCondition;
 import io.raftkv.command.RangeOperation;
+import io.raftkv.command.RangeStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,10 +25,14 @@ final class RangeTransactionDump {
 
     static List<DumpedChange> of(Command.RangeTransaction transaction, boolean values) {
         RangeTransactionDump dump = new RangeTransactionDump(values);
-        transaction.conditions().forEach(dump::addCondition);
-        dump.addBranch("then", transaction.success());
-        dump.addBranch("else", transaction.failure());
+        dump.addTransaction(transaction);
         return dump.parts;
+    }
+
+    private void addTransaction(Command.RangeTransaction transaction) {
+        transaction.conditions().forEach(this::addCondition);
+        addBranch("then", transaction.success());
+        addBranch("else", transaction.failure());
     }
 
     private void addCondition(RangeCondition condition) {
@@ -40,12 +45,17 @@ final class RangeTransactionDump {
         }
     }
 
-    private void addBranch(String name, List<RangeOperation> operations) {
-        if (!operations.isEmpty()) {
-            parts.add(DumpedChange.numbered(name, (long) operations.size()));
+    private void addBranch(String name, List<RangeStep> steps) {
+        if (!steps.isEmpty()) {
+            parts.add(DumpedChange.numbered(name, (long) steps.size()));
         }
-        for (RangeOperation operation : operations) {
-            if (!(operation instanceof RangeOperation.Put put)) {
+        for (RangeStep step : steps) {
+            if (step instanceof Command.RangeTransaction nested) {
+                parts.add(DumpedChange.numbered("begin_nested", null));
+                addTransaction(nested);
+                parts.add(DumpedChange.numbered("end_nested", null));
+            } else if (!(step instanceof RangeOperation.Put put)) {
+                RangeOperation operation = (RangeOperation) step;
                 addRange(operation.writes() ? "delete" : "get", operation.range());
             } else if (put.keepsValue()) {
                 addRange("put_same_value", put.range());

@@ -156,6 +156,9 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
 
     @Override
     public CommandResult rangeTransaction(Command.RangeTransaction transaction) {
+        if (transaction.nesting() > 0 && !NestingRecord.existsIn(state)) {
+            pending.addDerivedRecord(NestingRecord.KEY, NestingRecord.VALUE);
+        }
         CommandResult result =
                 new RangeTransactionEvaluator(state, pending.revision()).run(transaction, this::storeData);
         if (result instanceof CommandResult.Branched branched) {

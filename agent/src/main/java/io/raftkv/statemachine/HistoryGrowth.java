@@ -7,6 +7,7 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.KeyRange;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.RangeOperation;
+import io.raftkv.command.RangeStep;
 import io.raftkv.command.TransactionStep;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,8 +56,9 @@ public record HistoryGrowth(KeySpaceReader state) {
         return bytes;
     }
 
-    private long ofBranch(List<RangeOperation> branch) {
+    private long ofBranch(List<RangeStep> branch) {
         List<KeyRange> written = branch.stream()
+                .flatMap(step -> step.operations().stream())
                 .filter(RangeOperation::writes)
                 .map(RangeOperation::range)
                 .toList();

@@ -9,6 +9,7 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.RangeCondition;
 import io.raftkv.command.RangeOperation;
 import io.raftkv.command.RangeResult;
+import io.raftkv.command.RangeStep;
 import io.raftkv.command.StepFailure;
 import io.raftkv.util.Check;
 import java.util.ArrayList;
@@ -61,8 +62,9 @@ public final class RangeTransactionEvaluator {
 
     /** @param writer receives the changes if all operations succeed. Each change takes the next revision */
     CommandResult run(Command.RangeTransaction transaction, BiConsumer<Bytes, StoredValue> writer) {
-        boolean succeeded = transaction.conditions().stream().allMatch(this::holds);
-        List<RangeOperation> branch = succeeded ? transaction.success() : transaction.failure();
+        List<Boolean> outcomes = new ArrayList<>();
+        List<RangeOperation> branch = new ArrayList<>();
+        choose(transaction, outcomes, branch);
         List<RangeResult> results = new ArrayList<>(branch.size());
         while (failure == null && results.size() < branch.size()) {
             results.add(evaluate(branch.get(results.size())));
@@ -72,12 +74,26 @@ public final class RangeTransactionEvaluator {
         }
         overlay.commit(writer);
         return new CommandResult.Branched(
-                succeeded,
+                outcomes.get(0),
+                outcomes.subList(1, outcomes.size()),
                 overlay.revision(),
                 Optional.of(results),
                 overlay.puts(),
                 overlay.overwrites(),
                 overlay.deletes());
+    }
+
+    /** Decides the conditions of all levels before any operation runs, as etcd does. */
+    private void choose(Command.RangeTransaction transaction, List<Boolean> outcomes, List<RangeOperation> chosen) {
+        boolean succeeded = transaction.conditions().stream().allMatch(this::holds);
+        outcomes.add(succeeded);
+        for (RangeStep step : transaction.branch(succeeded)) {
+            if (step instanceof Command.RangeTransaction nested) {
+                choose(nested, outcomes, chosen);
+            } else {
+                chosen.add((RangeOperation) step);
+            }
+        }
     }
 
     private boolean holds(RangeCondition condition) {

@@ -15,6 +15,7 @@ import com.ibm.etcd.api.RequestOp;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
 import io.raftkv.command.RangeOperation;
+import io.raftkv.command.RangeStep;
 import io.raftkv.it.clients.EtcdClient;
 import io.raftkv.statemachine.StoredValue;
 import java.io.IOException;
@@ -122,11 +123,11 @@ final class EtcdLimitsTest {
         return prefixOf("v/");
     }
 
-    private static RangeOperation put(String key, int valueBytes) {
+    private static RangeStep put(String key, int valueBytes) {
         return new RangeOperation.Put(Bytes.utf8(key), Bytes.wrap(new byte[valueBytes]), 0, false, false, false);
     }
 
-    private void store(List<RangeOperation> puts) {
+    private void store(List<RangeStep> puts) {
         etcd.server.transactions.apply(new Command.RangeTransaction(List.of(), puts, List.of()));
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.http;
 
 import io.raftkv.auth.Authenticator;
+import io.raftkv.command.Command;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.AuditConfig;
 import io.raftkv.config.AuthConfig;
@@ -29,6 +30,8 @@ import io.raftkv.limit.LimitLog;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.node.ConsulServices;
 import io.raftkv.node.RevisionServices;
+import io.raftkv.node.cluster.FeatureActivator;
+import io.raftkv.node.cluster.GatedFeature;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.expiry.SteppedExpiry;
 import io.raftkv.node.watch.WatchHub;
@@ -100,7 +103,16 @@ public final class TestServer implements AutoCloseable {
                         sessions.service,
                         new ConsulServices(transactions::settings, null, kv, transactions, sessions.service),
                         new RevisionServices(
-                                transactions::revisions, transactions::header, null, transactions, sessions.service),
+                                transactions::revisions,
+                                transactions::header,
+                                null,
+                                new FeatureActivator(
+                                        null,
+                                        GatedFeature.NESTING,
+                                        Command.RangeTransaction.ENABLE_NESTING,
+                                        () -> true),
+                                transactions,
+                                sessions.service),
                         cluster,
                         leases,
                         records,

@@ -16,6 +16,7 @@ import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.RangeCondition;
 import io.raftkv.command.RangeOperation;
+import io.raftkv.command.RangeStep;
 import io.raftkv.command.SessionOptions;
 import io.raftkv.command.StepType;
 import io.raftkv.command.TransactionStep;
@@ -96,6 +97,11 @@ public final class RandomEntries {
         if (random.nextInt(10) == 0) {
             return new Command.PruneHistory(machine.keySpace().header().revision() - random.nextInt(30));
         }
+        return transaction(0);
+    }
+
+    private Command.RangeTransaction transaction(int level) {
+        Supplier<RangeStep> step = () -> level < 2 && random.nextInt(8) == 0 ? transaction(level + 1) : operation();
         return new Command.RangeTransaction(
                 upTo(
                         2,
@@ -104,8 +110,8 @@ public final class RandomEntries {
                                 random.nextInt(4) == 0
                                         ? new KeyComparison(KeyField.VALUE, ComparisonOperator.NOT_EQUAL, 0, value())
                                         : comparison())),
-                upTo(3, this::operation),
-                upTo(2, this::operation));
+                upTo(3, step),
+                upTo(2, step));
     }
 
     private RangeOperation operation() {

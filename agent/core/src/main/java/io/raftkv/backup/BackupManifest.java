@@ -57,7 +57,7 @@ public record BackupManifest(
      * From version 3, an archive has the version of the newest command in its WAL, and the fields of version 2. Older
      * binaries do not decode the WAL before a point-in-time restore replaces the data, but they reject such a version.
      */
-    public static final int FORMAT_VERSION_NEWEST = FormatVersions.HISTORY;
+    public static final int FORMAT_VERSION_NEWEST = FormatVersions.NESTING;
 
     public static final String FILE_NAME = "MANIFEST.json";
 

@@ -4,6 +4,7 @@ import io.raftkv.util.Check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** One deterministic change to the state, as written to the log. */
 public sealed interface Command {
@@ -316,25 +317,82 @@ public sealed interface Command {
 
     /**
      * Runs one of two branches atomically, depending on whether all conditions hold. Each operation sees the earlier
-     * operations. The limits of {@link Transaction} apply.
+     * operations, but all conditions, including nested ones, see the state before the outermost transaction. The limits
+     * of {@link Transaction} apply.
      */
-    record RangeTransaction(List<RangeCondition> conditions, List<RangeOperation> success, List<RangeOperation> failure)
-            implements Command {
+    record RangeTransaction(List<RangeCondition> conditions, List<RangeStep> success, List<RangeStep> failure)
+            implements Command, RangeStep {
+        /** The number of levels of transactions within a transaction. */
+        public static final int NESTING_MAX = 8;
+
+        /** Switches the state to format version 5, as any transaction with a nested one does, and changes no key. */
+        public static final RangeTransaction ENABLE_NESTING = of(new RangeTransaction(List.of(), List.of(), List.of()));
+
         public RangeTransaction {
             conditions = List.copyOf(conditions);
             success = List.copyOf(success);
             failure = List.copyOf(failure);
+            Check.argument(
+                    Math.max(nestingOf(success), nestingOf(failure)) <= NESTING_MAX,
+                    "transactions are nested too deeply");
         }
 
-        public static RangeTransaction of(RangeOperation operation) {
-            return new RangeTransaction(List.of(), List.of(operation), List.of());
+        public static RangeTransaction of(RangeStep step) {
+            return new RangeTransaction(List.of(), List.of(step), List.of());
         }
 
-        /** Returns the operations of both branches. */
-        public List<RangeOperation> operations() {
-            List<RangeOperation> both = new ArrayList<>(success);
+        public List<RangeStep> branch(boolean succeeded) {
+            return succeeded ? success : failure;
+        }
+
+        private List<RangeStep> steps() {
+            List<RangeStep> both = new ArrayList<>(success);
             both.addAll(failure);
             return both;
+        }
+
+        @Override
+        public List<RangeOperation> operations() {
+            List<RangeOperation> all = new ArrayList<>();
+            steps().forEach(step -> all.addAll(step.operations()));
+            return all;
+        }
+
+        /** Returns the conditions of this transaction and of those within it. */
+        public List<RangeCondition> allConditions() {
+            List<RangeCondition> all = new ArrayList<>(conditions);
+            for (RangeStep step : steps()) {
+                if (step instanceof RangeTransaction nested) {
+                    all.addAll(nested.allConditions());
+                }
+            }
+            return all;
+        }
+
+        /** Returns the number of levels of transactions within this one. */
+        public int nesting() {
+            return Math.max(nestingOf(success), nestingOf(failure));
+        }
+
+        private static int nestingOf(List<RangeStep> branch) {
+            int levels = 0;
+            for (RangeStep step : branch) {
+                if (step instanceof RangeTransaction nested) {
+                    levels = Math.max(levels, 1 + nested.nesting());
+                }
+            }
+            return levels;
+        }
+
+        /** Returns a copy in which the conditions and operations of all levels are replaced. */
+        public RangeTransaction map(UnaryOperator<RangeCondition> condition, UnaryOperator<RangeOperation> operation) {
+            UnaryOperator<RangeStep> replace = step -> step instanceof RangeTransaction nested
+                    ? nested.map(condition, operation)
+                    : operation.apply((RangeOperation) step);
+            return new RangeTransaction(
+                    conditions.stream().map(condition).toList(),
+                    success.stream().map(replace).toList(),
+                    failure.stream().map(replace).toList());
         }
 
         public boolean writes() {
@@ -352,7 +410,7 @@ public sealed interface Command {
 
         /** Returns whether the result depends on the order of values, which an offline replay of the log does not know. */
         public boolean ordersValues() {
-            return conditions.stream()
+            return allConditions().stream()
                             .anyMatch(condition -> condition.comparison().ordersValues())
                     || anyOperation(operation ->
                             operation instanceof RangeOperation.Read read && read.sortBy() == KeyField.VALUE);
@@ -375,7 +433,7 @@ public sealed interface Command {
 
         @Override
         public int formatVersion() {
-            return FormatVersions.HISTORY;
+            return nesting() > 0 ? FormatVersions.NESTING : FormatVersions.HISTORY;
         }
     }
 }

@@ -17,7 +17,7 @@ public final class CommandCodec {
     /** The format version for a group without timed commands. */
     public static final int VERSION_FIRST = FormatVersions.INITIAL;
     /** The newest format version. */
-    public static final int VERSION = FormatVersions.HISTORY;
+    public static final int VERSION = FormatVersions.NESTING;
 
     static final int HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
     static final int KIND_WRITE = 1;

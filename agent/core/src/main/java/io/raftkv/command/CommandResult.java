@@ -63,11 +63,13 @@ public sealed interface CommandResult {
      * A branch of a {@link Command.RangeTransaction} ran.
      *
      * @param succeeded whether the conditions held
+     * @param nestedOutcomes the same for each nested transaction that ran, depth first
      * @param revision the revision counter after it
-     * @param results one result per operation, or empty if the results were discarded for lack of memory
+     * @param results one result per operation that ran, or empty if the results were discarded for lack of memory
      */
     record Branched(
             boolean succeeded,
+            List<Boolean> nestedOutcomes,
             long revision,
             Optional<List<RangeResult>> results,
             int puts,
@@ -75,7 +77,7 @@ public sealed interface CommandResult {
             int deletes)
             implements CommandResult {
         public Branched withoutResults() {
-            return new Branched(succeeded, revision, Optional.empty(), puts, overwrites, deletes);
+            return new Branched(succeeded, nestedOutcomes, revision, Optional.empty(), puts, overwrites, deletes);
         }
     }
 

@@ -10,5 +10,8 @@ public final class FormatVersions {
     /** Adds the revision history, key versions, and the transactions that the etcd API needs. */
     public static final int HISTORY = 4;
 
+    /** Adds nested transactions. */
+    public static final int NESTING = 5;
+
     private FormatVersions() {}
 }

@@ -4,8 +4,13 @@ import io.raftkv.util.Check;
 import java.util.List;
 
 /** One operation in a branch of a {@link Command.RangeTransaction}. */
-public sealed interface RangeOperation {
+public sealed interface RangeOperation extends RangeStep {
     KeyRange range();
+
+    @Override
+    default List<RangeOperation> operations() {
+        return List.of(this);
+    }
 
     default boolean writes() {
         return !(this instanceof Read);

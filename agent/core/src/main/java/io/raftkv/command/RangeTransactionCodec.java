@@ -10,6 +10,7 @@ final class RangeTransactionCodec {
     private static final byte READ = 1;
     private static final byte PUT = 2;
     private static final byte DELETE = 3;
+    private static final byte NESTED = 4;
     private static final byte SINGLE_KEY = 1;
     private static final byte BOUNDED = 2;
     private static final byte UNBOUNDED = 3;
@@ -26,19 +27,23 @@ final class RangeTransactionCodec {
     }
 
     static Command.RangeTransaction decode(CommandCodec.CommandDecoder decoder, ByteBuffer source) {
-        Reader reader = new Reader(decoder, source);
-        return new Command.RangeTransaction(
-                decoder.list(ELEMENT_BYTES_MIN, reader::condition),
-                decoder.list(ELEMENT_BYTES_MIN, reader::operation),
-                decoder.list(ELEMENT_BYTES_MIN, reader::operation));
+        return new Reader(decoder, source).transaction(0);
     }
 
     private record Reader(CommandCodec.CommandDecoder decoder, ByteBuffer source) {
-        RangeCondition condition() {
+        Command.RangeTransaction transaction(int level) {
+            Check.argument(level <= Command.RangeTransaction.NESTING_MAX, "transactions are nested too deeply");
+            return new Command.RangeTransaction(
+                    decoder.list(ELEMENT_BYTES_MIN, this::condition),
+                    decoder.list(ELEMENT_BYTES_MIN, () -> step(level)),
+                    decoder.list(ELEMENT_BYTES_MIN, () -> step(level)));
+        }
+
+        private RangeCondition condition() {
             return new RangeCondition(range(), comparison());
         }
 
-        RangeOperation operation() {
+        private RangeStep step(int level) {
             byte kind = source.get();
             return switch (kind) {
                 case READ ->
@@ -52,6 +57,7 @@ final class RangeTransactionCodec {
                 case PUT ->
                     new RangeOperation.Put(decoder.bytes(), decoder.bytes(), source.getLong(), flag(), flag(), flag());
                 case DELETE -> new RangeOperation.Delete(range(), flag(), flag());
+                case NESTED -> transaction(level + 1);
                 default -> throw decoder.unknown("operation", kind);
             };
         }
@@ -109,19 +115,21 @@ final class RangeTransactionCodec {
             return list(
                             transaction.conditions(),
                             condition -> range(condition.range()).comparison(condition.comparison()))
-                    .list(transaction.success(), this::operation)
-                    .list(transaction.failure(), this::operation);
+                    .list(transaction.success(), this::step)
+                    .list(transaction.failure(), this::step);
         }
 
-        private void operation(RangeOperation operation) {
-            if (operation instanceof RangeOperation.Read read) {
+        private void step(RangeStep step) {
+            if (step instanceof Command.RangeTransaction nested) {
+                code(NESTED).transaction(nested);
+            } else if (step instanceof RangeOperation.Read read) {
                 code(READ).range(read.range()).list(read.filters(), this::comparison);
                 code(read.sortBy().ordinal()).flag(read.descending());
                 integer(read.limit(), Long.BYTES).flag(read.values());
-            } else if (operation instanceof RangeOperation.Put put) {
+            } else if (step instanceof RangeOperation.Put put) {
                 code(PUT).bytes(put.key()).bytes(put.value()).integer(put.session(), Long.BYTES);
                 flag(put.keepsValue()).flag(put.keepsExpiry()).flag(put.returnsPrevious());
-            } else if (operation instanceof RangeOperation.Delete delete) {
+            } else if (step instanceof RangeOperation.Delete delete) {
                 code(DELETE).range(delete.range());
                 flag(delete.returnsPrevious()).flag(delete.partial());
             }

@@ -40,7 +40,7 @@ public record SnapshotManifest(
     /** The version for a state that has never contained an expiring key or a session. */
     public static final int FORMAT_VERSION_FIRST = 1;
     /** The newest version. All versions have the same fields, but lock out releases that would misread the state. */
-    public static final int FORMAT_VERSION = FormatVersions.HISTORY;
+    public static final int FORMAT_VERSION = FormatVersions.NESTING;
 
     public static final String FILE_NAME = "MANIFEST.json";
 

@@ -118,7 +118,7 @@ class MaliciousArchiveTest {
         requireRefused(withManifest("000012.sst\",", "../../../../evil\","));
         requireRefused(withManifest("\"size_bytes\" : ", "\"size_bytes\" : 1"));
         requireRefused(withManifest("\"size_bytes\" : ", "\"size_bytes\" : -"));
-        requireRefused(withManifest("\"format_version\" : 2", "\"format_version\" : 5"));
+        requireRefused(withManifest("\"format_version\" : 2", "\"format_version\" : 6"));
         requireRefused(withManifest("\"index\" : 50", "\"index\" : 51"));
         requireRefused(withManifest("\"last_stamp_millis\" : 1050", "\"last_stamp_millis\" : 1051"));
         requireRefused(withManifest("{", ""));

@@ -116,6 +116,31 @@ class CommandCodecTest {
     }
 
     @Test
+    void shouldWriteAndReadVersionFiveByteForByte() throws Exception {
+        KeyRange key = KeyRange.only(Bytes.utf8("a"));
+        Command.RangeTransaction nested = new Command.RangeTransaction(
+                List.of(new RangeCondition(
+                        key, new KeyComparison(KeyField.VERSION, ComparisonOperator.GREATER, 12, Bytes.EMPTY))),
+                List.of(),
+                List.of(new RangeOperation.Delete(key, false, false)));
+        CommandGroup group = new CommandGroup(
+                1_700_000_000_000L, new ClockReading(3, 60_000), List.of(Command.RangeTransaction.of(nested)));
+
+        assertThat(CommandCodec.encode(group)).isEqualTo(goldenBytes(5));
+        assertThat(CommandCodec.decode(goldenBytes(5))).isEqualTo(group);
+    }
+
+    @Test
+    void shouldRejectNestingThatWouldExhaustTheStack() {
+        byte[] encoded =
+                HexFormat.of().parseHex("05" + "00".repeat(24) + "000000010c" + "000000000000000104".repeat(100_000));
+
+        assertThatThrownBy(() -> CommandCodec.decode(encoded))
+                .isInstanceOf(CommandFormatException.class)
+                .hasMessageContaining("nested too deeply");
+    }
+
+    @Test
     void shouldReadTimestampWithoutDecodingCommands() throws Exception {
         byte[] encoded = goldenBytes(1);
         Arrays.fill(encoded, CommandCodec.HEADER_BYTES, encoded.length, (byte) 0xee);
@@ -130,7 +155,7 @@ class CommandCodecTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4})
+    @ValueSource(ints = {1, 2, 3, 4, 5})
     void shouldRefuseEveryTruncation(int version) throws Exception {
         byte[] encoded = goldenBytes(version);
         for (int length = 0; length < encoded.length; length++) {
@@ -152,9 +177,9 @@ class CommandCodecTest {
     @Test
     void shouldRefuseOtherVersions() throws Exception {
         byte[] encoded = goldenBytes(1);
-        encoded[0] = 5;
-        assertThatThrownBy(() -> CommandCodec.decode(encoded)).hasMessageContaining("version 5");
-        assertThatThrownBy(() -> CommandCodec.stampMillis(encoded)).hasMessageContaining("version 5");
+        encoded[0] = 6;
+        assertThatThrownBy(() -> CommandCodec.decode(encoded)).hasMessageContaining("version 6");
+        assertThatThrownBy(() -> CommandCodec.stampMillis(encoded)).hasMessageContaining("version 6");
     }
 
     @Test
@@ -170,7 +195,7 @@ class CommandCodecTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4})
+    @ValueSource(ints = {1, 2, 3, 4, 5})
     void shouldAcceptOnlyCanonicalEncodings(int version) throws Exception {
         byte[] encoded = goldenBytes(version);
         for (int i = 0; i < encoded.length; i++) {

@@ -79,7 +79,7 @@ class SnapshotManifestCodecTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "\"format_version\" : 1 | \"format_version\" : 5 | format version 5, supported versions are 1 to 4",
+                "\"format_version\" : 1 | \"format_version\" : 6 | format version 6, supported versions are 1 to 5",
                 "\"index\" : 12345,     |                        | is corrupt",
                 "\"000008.sst\"         | \"../000008.sst\"      | not the name of a snapshot's file: ../000008.sst",
                 "\"000008.sst\"         | \"/etc/passwd\"        | not the name of a snapshot's file",

@@ -9,9 +9,11 @@ import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalog;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.RevisionServices;
+import io.raftkv.node.cluster.GatedFeature;
 import io.raftkv.statemachine.RevisionsRecord;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Serves {@code /admin/revisions}, which enables and describes the revision history. */
@@ -22,9 +24,8 @@ public record RevisionAdminEndpoints(RevisionServices services) {
     }
 
     void enable(Exchange exchange) {
-        RevisionSettings requested = exchange.body().length == 0
-                ? new RevisionSettings(null, null, null)
-                : exchange.json(RevisionSettings.class);
+        RevisionSettings requested =
+                exchange.body().length == 0 ? RevisionSettings.UNCHANGED : exchange.json(RevisionSettings.class);
         requireBetween(
                 "max_age_ms",
                 requested.maxAgeMs(),
@@ -33,10 +34,18 @@ public record RevisionAdminEndpoints(RevisionServices services) {
         requireBetween(
                 "max_bytes", requested.maxBytes(), RevisionSettings.MAX_BYTES_MIN, RevisionSettings.MAX_BYTES_MAX);
         requireBetween("revision_above", requested.revisionAbove(), 0, Command.EnableHistory.REVISION_ABOVE_MAX);
+        boolean nesting = Boolean.TRUE.equals(requested.nestedTransactions());
+        if (nesting) {
+            services.features().requireSupport(GatedFeature.NESTING);
+        }
         exchange.respondWhen(services.current(), before -> {
             if (exchange.tryMarkSubmitted()) {
                 exchange.respondWhen(
                         services.enable(command(requested, before))
+                                .thenCompose(done -> nesting
+                                        ? services.nesting()
+                                                .enable(exchange.caller().name())
+                                        : CompletableFuture.completedFuture(false))
                                 .thenCompose(done ->
                                         services.transactions().lookUp(ReadConsistency.STALE, RevisionsRecord::read)),
                         after -> respond(exchange, after));
@@ -83,7 +92,8 @@ public record RevisionAdminEndpoints(RevisionServices services) {
                                 history.changes(),
                                 history.bytes(),
                                 history.maxAgeMillis(),
-                                history.maxBytes()))
-                        .orElse(new RevisionsResponse(false, revision, null, null, null, null, null)));
+                                history.maxBytes(),
+                                services.nesting().isInUse()))
+                        .orElse(new RevisionsResponse(false, revision, null, null, null, null, null, false)));
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.http.endpoint;
 
+import io.raftkv.http.ChunkFraming;
 import io.raftkv.http.Exchange;
 import io.raftkv.limit.Client;
 import io.raftkv.metrics.StreamEndReason;
@@ -9,12 +10,10 @@ import io.raftkv.node.watch.WatchSink;
 import io.raftkv.node.watch.WatchSubscription;
 import io.raftkv.node.watch.WatchTermination;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.http.PreEncodedHttpField;
 import org.eclipse.jetty.io.EofException;
 import org.eclipse.jetty.server.Response;
@@ -30,14 +29,7 @@ final class WatchStream implements WatchSink {
 
     /** When a stream ends, its client should use another node and must not delay this node's shutdown. */
     private static final HttpField CONNECTION_CLOSE = new PreEncodedHttpField(HttpHeader.CONNECTION, "close");
-    /**
-     * This class frames the chunks itself. Jetty sends the CRLF that ends a chunk only with the next chunk, and clients such as
-     * Python's urllib3 wait for it. Jetty does not interpret a field that has no {@link HttpHeader}.
-     */
-    private static final HttpField CHUNKED = new HttpField(null, "Transfer-Encoding", "chunked");
 
-    private static final byte[] CHUNK_END = "\r\n".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] STREAM_END = "\r\n0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
     /** Watchers share the bytes of a delivery, so only small ones are copied to save system calls. */
     private static final int COPIED_BYTES_MAX = 2048;
 
@@ -93,7 +85,7 @@ final class WatchStream implements WatchSink {
         }
         started.getHeaders().put(CONNECTION_CLOSE);
         if (isChunked()) {
-            started.getHeaders().put(CHUNKED);
+            ChunkFraming.begin(started);
         }
         metrics.streamStarted();
         response = started;
@@ -137,19 +129,20 @@ final class WatchStream implements WatchSink {
             writeRaw(last, bytes, subscription, onWritten);
             return;
         }
-        byte[] head = (Integer.toHexString(bytes.length) + "\r\n").getBytes(StandardCharsets.US_ASCII);
-        byte[] tail = last ? STREAM_END : CHUNK_END;
         if (bytes.length <= COPIED_BYTES_MAX) {
-            ByteBuffer chunk = ByteBuffer.allocate(head.length + bytes.length + tail.length);
-            writeRaw(last, chunk.put(head).put(bytes).put(tail).array(), subscription, onWritten);
+            writeRaw(last, ChunkFraming.frame(bytes, last), subscription, onWritten);
         } else {
-            Runnable writeTail = () -> writeRaw(last, tail, subscription, onWritten);
-            writeRaw(false, head, subscription, () -> writeRaw(false, bytes, subscription, writeTail));
+            Runnable writeTail = () -> writeRaw(last, ChunkFraming.tail(last), subscription, onWritten);
+            writeRaw(
+                    false,
+                    ChunkFraming.head(bytes.length),
+                    subscription,
+                    () -> writeRaw(false, bytes, subscription, writeTail));
         }
     }
 
     private boolean isChunked() {
-        return exchange.request().getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1;
+        return ChunkFraming.appliesTo(exchange.request());
     }
 
     private void writeRaw(boolean last, byte[] bytes, WatchSubscription subscription, Runnable onWritten) {

@@ -131,7 +131,7 @@ final class AuthorizingEtcdService {
         ReadConsistency consistency =
                 consistency(!requests.isEmpty() && requests.stream().allMatch(Etcd.RangeRequest::getSerializable));
         boolean scans = transaction.anyOperation(read -> !read.range().isSingleKey() || revisions.get(read) > 0)
-                || transaction.conditions().stream()
+                || transaction.allConditions().stream()
                         .anyMatch(condition -> !condition.range().isSingleKey());
         return scans
                 ? metrics.recordList(() -> transactions.scan(exchange.client(), consistency, query))
@@ -143,6 +143,20 @@ final class AuthorizingEtcdService {
             Exchange exchange, Command.RangeTransaction transaction, StorageOperation kind) {
         require(exchange.caller(), transaction);
         trackIfForwarded(exchange);
+        if (transaction.nesting() == 0) {
+            return proposeWithLeases(exchange, transaction, kind);
+        }
+        // An older leader would reject the request without saying why.
+        services.nesting().rejection().ifPresent(tooOld -> {
+            throw tooOld;
+        });
+        return services.nesting()
+                .enable(exchange.caller().name())
+                .thenCompose(first -> proposeWithLeases(exchange, transaction, kind));
+    }
+
+    private CompletableFuture<CommandResult.Branched> proposeWithLeases(
+            Exchange exchange, Command.RangeTransaction transaction, StorageOperation kind) {
         Set<Long> leases = new HashSet<>();
         for (RangeOperation operation : transaction.operations()) {
             if (operation instanceof RangeOperation.Put put && put.session() != 0) {
@@ -155,23 +169,16 @@ final class AuthorizingEtcdService {
         return services.sessions()
                 .usable(exchange.caller(), leases)
                 .thenCompose(usable -> propose(
-                        new Command.RangeTransaction(
-                                transaction.conditions(),
-                                restrictLeases(transaction.success(), usable),
-                                restrictLeases(transaction.failure(), usable)),
+                        transaction.map(condition -> condition, operation -> restrictLease(operation, usable)),
                         kind,
                         exchange.trace()));
     }
 
-    /** Replaces each unusable lease, so that the state machine rejects the put only if its branch runs. */
-    private static List<RangeOperation> restrictLeases(List<RangeOperation> branch, Set<Long> usable) {
-        return branch.stream()
-                .map(operation -> operation instanceof RangeOperation.Put put
-                                && put.session() != 0
-                                && !usable.contains(put.session())
-                        ? new RangeOperation.Put(put.key(), Bytes.EMPTY, UNKNOWN_LEASE, put.keepsValue(), false, false)
-                        : operation)
-                .toList();
+    /** Replaces an unusable lease, so that the state machine rejects the put only if its branch runs. */
+    private static RangeOperation restrictLease(RangeOperation operation, Set<Long> usable) {
+        return operation instanceof RangeOperation.Put put && put.session() != 0 && !usable.contains(put.session())
+                ? new RangeOperation.Put(put.key(), Bytes.EMPTY, UNKNOWN_LEASE, put.keepsValue(), false, false)
+                : operation;
     }
 
     private CompletableFuture<CommandResult.Branched> propose(
@@ -227,7 +234,7 @@ final class AuthorizingEtcdService {
 
     private static void require(Caller caller, Command.RangeTransaction transaction) {
         if (!caller.hasRole(Role.WRITE)) {
-            transaction.conditions().forEach(condition -> require(caller, Role.READ, condition.range()));
+            transaction.allConditions().forEach(condition -> require(caller, Role.READ, condition.range()));
             transaction
                     .operations()
                     .forEach(operation ->

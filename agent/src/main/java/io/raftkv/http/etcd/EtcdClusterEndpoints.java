@@ -22,7 +22,8 @@ record EtcdClusterEndpoints(EtcdBackend backend, EtcdResponses responses) {
         if (!backend.authenticator().enabled()) {
             throw EtcdError.AUTHENTICATION_DISABLED.exception();
         }
-        Etcd.AuthenticateRequest request = GrpcFraming.decode(exchange.body(), Etcd.AuthenticateRequest.parser());
+        Etcd.AuthenticateRequest request =
+                GrpcFraming.decode(exchange.body(), Etcd.AuthenticateRequest.getDefaultInstance());
         if (!isSecretOf(exchange, request.getName(), request.getPassword())) {
             throw EtcdError.AUTHENTICATION_FAILED.exception();
         }
@@ -70,17 +71,18 @@ record EtcdClusterEndpoints(EtcdBackend backend, EtcdResponses responses) {
                 Etcd.MemberListResponse.newBuilder().setHeader(responses.currentHeader());
         for (NodeView member : backend.cluster().nodes().nodes()) {
             response.addMembersBuilder()
-                    .setId(EtcdResponses.idOf(member.id()))
+                    .setID(EtcdResponses.idOf(member.id()))
                     .setName(member.id())
-                    .addPeerUrls("raft://" + member.address())
-                    .addAllClientUrls(Stream.ofNullable(member.etcd()).toList())
+                    .addPeerURLs("raft://" + member.address())
+                    .addAllClientURLs(Stream.ofNullable(member.etcd()).toList())
                     .setIsLearner(!member.suffrage().equals(ClusterView.VOTER));
         }
         EtcdResponses.respond(exchange, response);
     }
 
     void alarms(Exchange exchange) {
-        if (GrpcFraming.decode(exchange.body(), Etcd.AlarmRequest.parser()).getAction()
+        if (GrpcFraming.decode(exchange.body(), Etcd.AlarmRequest.getDefaultInstance())
+                        .getAction()
                 != Etcd.AlarmRequest.Action.GET) {
             throw EtcdRequests.unimplemented("changing alarms, which end automatically");
         }
@@ -88,8 +90,8 @@ record EtcdClusterEndpoints(EtcdBackend backend, EtcdResponses responses) {
         if (backend.node().health().problems().stream()
                 .anyMatch(problem -> problem.code().equals(HealthProblem.NO_SPACE))) {
             response.addAlarmsBuilder()
-                    .setMemberId(response.getHeader().getMemberId())
-                    .setType(Etcd.Alarm.Type.NOSPACE);
+                    .setMemberID(response.getHeader().getMemberId())
+                    .setAlarm(Etcd.Alarm.Type.NOSPACE);
         }
         EtcdResponses.respond(exchange, response);
     }

@@ -2,6 +2,7 @@ package io.raftkv.http.etcd;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.kv.SessionApi;
 import io.raftkv.http.EtcdError;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.GrpcStatus;
@@ -26,6 +27,7 @@ final class EtcdEndpoints {
     private final EtcdKvEndpoints kv;
     private final EtcdLeaseEndpoints leases;
     private final EtcdClusterEndpoints cluster;
+    private final EtcdElectionEndpoints elections;
     private final Set<GrpcStream> streams = ConcurrentHashMap.newKeySet();
     private final Semaphore extraRenewals = new Semaphore(EXTRA_RENEWALS_MAX);
     /** {@code null} while streams are accepted. */
@@ -37,6 +39,7 @@ final class EtcdEndpoints {
         keys = new AuthorizingEtcdService(backend, responses);
         kv = new EtcdKvEndpoints(keys, new EtcdRequests(backend.keySizeBytesMax()), responses);
         leases = new EtcdLeaseEndpoints(backend.revisions().sessions(), keys, responses);
+        elections = new EtcdElectionEndpoints(kv);
         cluster = new EtcdClusterEndpoints(backend, responses);
     }
 
@@ -84,6 +87,12 @@ final class EtcdEndpoints {
             case STATUS -> cluster.status(exchange);
             case ALARM -> cluster.alarms(exchange);
             case AUTHENTICATE -> cluster.authenticate(exchange);
+            case LOCK, CAMPAIGN -> open(exchange, stream -> new CampaignRpc(stream, backend.messages(), keys, rpc));
+            case OBSERVE -> open(exchange, stream -> new ObserveRpc(stream, backend.messages(), keys));
+            case UNLOCK -> elections.unlock(exchange);
+            case PROCLAIM -> elections.proclaim(exchange);
+            case LEADER -> elections.leader(exchange);
+            case RESIGN -> elections.resign(exchange);
         }
     }
 
@@ -100,15 +109,16 @@ final class EtcdEndpoints {
     }
 
     private void open(Exchange exchange, Function<GrpcStream, GrpcStreamListener> rpc) {
-        if (!exchange.connection().isMultiplexed()) {
+        if (!exchange.connection().isRpc()) {
             throw QueryParameters.badRequest("streaming RPCs are served only on the etcd port");
         }
         Response response = exchange.response().stream(GrpcStatus.CONTENT_TYPE);
         if (response == null) {
             return;
         }
-        // The largest message creates a watch between two keys.
-        GrpcStream stream = new GrpcStream(exchange, response, 2 * backend.keySizeBytesMax() + 256, streams);
+        // The largest messages create a watch between two keys, or campaign with a value.
+        GrpcStream stream = new GrpcStream(
+                exchange, response, 2 * backend.keySizeBytesMax() + SessionApi.WAITING_VALUE_BYTES_MAX + 256, streams);
         stream.start(rpc.apply(stream));
         String reason = closingReason;
         if (reason != null) {

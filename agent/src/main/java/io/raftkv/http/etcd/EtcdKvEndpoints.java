@@ -17,7 +17,7 @@ import java.util.function.Function;
 record EtcdKvEndpoints(AuthorizingEtcdService keys, EtcdRequests requests, EtcdResponses responses) {
 
     void range(Exchange exchange) {
-        Etcd.RangeRequest request = GrpcFraming.decode(exchange.body(), Etcd.RangeRequest.parser());
+        Etcd.RangeRequest request = GrpcFraming.decode(exchange.body(), Etcd.RangeRequest.getDefaultInstance());
         RangeOperation.Read read = EtcdRequests.read(request);
         if (read.sortBy() == KeyField.KEY && !read.range().isSingleKey()) {
             exchange.respondOnFailure(keys.list(exchange, read, request.getRevision(), request.getSerializable()));
@@ -31,20 +31,21 @@ record EtcdKvEndpoints(AuthorizingEtcdService keys, EtcdRequests requests, EtcdR
                         responses
                                 .transaction(transaction, outcome)
                                 .getResponsesBuilder(0)
-                                .getRangeBuilder()));
+                                .getResponseRangeBuilder()));
     }
 
     void put(Exchange exchange) {
-        RangeOperation.Put put = requests.put(GrpcFraming.decode(exchange.body(), Etcd.PutRequest.parser()));
+        RangeOperation.Put put =
+                requests.put(GrpcFraming.decode(exchange.body(), Etcd.PutRequest.getDefaultInstance()));
         write(
                 exchange,
                 Command.RangeTransaction.of(put),
                 StorageOperation.PUT,
-                response -> response.getResponsesBuilder(0).getPutBuilder());
+                response -> response.getResponsesBuilder(0).getResponsePutBuilder());
     }
 
     void deleteRange(Exchange exchange) {
-        Etcd.DeleteRequest request = GrpcFraming.decode(exchange.body(), Etcd.DeleteRequest.parser());
+        Etcd.DeleteRequest request = GrpcFraming.decode(exchange.body(), Etcd.DeleteRequest.getDefaultInstance());
         if (exchange.tryMarkSubmitted()) {
             deleteParts(exchange, Command.RangeTransaction.of(EtcdRequests.delete(request, !request.getPrevKv())), 0);
         }
@@ -68,7 +69,7 @@ record EtcdKvEndpoints(AuthorizingEtcdService keys, EtcdRequests requests, EtcdR
                         responses
                                 .transaction(part, outcome)
                                 .getResponsesBuilder(0)
-                                .getDeleteBuilder()
+                                .getResponseDeleteRangeBuilder()
                                 .setDeleted(deleted));
             } else if (!exchange.hasResponded()) {
                 exchange.markPartlyApplied();
@@ -78,14 +79,24 @@ record EtcdKvEndpoints(AuthorizingEtcdService keys, EtcdRequests requests, EtcdR
     }
 
     void txn(Exchange exchange) {
-        Etcd.TxnRequest request = GrpcFraming.decode(exchange.body(), Etcd.TxnRequest.parser());
+        transact(
+                exchange,
+                GrpcFraming.decode(exchange.body(), Etcd.TxnRequest.getDefaultInstance()),
+                response -> response);
+    }
+
+    /** Serves an RPC that consists of one transaction. */
+    void transact(
+            Exchange exchange,
+            Etcd.TxnRequest request,
+            Function<Etcd.TxnResponse.Builder, MessageLite.Builder> toResponse) {
         Command.RangeTransaction transaction = requests.transaction(request);
         if (transaction.writes()) {
             write(
                     exchange,
                     transaction,
                     request.getCompareCount() == 1 ? StorageOperation.CAS : StorageOperation.BATCH,
-                    response -> response);
+                    toResponse);
             return;
         }
         exchange.markReadOnly();
@@ -94,13 +105,14 @@ record EtcdKvEndpoints(AuthorizingEtcdService keys, EtcdRequests requests, EtcdR
                         exchange,
                         transaction,
                         EtcdRequests.operations(request)
-                                .map(Etcd.RequestOp::getRange)
+                                .map(Etcd.RequestOp::getRequestRange)
                                 .toList()),
-                outcome -> EtcdResponses.respond(exchange, responses.transaction(transaction, outcome)));
+                outcome ->
+                        EtcdResponses.respond(exchange, toResponse.apply(responses.transaction(transaction, outcome))));
     }
 
     void compact(Exchange exchange) {
-        long revision = GrpcFraming.decode(exchange.body(), Etcd.CompactRequest.parser())
+        long revision = GrpcFraming.decode(exchange.body(), Etcd.CompactRequest.getDefaultInstance())
                 .getRevision();
         if (exchange.tryMarkSubmitted()) {
             exchange.respondWhen(keys.compact(exchange, revision), done -> responses.acknowledge(exchange));

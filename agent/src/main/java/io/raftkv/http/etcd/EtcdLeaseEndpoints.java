@@ -30,14 +30,15 @@ record EtcdLeaseEndpoints(SessionService sessions, AuthorizingEtcdService keys, 
             new Caller("lease reader", CallerKind.NONE, List.of(Grant.of(Role.READ)), null, false);
 
     void grant(Exchange exchange) {
-        Etcd.LeaseGrantRequest request = GrpcFraming.decode(exchange.body(), Etcd.LeaseGrantRequest.parser());
-        if (request.getId() != 0) {
+        Etcd.LeaseGrantRequest request =
+                GrpcFraming.decode(exchange.body(), Etcd.LeaseGrantRequest.getDefaultInstance());
+        if (request.getID() != 0) {
             throw EtcdRequests.unimplemented("lease IDs that the client chooses");
         }
-        if (request.getTtl() > ExpiryPolicy.Ttl.MAX.toSeconds()) {
+        if (request.getTTL() > ExpiryPolicy.Ttl.MAX.toSeconds()) {
             throw EtcdError.LEASE_TTL_TOO_LARGE.exception();
         }
-        long seconds = Math.max(TTL_SECONDS_MIN, request.getTtl());
+        long seconds = Math.max(TTL_SECONDS_MIN, request.getTTL());
         if (exchange.tryMarkSubmitted()) {
             exchange.respondWhen(
                     sessions.open(exchange.caller(), Duration.ofSeconds(seconds), "etcd lease", exchange.trace()),
@@ -46,7 +47,8 @@ record EtcdLeaseEndpoints(SessionService sessions, AuthorizingEtcdService keys, 
     }
 
     void revoke(Exchange exchange) {
-        long id = GrpcFraming.decode(exchange.body(), Etcd.Id.parser()).getId();
+        long id = GrpcFraming.decode(exchange.body(), Etcd.LeaseId.getDefaultInstance())
+                .getID();
         keys.trackIfForwarded(exchange);
         if (exchange.tryMarkSubmitted()) {
             exchange.respondWhen(sessions.close(exchange.caller(), id), closed -> responses.acknowledge(exchange));
@@ -54,7 +56,8 @@ record EtcdLeaseEndpoints(SessionService sessions, AuthorizingEtcdService keys, 
     }
 
     void renew(Exchange exchange) {
-        long id = GrpcFraming.decode(exchange.body(), Etcd.Id.parser()).getId();
+        long id = GrpcFraming.decode(exchange.body(), Etcd.LeaseId.getDefaultInstance())
+                .getID();
         respond(
                 exchange,
                 sessions.renew(exchange.caller(), id).thenApply(session -> lease(id, session.ttlMillis() / 1000)),
@@ -62,13 +65,14 @@ record EtcdLeaseEndpoints(SessionService sessions, AuthorizingEtcdService keys, 
     }
 
     void timeToLive(Exchange exchange) {
-        Etcd.LeaseTimeToLiveRequest request = GrpcFraming.decode(exchange.body(), Etcd.LeaseTimeToLiveRequest.parser());
+        Etcd.LeaseTimeToLiveRequest request =
+                GrpcFraming.decode(exchange.body(), Etcd.LeaseTimeToLiveRequest.getDefaultInstance());
         respond(
                 exchange,
-                sessions.describe(LEASE_READER, request.getId(), request.getKeys() ? LISTED_KEYS_MAX + 1 : 1)
+                sessions.describe(LEASE_READER, request.getID(), request.getKeys() ? LISTED_KEYS_MAX + 1 : 1)
                         .thenApply(found -> describe(
                                 exchange.caller(), found.session(), request.getKeys() ? found.keys() : List.of())),
-                () -> lease(request.getId(), -1));
+                () -> lease(request.getID(), -1));
     }
 
     private Etcd.LeaseResponse.Builder describe(Caller caller, ActiveSession session, List<Bytes> attached) {
@@ -81,7 +85,7 @@ record EtcdLeaseEndpoints(SessionService sessions, AuthorizingEtcdService keys, 
             throw EtcdError.PERMISSION_DENIED.exception();
         }
         return lease(session.id(), session.expiresInMillis() / 1000)
-                .setGrantedTtl(session.ttlMillis() / 1000)
+                .setGrantedTTL(session.ttlMillis() / 1000)
                 .addAllKeys(attached.stream().map(EtcdResponses::bytes).toList());
     }
 
@@ -89,7 +93,7 @@ record EtcdLeaseEndpoints(SessionService sessions, AuthorizingEtcdService keys, 
         exchange.respondWhen(sessions.list(exchange.caller(), 0, Integer.MAX_VALUE), all -> {
             Etcd.LeasesResponse.Builder response =
                     Etcd.LeasesResponse.newBuilder().setHeader(responses.currentHeader());
-            all.forEach(session -> response.addLeases(Etcd.Id.newBuilder().setId(session.id())));
+            all.forEach(session -> response.addLeases(Etcd.LeaseId.newBuilder().setID(session.id())));
             EtcdResponses.respond(exchange, response);
         });
     }
@@ -97,8 +101,8 @@ record EtcdLeaseEndpoints(SessionService sessions, AuthorizingEtcdService keys, 
     private Etcd.LeaseResponse.Builder lease(long id, long ttlSeconds) {
         return Etcd.LeaseResponse.newBuilder()
                 .setHeader(responses.currentHeader())
-                .setId(id)
-                .setTtl(ttlSeconds);
+                .setID(id)
+                .setTTL(ttlSeconds);
     }
 
     private static void respond(

@@ -1,20 +1,19 @@
 package io.raftkv.http.etcd;
 
-import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.http.ClientSocket;
-import io.raftkv.http.EtcdError;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.GrpcCode;
 import io.raftkv.http.GrpcStatus;
-import io.raftkv.http.RoutePaths;
 import io.raftkv.node.NodeService;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import org.eclipse.jetty.http.HttpHeader;
@@ -34,10 +33,7 @@ import org.eclipse.jetty.util.Callback;
  */
 public final class EtcdPortHandler extends Handler.Wrapper {
 
-    private static final Map<String, String> EQUIVALENT_COMMANDS = Map.of(
-            RoutePaths.ETCD_PREFIX + "Maintenance/Snapshot", "raftkvctl backup create",
-            RoutePaths.ETCD_PREFIX + "Maintenance/Defragment",
-                    "raftkvctl compact, which also erases the revision history");
+    private static final Pattern GATEWAY_PATH = Pattern.compile("/v3(?:beta)?/(.*)");
 
     private final Connector connector;
     private final NodeService node;
@@ -60,23 +56,43 @@ public final class EtcdPortHandler extends Handler.Wrapper {
             return super.handle(request, response, callback);
         }
         String path = String.valueOf(request.getHttpURI().getPath());
-        if (!(connection.getConnection() instanceof HTTP2Connection http2) || !isGrpc(request)) {
-            getServer().getThreadPool().execute(() -> servePlain(path, response, callback));
+        if (connection.getConnection() instanceof HTTP2Connection && isGrpc(request)) {
+            return EtcdRpc.isServed(path)
+                    ? super.handle(
+                            new EtcdPortRequest(
+                                    request,
+                                    path,
+                                    Optional.empty(),
+                                    clientOf(connection).certificateName()),
+                            response,
+                            callback)
+                    : reject(UnsupportedRpcs.forRpc(path), response, callback);
+        }
+        Matcher gateway = GATEWAY_PATH.matcher(path);
+        if (gateway.matches()) {
+            return handleGateway(gateway.group(1), request, response, callback);
+        }
+        getServer().getThreadPool().execute(() -> servePlain(path, response, callback));
+        return true;
+    }
+
+    private boolean handleGateway(String path, Request request, Response response, Callback callback) throws Exception {
+        Optional<GatewayRoute> route = GatewayRoute.of(path);
+        if (route.isEmpty() || !request.getMethod().equals("POST")) {
+            GatewayResponse.sendError(
+                    response,
+                    route.isEmpty()
+                            ? UnsupportedRpcs.forGateway(path)
+                            : new GrpcStatus(GrpcCode.UNIMPLEMENTED, "Method Not Allowed"),
+                    callback);
             return true;
         }
-        if (!path.startsWith(RoutePaths.ETCD_PREFIX)) {
-            return reject(EtcdError.translate(ErrorCode.UNKNOWN_PATH, ""), response, callback);
-        }
-        String command = EQUIVALENT_COMMANDS.get(path);
-        if (command != null) {
-            return reject(
-                    new GrpcStatus(GrpcCode.UNIMPLEMENTED, "RaftKV does not offer this RPC; use " + command),
-                    response,
-                    callback);
-        }
-        Client client = clientOf(connection);
-
-        return super.handle(new GrpcRequest(request, http2, client.certificateName()), response, callback);
+        Request rpc = new EtcdPortRequest(
+                request,
+                route.get().rpc().path,
+                route,
+                clientOf(request.getConnectionMetaData()).certificateName());
+        return super.handle(rpc, new GatewayResponse(rpc, response, route.get()), callback);
     }
 
     /** Other clients would mistake a gRPC error, whose HTTP status is 200, for success. */
@@ -92,8 +108,11 @@ public final class EtcdPortHandler extends Handler.Wrapper {
             return known;
         }
         EndPoint endPoint = connection.getConnection().getEndPoint();
-        // gRPC clients keep their connections. Closing one could interrupt a write, which the client would not retry.
-        endPoint.setIdleTimeout(0);
+        if (connection.getConnection() instanceof HTTP2Connection) {
+            // gRPC clients keep their connections. Closing one could interrupt a write, which the client would not
+            // retry.
+            endPoint.setIdleTimeout(0);
+        }
         // Without probes, the quiet watches of a host that has lost power would stay open forever.
         ClientSocket.of(endPoint).getChannel().socket().setKeepAlive(true);
         Optional<String> name = Optional.empty();
@@ -142,7 +161,8 @@ public final class EtcdPortHandler extends Handler.Wrapper {
             default -> {
                 response.setStatus(404);
                 yield Map.of(
-                        "error", "this port serves etcd's gRPC API, /version and health probes, but no JSON gateway");
+                        "error",
+                        "this port serves etcd's gRPC API, its JSON gateway under /v3/, /version and health probes");
             }
         };
         response.getHeaders().put(Exchange.JSON);

@@ -11,6 +11,7 @@ import io.raftkv.command.KeyField;
 import io.raftkv.command.KeyRange;
 import io.raftkv.command.RangeCondition;
 import io.raftkv.command.RangeOperation;
+import io.raftkv.command.RangeStep;
 import io.raftkv.http.EtcdError;
 import io.raftkv.http.endpoint.KeySizeValidator;
 import io.raftkv.http.etcd.proto.Etcd;
@@ -89,17 +90,13 @@ record EtcdRequests(int keySizeBytesMax) {
     }
 
     Command.RangeTransaction transaction(Etcd.TxnRequest request) {
-        require(request.getCompareCount() <= OPERATIONS_MAX, EtcdError.TOO_MANY_OPERATIONS);
-        Command.RangeTransaction transaction = new Command.RangeTransaction(
-                request.getCompareList().stream().map(EtcdRequests::condition).toList(),
-                branch(request.getSuccessList()),
-                branch(request.getFailureList()));
+        Command.RangeTransaction transaction = transaction(request, 0);
         if (transaction.writes() && transaction.ordersValues()) {
             throw unimplemented("ordering by value in a transaction that writes");
         }
         if (transaction.writes()
                 && operations(request)
-                        .anyMatch(operation -> operation.getRange().getRevision() > 0)) {
+                        .anyMatch(operation -> operation.getRequestRange().getRevision() > 0)) {
             throw unimplemented("reading at a revision in a transaction that writes");
         }
         return transaction;
@@ -107,30 +104,52 @@ record EtcdRequests(int keySizeBytesMax) {
 
     /** Returns the operations in the order of {@link Command.RangeTransaction#operations}. */
     static Stream<Etcd.RequestOp> operations(Etcd.TxnRequest request) {
-        return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream());
+        return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
+                .flatMap(step -> step.hasRequestTxn() ? operations(step.getRequestTxn()) : Stream.of(step));
     }
 
-    private List<RangeOperation> branch(List<Etcd.RequestOp> requested) {
+    private Command.RangeTransaction transaction(Etcd.TxnRequest request, int level) {
+        if (level > Command.RangeTransaction.NESTING_MAX) {
+            throw MessageBudget.nestedTooDeeply();
+        }
+        Command.RangeTransaction transaction = new Command.RangeTransaction(
+                request.getCompareList().stream().map(EtcdRequests::condition).toList(),
+                branch(request.getSuccessList(), level),
+                branch(request.getFailureList(), level));
+        require(transaction.allConditions().size() <= OPERATIONS_MAX, EtcdError.TOO_MANY_OPERATIONS);
+        return transaction;
+    }
+
+    /** The two branches of a nested transaction may write the same key, because only one of them runs. */
+    private List<RangeStep> branch(List<Etcd.RequestOp> requested, int level) {
         require(requested.size() <= OPERATIONS_MAX, EtcdError.TOO_MANY_OPERATIONS);
-        List<RangeOperation> branch = requested.stream().map(this::operation).toList();
-        for (int i = 0; i < branch.size(); i++) {
-            for (int j = 0; j < branch.size() && branch.get(i) instanceof RangeOperation.Put put; j++) {
-                require(
-                        i == j
-                                || !branch.get(j).writes()
-                                || !branch.get(j).range().contains(put.key()),
-                        EtcdError.DUPLICATE_KEY);
+        List<RangeStep> branch =
+                requested.stream().map(step -> step(step, level)).toList();
+        List<RangeOperation> earlier = new ArrayList<>();
+        for (RangeStep step : branch) {
+            List<RangeOperation> operations = step.operations();
+            require(earlier.size() + operations.size() <= OPERATIONS_MAX, EtcdError.TOO_MANY_OPERATIONS);
+            for (RangeOperation operation : operations) {
+                earlier.forEach(other -> require(
+                        !overwrites(operation, other) && !overwrites(other, operation), EtcdError.DUPLICATE_KEY));
             }
+            earlier.addAll(operations);
         }
         return branch;
     }
 
-    private RangeOperation operation(Etcd.RequestOp operation) {
-        return switch (operation.getRequestCase()) {
-            case RANGE -> read(operation.getRange());
-            case PUT -> put(operation.getPut());
-            case DELETE -> delete(operation.getDelete(), false);
-            case NESTED_TXN -> throw unimplemented("nested transactions");
+    private static boolean overwrites(RangeOperation operation, RangeOperation other) {
+        return other instanceof RangeOperation.Put put
+                && operation.writes()
+                && operation.range().contains(put.key());
+    }
+
+    private RangeStep step(Etcd.RequestOp step, int level) {
+        return switch (step.getRequestCase()) {
+            case REQUEST_RANGE -> read(step.getRequestRange());
+            case REQUEST_PUT -> put(step.getRequestPut());
+            case REQUEST_DELETE_RANGE -> delete(step.getRequestDeleteRange(), false);
+            case REQUEST_TXN -> transaction(step.getRequestTxn(), level + 1);
             case REQUEST_NOT_SET -> throw EtcdError.KEY_NOT_FOUND.exception();
         };
     }

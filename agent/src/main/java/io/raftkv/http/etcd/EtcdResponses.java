@@ -9,6 +9,7 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.command.KeyEntry;
 import io.raftkv.command.RangeOperation;
 import io.raftkv.command.RangeResult;
+import io.raftkv.command.RangeStep;
 import io.raftkv.command.StateHeader;
 import io.raftkv.http.ApiHeaders;
 import io.raftkv.http.Exchange;
@@ -18,6 +19,7 @@ import io.raftkv.node.NodeService;
 import io.raftkv.util.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -51,7 +53,7 @@ final class EtcdResponses {
                 200,
                 GrpcStatus.CONTENT_TYPE,
                 GrpcFraming.encode(message.build()),
-                exchange.connection().isMultiplexed() ? null : ApiHeaders.etag(revision));
+                exchange.connection().isRpc() ? null : ApiHeaders.etag(revision));
     }
 
     /** Responds to a write that has no result. */
@@ -88,13 +90,29 @@ final class EtcdResponses {
     }
 
     Etcd.TxnResponse.Builder transaction(Command.RangeTransaction transaction, CommandResult.Branched outcome) {
-        Etcd.Header header = header(outcome.revision());
+        return branch(
+                header(outcome.revision()),
+                transaction,
+                outcome.succeeded(),
+                outcome.nestedOutcomes().iterator(),
+                outcome.results().orElseThrow().iterator());
+    }
+
+    private static Etcd.TxnResponse.Builder branch(
+            Etcd.Header header,
+            Command.RangeTransaction transaction,
+            boolean succeeded,
+            Iterator<Boolean> nestedOutcomes,
+            Iterator<RangeResult> results) {
         Etcd.TxnResponse.Builder response =
-                Etcd.TxnResponse.newBuilder().setHeader(header).setSucceeded(outcome.succeeded());
-        List<RangeOperation> branch = outcome.succeeded() ? transaction.success() : transaction.failure();
-        for (int i = 0; i < branch.size(); i++) {
-            response.addResponses(operation(
-                    header, branch.get(i), outcome.results().orElseThrow().get(i)));
+                Etcd.TxnResponse.newBuilder().setHeader(header).setSucceeded(succeeded);
+        for (RangeStep step : transaction.branch(succeeded)) {
+            if (step instanceof Command.RangeTransaction nested) {
+                response.addResponsesBuilder()
+                        .setResponseTxn(branch(header, nested, nestedOutcomes.next(), nestedOutcomes, results));
+            } else {
+                response.addResponses(operation(header, (RangeOperation) step, results.next()));
+            }
         }
         return response;
     }
@@ -104,20 +122,20 @@ final class EtcdResponses {
         List<Etcd.KeyValue> keys =
                 result.entries().stream().map(EtcdResponses::keyValue).toList();
         if (operation instanceof RangeOperation.Read read) {
-            return response.setRange(Etcd.RangeResponse.newBuilder()
+            return response.setResponseRange(Etcd.RangeResponse.newBuilder()
                     .setHeader(header)
                     .addAllKvs(keys)
                     .setCount(result.count())
                     .setMore(result.more() && read.limit() > 0));
         }
         if (operation instanceof RangeOperation.Delete) {
-            return response.setDelete(Etcd.DeleteResponse.newBuilder()
+            return response.setResponseDeleteRange(Etcd.DeleteResponse.newBuilder()
                     .setHeader(header)
                     .setDeleted(result.count())
                     .addAllPrevKvs(keys));
         }
         Etcd.PutResponse.Builder put = Etcd.PutResponse.newBuilder().setHeader(header);
         keys.forEach(put::setPrevKv);
-        return response.setPut(put);
+        return response.setResponsePut(put);
     }
 }

@@ -33,7 +33,7 @@ record EtcdWatchEncoder(boolean puts, boolean deletes, boolean needsReplacedValu
         if (change.stored() != null) {
             return event.setKv(EtcdResponses.keyValue(change.stored().toEntry(change.key())));
         }
-        return event.setDeleted(true)
+        return event.setType(Etcd.Event.Type.DELETE)
                 .setKv(Etcd.KeyValue.newBuilder()
                         .setKey(EtcdResponses.bytes(change.key()))
                         .setModRevision(change.revision()));

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.eclipse.jetty.util.BufferUtil;
 
-/** Splits a streaming RPC's input into frames for {@link GrpcFraming#decode}. Not thread-safe. */
-final class GrpcFrameSplitter {
+/** Splits gRPC input at the lengths that its messages announce. */
+final class GrpcFrameSplitter implements FrameSplitter {
     private final int messageBytesMax;
     private ByteBuffer frame = ByteBuffer.allocate(GrpcFraming.PREFIX_BYTES);
 
@@ -13,8 +13,8 @@ final class GrpcFrameSplitter {
         this.messageBytesMax = messageBytesMax;
     }
 
-    /** @throws io.raftkv.api.ApiException if a message is compressed or too large */
-    void accept(ByteBuffer input, Consumer<byte[]> onFrame) {
+    @Override
+    public void accept(ByteBuffer input, Consumer<byte[]> onFrame) {
         while (input.hasRemaining()) {
             BufferUtil.put(input, frame);
             if (frame.hasRemaining()) {
@@ -31,7 +31,8 @@ final class GrpcFrameSplitter {
         }
     }
 
-    boolean isInsideFrame() {
+    @Override
+    public boolean isInsideFrame() {
         return frame.position() > 0;
     }
 }

@@ -35,7 +35,7 @@ final class GrpcStream {
     private final Exchange exchange;
     private final ClientSocket socket;
     private final Response response;
-    private final GrpcFrameSplitter splitter;
+    private final FrameSplitter splitter;
     private final Set<GrpcStream> open;
     private final StreamBacklog unread;
 
@@ -55,7 +55,7 @@ final class GrpcStream {
         this.exchange = exchange;
         this.socket = exchange.connection().socket();
         this.response = response;
-        this.splitter = new GrpcFrameSplitter(messageBytesMax);
+        this.splitter = ((EtcdPortRequest) exchange.request()).splitter(messageBytesMax);
         this.open = open;
         this.unread = new StreamBacklog(exchange);
     }
@@ -75,6 +75,17 @@ final class GrpcStream {
         socket.execute(() -> {
             exchange.request().addFailureListener(failure -> socket.execute(() -> close(failure)));
             read();
+        });
+    }
+
+    /** Runs a step of the RPC on the selector thread. An exception ends the RPC. */
+    void execute(Runnable step) {
+        socket.execute(() -> {
+            try {
+                step.run();
+            } catch (RuntimeException e) {
+                fail(e);
+            }
         });
     }
 
@@ -148,18 +159,34 @@ final class GrpcStream {
                 return true;
             }
             if (splitter.isInsideFrame()) {
-                throw QueryParameters.badRequest("the stream ended inside a gRPC message");
+                throw QueryParameters.badRequest("the stream ended inside a message");
+            }
+            if (!exchange.connection().isMultiplexed()) {
+                exchange.connection().onInput(this::onInputAfterRequest);
             }
             listener.onInputEnded();
-        } catch (ApiException e) {
-            end(EtcdError.translate(e.code(), e.getMessage()).headers());
         } catch (RuntimeException e) {
-            LOG.error("stream failed request_id={}", exchange.requestId(), e);
-            end(new GrpcStatus(GrpcCode.INTERNAL, "the stream failed on this node; see the agent's log").headers());
+            fail(e);
         } finally {
             chunk.release();
         }
         return false;
+    }
+
+    private void fail(RuntimeException failure) {
+        if (failure instanceof ApiException error) {
+            end(EtcdError.translate(error.code(), error.getMessage()).headers());
+        } else {
+            LOG.error("stream failed request_id={}", exchange.requestId(), failure);
+            end(new GrpcStatus(GrpcCode.INTERNAL, "the stream failed on this node; see the agent's log").headers());
+        }
+    }
+
+    /** An HTTP/1.1 client cancels by closing its connection. After the response, the input is its next request. */
+    private void onInputAfterRequest() {
+        if (trailers == null) {
+            close(new EofException("the client closed the connection"));
+        }
     }
 
     private void writeNext() {

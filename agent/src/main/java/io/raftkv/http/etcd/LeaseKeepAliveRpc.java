@@ -7,6 +7,7 @@ import io.raftkv.http.StreamBacklog;
 import io.raftkv.http.StreamMessageDispatcher;
 import io.raftkv.http.etcd.proto.Etcd;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Semaphore;
 import org.eclipse.jetty.http.HttpFields;
@@ -21,7 +22,7 @@ final class LeaseKeepAliveRpc implements GrpcStreamListener {
     private final StreamBacklog backlog;
 
     // These fields are confined to the connection's selector thread.
-    private final Queue<Etcd.Id> waiting = new ArrayDeque<>();
+    private final Queue<Etcd.LeaseId> waiting = new ArrayDeque<>();
     private int inFlight;
     private boolean inputEnded;
 
@@ -40,7 +41,7 @@ final class LeaseKeepAliveRpc implements GrpcStreamListener {
             discardWaiting();
             throw EtcdError.TOO_MANY_REQUESTS.exception();
         }
-        waiting.add(GrpcFraming.decode(frame, Etcd.Id.parser()));
+        waiting.add(GrpcFraming.decode(frame, Etcd.LeaseId.getDefaultInstance()));
         proceed();
     }
 
@@ -80,10 +81,10 @@ final class LeaseKeepAliveRpc implements GrpcStreamListener {
         if (--inFlight > 0) {
             extraRenewals.release();
         }
-        if (headers.contains(GrpcStatus.CODE_HEADER)) {
+        Optional<GrpcStatus> error = GrpcStatus.errorIn(headers);
+        if (error.isPresent()) {
             discardWaiting();
-            stream.end(HttpFields.from(
-                    headers.getField(GrpcStatus.CODE_HEADER), headers.getField(GrpcStatus.MESSAGE_HEADER)));
+            stream.end(error.get().headers());
         } else {
             stream.reply(body);
             proceed();

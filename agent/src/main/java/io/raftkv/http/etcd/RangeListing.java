@@ -55,12 +55,13 @@ final class RangeListing {
         long omittedKeys = firstOmitted == null
                 ? 0
                 : counter.count(stateFor, requestedRevision > 0 ? requestedRevision : revision, from(firstOmitted));
-        chunk.fields
+        Etcd.RangeResponse summary = Etcd.RangeResponse.newBuilder()
                 .setHeader(responses.header(revision))
                 .setCount(scannedKeys + omittedKeys)
-                .setMore(firstOmitted != null && read.limit() > 0);
+                .setMore(firstOmitted != null && read.limit() > 0)
+                .build();
         return new ResponseChunk(
-                Bytes.wrap(GrpcFraming.encodeStart(chunk.fields.build(), (int) unsentBytes)),
+                Bytes.wrap(GrpcFraming.encodeStart((int) unsentBytes, summary, chunk.fields.build())),
                 Optional.ofNullable(chunk.next));
     }
 

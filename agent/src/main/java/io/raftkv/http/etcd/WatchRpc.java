@@ -71,11 +71,11 @@ final class WatchRpc implements GrpcStreamListener {
 
     @Override
     public synchronized void onMessage(byte[] frame) {
-        Etcd.WatchRequest request = GrpcFraming.decode(frame, Etcd.WatchRequest.parser());
+        Etcd.WatchRequest request = GrpcFraming.decode(frame, Etcd.WatchRequest.getDefaultInstance());
         switch (request.getRequestCase()) {
-            case CREATE -> create(request.getCreate());
-            case CANCEL -> cancel(request.getCancel().getId());
-            case PROGRESS -> requestProgress();
+            case CREATE_REQUEST -> create(request.getCreateRequest());
+            case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
+            case PROGRESS_REQUEST -> requestProgress();
             case REQUEST_NOT_SET -> {}
         }
     }
@@ -229,10 +229,10 @@ final class WatchRpc implements GrpcStreamListener {
             ByteBuffer events = fragments.get(i);
             stream.send(
                     GrpcFraming.encodeStart(
+                            events.remaining(),
                             response(watch.id, delivery.position())
                                     .setFragment(more)
-                                    .build(),
-                            events.remaining()),
+                                    .build()),
                     events,
                     more ? () -> {} : () -> onSent(watch, delivery));
         }

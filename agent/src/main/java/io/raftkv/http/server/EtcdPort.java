@@ -7,7 +7,7 @@ import io.raftkv.http.ConnectionLimiter;
 import io.raftkv.http.EtcdCertificateMetrics;
 import io.raftkv.http.InFlightRequests;
 import io.raftkv.http.JettyTls;
-import io.raftkv.http.MultiplexedRequest;
+import io.raftkv.http.RpcRequest;
 import io.raftkv.http.etcd.EtcdPortHandler;
 import io.raftkv.http.etcd.EtcdRoutes;
 import io.raftkv.http.etcd.FrameRateLimiter;
@@ -32,7 +32,7 @@ import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
 
-/** Adds the etcd port to the HTTP server. It serves HTTP/2, and HTTP/1.1 for {@code /version} and the probes. */
+/** Adds the etcd port to the HTTP server. It serves HTTP/2, and HTTP/1.1 for everything but gRPC. */
 final class EtcdPort {
     /** Clients queue further RPCs, so one connection cannot use up the node's limit on in-flight requests. */
     private static final int STREAMS_PER_CONNECTION = 512;
@@ -94,9 +94,9 @@ final class EtcdPort {
     private static ConnectionFactory forGrpc(HTTP2ServerConnectionFactory factory) {
         factory.setMaxConcurrentStreams(STREAMS_PER_CONNECTION);
         factory.setStreamIdleTimeout(STREAM_IDLE_TIMEOUT.toMillis());
-        factory.setInitialStreamRecvWindow(MultiplexedRequest.RECEIVE_WINDOW_BYTES);
+        factory.setInitialStreamRecvWindow(RpcRequest.RECEIVE_WINDOW_BYTES);
         // Queued requests must not use up the connection's window, which Jetty refills only after half of it was read.
-        factory.setInitialSessionRecvWindow(3 * STREAMS_PER_CONNECTION * MultiplexedRequest.RECEIVE_WINDOW_BYTES);
+        factory.setInitialSessionRecvWindow(3 * STREAMS_PER_CONNECTION * RpcRequest.RECEIVE_WINDOW_BYTES);
         factory.setInputBufferSize(INPUT_BUFFER_BYTES);
         factory.setConnectProtocolEnabled(false);
         factory.setRateControlFactory(new RateControl.Factory() {

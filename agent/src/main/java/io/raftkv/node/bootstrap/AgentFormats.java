@@ -43,6 +43,10 @@ public final class AgentFormats {
     public static final Map<String, Integer> WITH_HISTORY =
             Map.of("command", FormatVersions.HISTORY, "snapshot", FormatVersions.HISTORY);
 
+    /** The versions that a cluster writes after its first nested transaction. */
+    public static final Map<String, Integer> WITH_NESTING =
+            Map.of("command", FormatVersions.NESTING, "snapshot", FormatVersions.NESTING);
+
     /** The version that a cluster writes while it swaps a voter with a spare. */
     public static final Map<String, Integer> WITH_SWAP =
             Map.of(PlacementRecords.FORMAT, PlacementRecords.FORMAT_VERSION);

@@ -18,6 +18,7 @@ import io.raftkv.statemachine.ConsulRecord;
 import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.KeySpaceView;
+import io.raftkv.statemachine.NestingRecord;
 import io.raftkv.statemachine.RevisionsRecord;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -191,6 +192,9 @@ public final class SnapshotPublisher {
     }
 
     private static int formatVersion(KeySpaceReader state) {
+        if (NestingRecord.existsIn(state)) {
+            return FormatVersions.NESTING;
+        }
         if (RevisionsRecord.read(state).isPresent()) {
             return FormatVersions.HISTORY;
         }

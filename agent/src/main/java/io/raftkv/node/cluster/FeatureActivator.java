@@ -10,29 +10,40 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Enables TTLs and sessions on their first use, which prevents a downgrade to version 1.1. */
-public final class TtlActivator {
-    private static final Logger log = LoggerFactory.getLogger(TtlActivator.class);
+/** Enables a {@link GatedFeature} on its first use. */
+public final class FeatureActivator {
+    private static final Logger log = LoggerFactory.getLogger(FeatureActivator.class);
 
     private final FeatureGate features;
+    private final GatedFeature feature;
+    private final Command activation;
     private final BooleanSupplier inUse;
 
     /** Shared by all concurrent callers, because the leader's request queue is small. */
     private CompletableFuture<Boolean> enabling = CompletableFuture.completedFuture(false);
 
-    /** @param inUse whether this node has applied an entry in format version 2 */
-    public TtlActivator(FeatureGate features, BooleanSupplier inUse) {
+    /**
+     * @param activation a command in the feature's format that changes no key
+     * @param inUse whether this node has applied a command in that format
+     */
+    public FeatureActivator(FeatureGate features, GatedFeature feature, Command activation, BooleanSupplier inUse) {
         this.features = features;
+        this.feature = feature;
+        this.activation = activation;
         this.inUse = inUse;
+    }
+
+    public boolean isInUse() {
+        return inUse.getAsBoolean();
     }
 
     /** See {@link FeatureGate#rejection}. */
     public Optional<ApiException> rejection() {
-        return inUse.getAsBoolean() ? Optional.empty() : features.rejection(GatedFeature.TTL);
+        return inUse.getAsBoolean() ? Optional.empty() : features.rejection(feature);
     }
 
     /**
-     * Completes when TTL and session commands may be proposed.
+     * Completes when the feature's commands may be proposed.
      *
      * @return whether this call was the first use
      */
@@ -44,14 +55,15 @@ public final class TtlActivator {
         if (!enabling.isDone()) {
             return enabling.thenApply(first -> false);
         }
-        enabling = features.enable(GatedFeature.TTL, Command.Expire.TICK, () -> !inUse.getAsBoolean())
+        enabling = features.enable(feature, activation, () -> !inUse.getAsBoolean())
                 .handle((first, failure) -> {
                     if (failure != null) {
                         throw new CompletionException(explain(failure));
                     }
                     if (first) {
                         log.info(
-                                "first use of TTLs or sessions: version 1.1 can no longer read this cluster caller=\"{}\"",
+                                "first use of {}: versions without them can no longer read this cluster caller=\"{}\"",
+                                feature.description(),
                                 caller);
                     }
                     return first;
@@ -60,11 +72,11 @@ public final class TtlActivator {
     }
 
     /** The caller is an application, which can do nothing about the operation lease. */
-    private static Throwable explain(Throwable failure) {
+    private Throwable explain(Throwable failure) {
         return failure instanceof ApiException rejected && rejected.code() == ErrorCode.LEASE_HELD
                 ? new ApiException(
                         ErrorCode.NOT_SUPPORTED,
-                        "TTLs and sessions cannot be used for the first time while an operation is changing"
+                        feature.description() + " cannot be used for the first time while an operation is changing"
                                 + " the cluster. Try again when that operation has finished")
                 : failure;
     }

@@ -12,7 +12,8 @@ import java.util.Optional;
 public enum GatedFeature {
     TTL("TTLs and sessions", AgentFormats.WITH_TTL),
     CONSUL("the Consul API", AgentFormats.WITH_CONSUL),
-    HISTORY("the revision history", AgentFormats.WITH_HISTORY);
+    HISTORY("the revision history", AgentFormats.WITH_HISTORY),
+    NESTING("nested transactions", AgentFormats.WITH_NESTING);
 
     private final String description;
     private final Map<String, Integer> formats;
@@ -20,6 +21,10 @@ public enum GatedFeature {
     GatedFeature(String description, Map<String, Integer> formats) {
         this.description = description;
         this.formats = formats;
+    }
+
+    String description() {
+        return description;
     }
 
     /** Returns an error if a member is too old for this feature. */

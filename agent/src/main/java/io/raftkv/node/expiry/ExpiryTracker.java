@@ -9,6 +9,7 @@ import io.raftkv.statemachine.ClockRecord;
 import io.raftkv.statemachine.ConsulRecord;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.LockDelays;
+import io.raftkv.statemachine.NestingRecord;
 import io.raftkv.statemachine.RevisionsRecord;
 import io.raftkv.statemachine.SessionRecord;
 import io.raftkv.statemachine.StoredValue;
@@ -26,6 +27,7 @@ public final class ExpiryTracker implements SystemRecordCache {
     final RecordPruner pruner;
     private final RevisionPruner revisions;
     private volatile StoredValue storedClock;
+    private volatile boolean nesting;
     private volatile Runnable changeListener = () -> {};
 
     public ExpiryTracker(KeySpaceReader state, LongSupplier nanoClock) {
@@ -39,6 +41,7 @@ public final class ExpiryTracker implements SystemRecordCache {
     @Override
     public void load(KeySpaceReader reader) {
         storedClock = reader.get(KeyNamespace.SYSTEM, ClockRecord.KEY);
+        nesting = NestingRecord.existsIn(reader);
         sessions.clear();
         pruner.load(reader);
         revisions.load(reader);
@@ -64,6 +67,8 @@ public final class ExpiryTracker implements SystemRecordCache {
         } else if (key.equals(ConsulRecord.KEY) || LockDelays.ALL.contains(key)) {
             pruner.onApplied(key, value);
             changeListener.run();
+        } else if (key.equals(NestingRecord.KEY)) {
+            nesting = true;
         } else if (key.equals(RevisionsRecord.KEY)) {
             revisions.onApplied(key, value);
             changeListener.run();
@@ -96,6 +101,11 @@ public final class ExpiryTracker implements SystemRecordCache {
     /** Returns the record that exists once the Consul API is enabled. */
     public Optional<ConsulRecord> consul() {
         return pruner.consul();
+    }
+
+    /** Returns whether the cluster has ever applied a nested transaction. */
+    public boolean usesNesting() {
+        return nesting;
     }
 
     public RevisionPruner revisions() {

@@ -11,6 +11,8 @@ import static io.raftkv.it.clients.EtcdMessages.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.ibm.etcd.api.RequestOp;
+import com.ibm.etcd.api.TxnRequest;
 import io.raftkv.api.ApiException;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.command.ClockReading;
@@ -21,6 +23,7 @@ import io.raftkv.http.etcd.proto.Etcd;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -42,7 +45,8 @@ final class GrpcFuzzTest {
                             .setMinModRevision(Long.MAX_VALUE)
                             .setMaxCreateRevision(-1)))
             .addCompare(revisionIs("a", -1).setResultValue(1).setRangeEnd(utf8("c")))
-            .addFailure(op(deleteOf(prefixOf("c")).setPrevKv(true)))
+            .addFailure(RequestOp.newBuilder()
+                    .setRequestTxn(txnOf(op(deleteOf(prefixOf("c")).setPrevKv(true)))))
             .build());
 
     @Test
@@ -84,15 +88,35 @@ final class GrpcFuzzTest {
                     .put(message)
                     .array();
 
-            assertThatThrownBy(() -> GrpcFraming.decode(frame, Etcd.TxnRequest.parser()))
+            assertThatThrownBy(() -> GrpcFraming.decode(frame, Etcd.TxnRequest.getDefaultInstance()))
                     .isInstanceOf(ApiException.class);
         }
+    }
+
+    @Test
+    void shouldCountTheFieldsAndLevelsOfNestedTransactionsBeforeParsing() {
+        TxnRequest.Builder deep = txnOf();
+        for (int level = 0; level < 10; level++) {
+            deep = txnOf(RequestOp.newBuilder().setRequestTxn(deep).build());
+        }
+        byte[] tooDeep = GrpcFraming.encode(deep.build());
+        byte[] tooWide = GrpcFraming.encode(txnOf(RequestOp.newBuilder()
+                        .setRequestTxn(
+                                txnOf().addAllSuccess(Collections.nCopies(10_000, RequestOp.getDefaultInstance())))
+                        .build())
+                .build());
+
+        assertThatThrownBy(() -> GrpcFraming.decode(tooDeep, Etcd.TxnRequest.getDefaultInstance()))
+                .hasMessageContaining("only 8 levels");
+        assertThatThrownBy(() -> GrpcFraming.decode(tooWide, Etcd.TxnRequest.getDefaultInstance()))
+                .hasMessageContaining("too many operations");
     }
 
     /** A command that the log cannot decode would stop every node. */
     private static boolean isAccepted(byte[] frame) {
         try {
-            Command command = new EtcdRequests(16).transaction(GrpcFraming.decode(frame, Etcd.TxnRequest.parser()));
+            Command command =
+                    new EtcdRequests(16).transaction(GrpcFraming.decode(frame, Etcd.TxnRequest.getDefaultInstance()));
             CommandGroup group = new CommandGroup(1, new ClockReading(1, 1), List.of(command));
             assertThat(CommandCodec.decode(CommandCodec.encode(group))).isEqualTo(group);
             return true;

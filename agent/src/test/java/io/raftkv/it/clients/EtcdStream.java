@@ -15,7 +15,7 @@ public final class EtcdStream<Q, R> implements AutoCloseable {
     private final Duration timeout;
     private final BlockingQueue<Supplier<R>> received = new LinkedBlockingQueue<>();
 
-    EtcdStream(ClientCall<Q, R> call, Duration timeout) {
+    public EtcdStream(ClientCall<Q, R> call, Duration timeout) {
         this.call = call;
         this.timeout = timeout;
         call.start(

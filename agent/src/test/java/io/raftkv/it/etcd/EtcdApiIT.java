@@ -35,6 +35,7 @@ import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.raftkv.api.Role;
+import io.raftkv.api.access.CreateTokenRequest;
 import io.raftkv.api.access.Grant;
 import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.it.clients.EtcdClient;
@@ -48,6 +49,7 @@ import io.raftkv.util.DaemonThreads;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -110,6 +112,11 @@ final class EtcdApiIT {
         public EtcdClient otherClient() {
             return certified;
         }
+
+        @Override
+        public GatewayClient gateway(HttpClient.Version version) {
+            return CLUSTER.gateway(version, ADMIN);
+        }
     }
 
     @Nested
@@ -136,22 +143,75 @@ final class EtcdApiIT {
         }
 
         @Test
-        void shouldReportUnsupportedFeatures() {
+        void shouldReportUnsupportedFeatures() throws IOException {
             assertThatThrownBy(() -> client().call(
                                     MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance()))
                     .hasMessageContainingAll("UNIMPLEMENTED", "raftkvctl compact");
             assertThatThrownBy(() ->
                             client().call(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance()))
                     .hasMessageContainingAll("UNIMPLEMENTED", "raftkvctl backup create");
-            assertCode(
-                    Code.UNIMPLEMENTED,
-                    () -> client().txn(txnOf(
-                            RequestOp.newBuilder().setRequestTxn(txnOf()).build())));
+            assertThat(gateway().describe("auth/user/add", "{}"))
+                    .startsWith("501 12")
+                    .endsWith("raftkvctl token");
             assertCode(
                     Code.UNIMPLEMENTED,
                     () -> client().call(
                                     LeaseGrpc.getLeaseGrantMethod(),
                                     LeaseGrantRequest.newBuilder().setID(1).build()));
+        }
+
+        @Test
+        void shouldRejectOversizedAndDeeplyNestedJson() throws IOException {
+            String put = "{'key':<" + newPrefix() + ">,'value':<%s>}";
+            String nested = "{'success':[{'request_txn':";
+
+            assertThat(gateway().describe("kv/put", put.formatted("x".repeat(1_500_000))))
+                    .isEqualTo("200 {}");
+            for (int length : new int[] {1_600_000, 8_000_000}) {
+                assertThat(gateway().describe("kv/put", put.formatted("x".repeat(length))))
+                        .isEqualTo("400 3 etcdserver: request is too large");
+            }
+            assertThat(gateway()
+                            .describe(
+                                    "kv/txn",
+                                    nested.repeat(8) + "{'success':[{'request_range':{'key':<a>}}]}" + "}]}".repeat(8)))
+                    .startsWith("200 ");
+            for (int levels : new int[] {9, 50_000}) {
+                assertThat(gateway().describe("kv/txn", nested.repeat(levels) + "{}" + "}]}".repeat(levels)))
+                        .isEqualTo("400 3 transactions can be nested only 8 levels deep");
+            }
+            assertThat(gateway().describe("kv/txn", "{'success':[" + "{},".repeat(500_000) + "{}]}"))
+                    .endsWith("too many operations in txn request");
+            assertThat(gateway().describe("kv/txn", "{'compare':[{'key':<a>,'target':'mod'}]}"))
+                    .isEqualTo("400 3 field 'target' must be one of [VERSION, CREATE, MOD, VALUE, LEASE]");
+        }
+
+        @Test
+        void shouldNotWithdrawALockThatALaterCallHasTakenOver() throws IOException {
+            String name = newPrefix() + "lock";
+            String held = gateway()
+                    .call("lock/lock", "{'name':<%s>}".formatted(name))
+                    .required("key")
+                    .toString();
+            long lease = client().grant(60);
+            String key = name + "/" + Long.toHexString(lease);
+            var first = waitingLock(name, lease);
+            Await.that(
+                    "the first call waits",
+                    client().timeout(),
+                    () -> client().range(rangeOf(key)).getCount() == 1);
+            var second = gateway().start("lock/lock", "{'name':<%s>,'lease':%d}".formatted(name, lease));
+            Await.that(
+                    "the second call waits",
+                    client().timeout(),
+                    () -> client().range(rangeOf(key)).getKvs(0).getVersion() == 2);
+
+            first.close();
+            client().range(rangeOf(key));
+            gateway().call("lock/unlock", "{'key':" + held + "}");
+
+            assertThat(second.join().status()).isEqualTo(200);
+            assertThat(client().range(rangeOf(key)).getKvs(0).getVersion()).isEqualTo(2);
         }
 
         @Test
@@ -324,6 +384,53 @@ final class EtcdApiIT {
                 assertCode(Code.UNAUTHENTICATED, watch::next);
                 assertCode(Code.UNAUTHENTICATED, () -> renewals.exchange(LeaseContract.renewal(lease)));
                 assertCode(Code.UNAUTHENTICATED, () -> confined.put(prefix, "v"));
+            }
+        }
+
+        @Test
+        void shouldApplyTheSameAccessRulesToTheGatewayLocksAndNestedTransactions() throws IOException {
+            String secret = TokenSecretFormat.random();
+            CLUSTER.tokens.change(
+                    "POST /admin/tokens",
+                    new CreateTokenRequest(
+                            "gateway",
+                            TokenSecretFormat.hash(secret),
+                            List.of(grant, new Grant(Role.READ, "shared/")),
+                            null));
+            GatewayClient unknown = CLUSTER.gateway(HttpClient.Version.HTTP_1_1, null);
+            GatewayClient confined = CLUSTER.gateway(
+                    HttpClient.Version.HTTP_1_1,
+                    unknown.call("auth/authenticate", "{'name':'gateway','password':'" + secret + "'}")
+                            .required("token")
+                            .asText());
+            String leader = "{'leader':{'key':<shared/a/1>}}";
+
+            for (String path : List.of("kv/txn", "watch", "lock/lock")) {
+                assertThat(unknown.describe(path, "{invalid")).isEqualTo("400 3 etcdserver: user name is empty");
+            }
+            assertThat(List.of(
+                            confined.describe("lock/lock", "{'name':<shared/a>}"),
+                            confined.describe("lock/unlock", "{'key':<shared/a/1>}"),
+                            confined.describe("election/campaign", "{'name':<shared/a>}"),
+                            confined.describe("election/proclaim", leader),
+                            confined.describe("election/resign", leader),
+                            confined.describe("election/leader", "{'name':<other>}"),
+                            confined.describe("election/observe", "{'name':<other>}"),
+                            confined.describe("kv/txn", "{'failure':[{'request_txn':{'compare':[{'key':<other>}]}}]}"),
+                            confined.describe(
+                                    "kv/txn",
+                                    "{'failure':[{'request_txn':{'failure':[{'request_put':{'key':<shared/a>}}]}}]}")))
+                    .containsOnly("403 7 etcdserver: permission denied");
+            assertThat(confined.describe(
+                            "kv/txn",
+                            "{'success':[{'request_txn':{'success':[{'request_put':{'key':<%s>,'lease':%d}}]}}]}"
+                                    .formatted(prefix, certified.grant(60))))
+                    .startsWith("404 5 ");
+            try (var watch = confined.open("watch", "{'create_request':{'key':<%s>}}".formatted(prefix))) {
+                watch.next();
+                CLUSTER.tokens.change("DELETE /admin/tokens?name=gateway", null);
+
+                assertThat(watch.next().at("/error/grpc_code").asInt()).isEqualTo(16);
             }
         }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.ibm.etcd.api.RangeRequest;
 import io.grpc.Status.Code;
 import io.raftkv.it.clients.EtcdClient;
+import java.net.http.HttpClient;
 import java.util.List;
 import java.util.UUID;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -12,6 +13,12 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 /** The server on which a contract runs. */
 interface EtcdFixture {
     EtcdClient client();
+
+    GatewayClient gateway(HttpClient.Version version);
+
+    default GatewayClient gateway() {
+        return gateway(HttpClient.Version.HTTP_1_1);
+    }
 
     /** Returns a client of another node, if there is one. */
     default EtcdClient otherClient() {

@@ -190,7 +190,7 @@ final class FaultyEtcdClientIT {
         try (RawHttp2Connection connection = new RawHttp2Connection(PORT)) {
             connection.post("localhost", "/v3/kv/put", "application/json", Flags.END_HEADERS | Flags.END_STREAM);
 
-            assertThat(connection.nextHttpStatus()).isEqualTo(404);
+            assertThat(connection.nextHttpStatus()).isEqualTo(400);
         }
     }
 

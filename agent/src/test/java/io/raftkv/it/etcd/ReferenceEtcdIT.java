@@ -6,6 +6,7 @@ import io.raftkv.it.clients.EtcdClient;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.FreePorts;
 import java.io.IOException;
+import java.net.http.HttpClient;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,8 +21,7 @@ final class ReferenceEtcdIT implements RpcContract {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        String binary = System.getProperty(
-                "raftkv.etcd", System.getProperty("user.home") + "/.cache/raftkv/kubernetes/bin/etcd");
+        String binary = System.getProperty("raftkv.etcd", System.getProperty("user.home") + "/.cache/raftkv/etcd/etcd");
         assertThat(Path.of(binary)).as("etcd; see .github/DEVELOPMENT.md").isExecutable();
         String address = "127.0.0.1:" + FreePorts.next();
         String peer = "http://127.0.0.1:" + FreePorts.next();
@@ -52,5 +52,14 @@ final class ReferenceEtcdIT implements RpcContract {
     @Override
     public EtcdClient client() {
         return client;
+    }
+
+    /** Without TLS, etcd takes every HTTP/2 connection for gRPC. */
+    @Override
+    public GatewayClient gateway(HttpClient.Version version) {
+        return new GatewayClient(
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(),
+                "http://" + client.channel().authority(),
+                null);
     }
 }

@@ -11,7 +11,8 @@ import com.ibm.etcd.api.StatusResponse;
 import org.junit.jupiter.api.Test;
 
 /** All behavior that RaftKV shares with etcd. */
-interface RpcContract extends RangeContract, WriteContract, WatchRpcContract, LeaseContract {
+interface RpcContract
+        extends RangeContract, WriteContract, WatchRpcContract, LeaseContract, GatewayContract, LockContract {
     @Test
     default void shouldDescribeCluster() {
         client().put(newPrefix(), "v");

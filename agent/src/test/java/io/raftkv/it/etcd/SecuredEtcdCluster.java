@@ -18,12 +18,14 @@ import io.raftkv.it.cluster.TokenAdministrator;
 import io.raftkv.tls.IssuedCertificate;
 import io.raftkv.tls.TestAuthority;
 import java.io.IOException;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
 
 /** Three secured nodes. The first has no etcd port, the second accepts tokens, and the third requires certificates. */
 final class SecuredEtcdCluster {
@@ -40,6 +42,8 @@ final class SecuredEtcdCluster {
             Map.of(FOR_TOKENS, "127.0.0.1:" + FreePorts.next(), FOR_CERTIFICATES, "127.0.0.1:" + FreePorts.next());
     private final List<EtcdClient> clients = new ArrayList<>();
 
+    private SSLContext trust;
+
     void start() throws IOException {
         Path home = nodes.open("etcd-").home().toAbsolutePath();
         Path ca = Files.writeString(home.resolve("ca.pem"), nodeCa.pem());
@@ -49,6 +53,7 @@ final class SecuredEtcdCluster {
         String etcdCa =
                 Files.writeString(home.resolve("etcd-ca.pem"), clientCa.pem()).toString();
         Http.trust(ca);
+        trust = Http.trusting(ca);
         nodes.equip(node -> node.set("auth.enabled", "true")
                 .set("tls.enabled", "true")
                 .set("tls.client_auth", "false")
@@ -77,6 +82,14 @@ final class SecuredEtcdCluster {
         EtcdClient client = EtcdClient.connect(address(node), tls.build());
         clients.add(client);
         return client;
+    }
+
+    /** @param token {@code null} for none */
+    GatewayClient gateway(HttpClient.Version version, String token) {
+        return new GatewayClient(
+                HttpClient.newBuilder().version(version).sslContext(trust).build(),
+                "https://" + address(FOR_TOKENS),
+                token);
     }
 
     /** Creates a certificate identity, and connects with its certificate. */

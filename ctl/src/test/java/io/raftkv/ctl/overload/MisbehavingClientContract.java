@@ -57,7 +57,8 @@ abstract class MisbehavingClientContract {
     enum Api {
         NATIVE,
         CONSUL,
-        ETCD
+        ETCD,
+        GATEWAY
     }
 
     enum Misbehavior {
@@ -198,6 +199,7 @@ abstract class MisbehavingClientContract {
         return switch (api) {
             case NATIVE -> new NativeApiClient(node.httpPort(), name, secret);
             case CONSUL -> new ConsulApiClient(node.httpPort(), name, secret);
+            case GATEWAY -> new GatewayApiClient(etcdPorts.get(node.id()), name, secret);
             case ETCD -> new EtcdApiClient(etcdPorts.get(node.id()), name, secret);
         };
     }

@@ -38,6 +38,9 @@ final class Patroni implements AutoCloseable {
     private final Path directory;
     private final String restAddress = ProgramHost.freeAddress();
     private final String sqlAddress = ProgramHost.freeAddress();
+    /** The directory of a Patroni to use instead of the installed one, or {@code null}. */
+    private Path unpacked;
+
     private String config;
     private RunningProgram process;
 
@@ -50,20 +53,40 @@ final class Patroni implements AutoCloseable {
 
     /** Starts a new primary and its synchronous standby, with an empty {@code orders} table. */
     static void startPair(Patroni primary, Patroni standby, ConsulEndpoint endpoint) throws Exception {
-        primary.start(endpoint);
+        startPair(primary, standby, GUIDE.block("yaml", endpoint.replacements()));
+    }
+
+    static void startPair(Patroni primary, Patroni standby, String storeSettings) throws Exception {
+        primary.start(storeSettings);
         primary.awaitPrimary();
         primary.sql("create table orders (id int)");
-        standby.start(endpoint);
+        standby.start(storeSettings);
         standby.awaitSynchronousStandby();
     }
 
+    /** Switches to Debian 13's Patroni. It is copied, because the user postgres cannot read another user's cache. */
+    void useDebian13() throws Exception {
+        unpacked = directory.resolve("debian13");
+        host.start(Map.of(), List.of("cp", "-r"), InstalledPrograms.libraries("debian13"), unpacked.toString())
+                .succeed();
+    }
+
     void start(ConsulEndpoint endpoint) throws IOException {
+        start(GUIDE.block("yaml", endpoint.replacements()));
+    }
+
+    void start(String storeSettings) throws IOException {
         config = host.write(
-                name + ".yml",
-                GUIDE.block("yaml", endpoint.replacements())
-                        + MEMBER_SETTINGS.formatted(name, restAddress, sqlAddress, directory));
+                name + ".yml", storeSettings + MEMBER_SETTINGS.formatted(name, restAddress, sqlAddress, directory));
         giveToPostgres(Path.of(config));
         process = run(List.of("patroni"), config);
+    }
+
+    /** Returns whether PostgreSQL accepts writes, whatever Patroni believes. */
+    boolean isWritable() throws Exception {
+        RunningProgram query =
+                run(List.of("psql"), "-XAtc", "select pg_is_in_recovery()", "postgresql://postgres@" + sqlAddress);
+        return query.awaitExit() == 0 && query.output().strip().equals("f");
     }
 
     RunningProgram process() {
@@ -123,7 +146,16 @@ final class Patroni implements AutoCloseable {
                         ? List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups")
                         : List.of("env"));
         command.addAll(program);
-        return host.start(Map.of("PATH", searchPath()), command, arguments);
+        return host.start(
+                unpacked == null
+                        ? Map.of("PATH", searchPath())
+                        : Map.of(
+                                "PATH",
+                                unpacked + "/usr/bin:" + searchPath(),
+                                "PYTHONPATH",
+                                unpacked + "/usr/lib/python3/dist-packages"),
+                command,
+                arguments);
     }
 
     /** Adds the directory in which Debian installs the PostgreSQL server. */

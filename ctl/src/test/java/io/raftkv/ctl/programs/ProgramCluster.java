@@ -26,6 +26,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -145,6 +147,13 @@ final class ProgramCluster implements BeforeAllCallback, AfterAllCallback {
     /** Returns the shell commands with which {@code playground start} configures a client. */
     String clientExports() {
         return startOutput.lines().filter(line -> line.contains("export ")).collect(Collectors.joining("\n", "", "\n"));
+    }
+
+    /** Returns one of the variables that {@link #clientExports} sets. */
+    String clientSetting(String variable) {
+        Matcher value = Pattern.compile(variable + "='?([^'\\s]+)").matcher(startOutput);
+        assertThat(value.find()).as("%s in %s", variable, startOutput).isTrue();
+        return value.group(1);
     }
 
     boolean servesConsul() {

@@ -43,7 +43,7 @@ final class ProgramHost implements BeforeEachCallback, AfterEachCallback {
     }
 
     @Override
-    public void afterEach(ExtensionContext context) throws Exception {
+    public synchronized void afterEach(ExtensionContext context) throws Exception {
         for (RunningProgram program : programs) {
             program.kill();
         }
@@ -81,7 +81,7 @@ final class ProgramHost implements BeforeEachCallback, AfterEachCallback {
     }
 
     /** Starts a program without the developer's environment, which could point it to a real Consul or Vault. */
-    RunningProgram start(Map<String, String> environment, List<String> program, String... arguments)
+    synchronized RunningProgram start(Map<String, String> environment, List<String> program, String... arguments)
             throws IOException {
         List<String> command = new ArrayList<>(program);
         command.addAll(List.of(arguments));

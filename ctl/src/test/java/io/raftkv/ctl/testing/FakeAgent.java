@@ -379,7 +379,7 @@ public final class FakeAgent {
         if (settings.length > 0) {
             cluster.revisionsEnabled = true;
         }
-        return new RevisionsResponse(cluster.revisionsEnabled, cluster.revision, 0L, 0L, 0L, 0L, 0L);
+        return new RevisionsResponse(cluster.revisionsEnabled, cluster.revision, 0L, 0L, 0L, 0L, 0L, null);
     }
 
     private String state() {

@@ -6,6 +6,14 @@ package io.raftkv.api.kv;
  * @param revision the current revision
  * @param oldestRevision the oldest readable revision
  * @param changes the number of stored changes, which occupy {@code bytes} with the values that they replaced
+ * @param nestedTransactions whether the etcd API's nested transactions are enabled; absent before version 1.5
  */
 public record RevisionsResponse(
-        boolean enabled, long revision, Long oldestRevision, Long changes, Long bytes, Long maxAgeMs, Long maxBytes) {}
+        boolean enabled,
+        long revision,
+        Long oldestRevision,
+        Long changes,
+        Long bytes,
+        Long maxAgeMs,
+        Long maxBytes,
+        Boolean nestedTransactions) {}

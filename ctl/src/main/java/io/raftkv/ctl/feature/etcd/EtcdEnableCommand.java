@@ -58,6 +58,12 @@ final class EtcdEnableCommand extends CtlCommand {
             description = "Make all later revisions exceed N. When you migrate from etcd, pass its last revision.")
     private Long revisionAbove;
 
+    @Option(
+            names = "--nested-transactions",
+            description =
+                    "Enable nested transactions now, and not at their first use. Patroni needs them. This prevents a downgrade to version 1.4.")
+    private boolean nestedTransactions;
+
     @Mixin
     private ChangeOptions change;
 
@@ -72,7 +78,8 @@ final class EtcdEnableCommand extends CtlCommand {
         Optional<String> authorities = clientCa == null ? Optional.empty() : Optional.of(readClientCa());
         ClusterStatus status = invocation.clusterProbe().collect();
         RevisionHistoryEnabler history = new RevisionHistoryEnabler(
-                new RevisionsClient(invocation.client()), new RevisionSettings(null, null, revisionAbove));
+                new RevisionsClient(invocation.client()),
+                new RevisionSettings(null, null, revisionAbove, nestedTransactions ? true : null));
         Optional<Plan> historyPlan = history.plan(invocation.context().name(), status, invocation::agentOf);
         List<EtcdNodeSetup> nodes =
                 new EtcdSetupPlanner(invocation, status).plan(Optional.ofNullable(port), authorities);

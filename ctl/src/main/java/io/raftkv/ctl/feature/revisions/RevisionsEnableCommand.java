@@ -91,7 +91,7 @@ final class RevisionsEnableCommand extends CtlCommand {
                 RevisionSettings.MAX_BYTES_MAX,
                 HumanSize::format);
         requireBetween("--revision-above", revisionAbove, 0, EnableHistory.REVISION_ABOVE_MAX, Long::toString);
-        return new RevisionSettings(ageMillis, sizeBytes, revisionAbove);
+        return new RevisionSettings(ageMillis, sizeBytes, revisionAbove, null);
     }
 
     private static void requireBetween(String option, Long value, long min, long max, LongFunction<String> format) {

@@ -13,6 +13,11 @@ import java.util.stream.Stream;
 /** A feature whose use permanently raises the versions of the command and snapshot formats. */
 enum DowngradeBarrier {
     // Newest first: a format version proves only that its own feature is used, and not the older features.
+    NESTING(
+            FormatVersions.NESTING,
+            "an etcd client uses a nested transaction",
+            "nested transactions have been enabled",
+            "nested transactions were enabled"),
     HISTORY(
             FormatVersions.HISTORY,
             "the revision history is enabled",

@@ -20,7 +20,7 @@ record UpgradeParameters(
         Map<String, Integer> onRequest,
         Boolean rollback) {
     private static final String ROLLBACK_WARNING = "rollback becomes impossible once %s. Before that happens,"
-            + " update the CLI on the hosts that create backups, because its version 1.1 cannot read the"
+            + " update the CLI on the hosts that create backups, because an older CLI cannot read the"
             + " later backups";
 
     UpgradeParameters {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /** Plans and performs the change that enables the revision history or sets its limits. */
 public record RevisionHistoryEnabler(RevisionsClient client, RevisionSettings requested) {
@@ -25,7 +26,7 @@ public record RevisionHistoryEnabler(RevisionsClient client, RevisionSettings re
 
     /** Returns an enabler that uses the default limits, or keeps those of an enabled history. */
     public static RevisionHistoryEnabler withDefaults(AgentClient client) {
-        return new RevisionHistoryEnabler(new RevisionsClient(client), new RevisionSettings(null, null, null));
+        return new RevisionHistoryEnabler(new RevisionsClient(client), RevisionSettings.UNCHANGED);
     }
 
     /**
@@ -38,8 +39,12 @@ public record RevisionHistoryEnabler(RevisionsClient client, RevisionSettings re
             String cluster, ClusterStatus status, BiFunction<ClusterStatus, NodeStatus, AgentClient> agentOf) {
         Optional<RevisionsResponse> current = client.status();
         Optional<RevisionsResponse> enabled = current.filter(RevisionsResponse::enabled);
-        if (enabled.isEmpty()) {
-            requireCurrentMembers(status, agentOf);
+        boolean addsNesting = Boolean.TRUE.equals(requested.nestedTransactions())
+                && !current.map(RevisionsResponse::nestedTransactions).orElse(false);
+        if (addsNesting) {
+            requireSupport("nested transactions", history -> history.nestedTransactions() != null, status, agentOf);
+        } else if (enabled.isEmpty()) {
+            requireSupport("the revision history", history -> true, status, agentOf);
         }
         Plan plan = enabled.map(history -> limitsPlan(cluster, history)).orElseGet(() -> enablePlan(cluster));
         long maxBytesBefore = enabled.map(RevisionsResponse::maxBytes).orElse(0L);
@@ -54,6 +59,14 @@ public record RevisionHistoryEnabler(RevisionsClient client, RevisionSettings re
             String step =
                     "permanently raise the revision above " + above + ", which makes all earlier revisions unreadable";
             plan = plan.withLastStep(step, step);
+        }
+        if (addsNesting) {
+            plan = plan.followedBy(
+                    new Plan(
+                            plan.title(),
+                            List.of("enable nested transactions"),
+                            List.of(
+                                    "NO ROLLBACK: nested transactions prevent a downgrade to version 1.4, whose CLI cannot read later backups")));
         }
         return plan.steps().isEmpty() ? Optional.empty() : Optional.of(plan);
     }
@@ -122,23 +135,26 @@ public record RevisionHistoryEnabler(RevisionsClient client, RevisionSettings re
     }
 
     /** Names the older members before the prompt. An older agent itself would report only an unknown path. */
-    private static void requireCurrentMembers(
-            ClusterStatus status, BiFunction<ClusterStatus, NodeStatus, AgentClient> agentOf) {
+    private static void requireSupport(
+            String feature,
+            Predicate<RevisionsResponse> isSupported,
+            ClusterStatus status,
+            BiFunction<ClusterStatus, NodeStatus, AgentClient> agentOf) {
         List<String> outdated = status.members().stream()
-                .filter(node -> node.isUp() && isOutdated(agentOf.apply(status, node)))
+                .filter(node -> node.isUp() && isOutdated(agentOf.apply(status, node), isSupported))
                 .map(NodeStatus::id)
                 .toList();
         if (!outdated.isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "the agent on " + String.join(", ", outdated) + " is too old for the revision history",
+                    "the agent on " + String.join(", ", outdated) + " is too old for " + feature,
                     "upgrade every member first: raftkvctl runbook show upgrade");
         }
     }
 
-    private static boolean isOutdated(AgentClient agent) {
+    private static boolean isOutdated(AgentClient agent, Predicate<RevisionsResponse> isSupported) {
         try {
-            return new RevisionsClient(agent).status().isEmpty();
+            return new RevisionsClient(agent).status().filter(isSupported).isEmpty();
         } catch (CtlException unavailable) {
             return false; // the leader checks all members, including those that are down
         }

@@ -55,8 +55,9 @@ final class UpgradePreflightTest {
     void shouldWarnOnlyAboutFeaturesThatPreviousBinaryLacks() {
         assertThat(DowngradeBarrier.triggers(EARLIER::canRead))
                 .hasValue(
-                        "a client uses a TTL or a session, or the Consul API is enabled, or the revision history is enabled");
-        assertThat(DowngradeBarrier.triggers(LATEST::canRead)).hasValue("the revision history is enabled");
+                        "a client uses a TTL or a session, or the Consul API is enabled, or the revision history is enabled, or an etcd client uses a nested transaction");
+        assertThat(DowngradeBarrier.triggers(LATEST::canRead))
+                .hasValue("the revision history is enabled, or an etcd client uses a nested transaction");
         assertThat(DowngradeBarrier.triggers((format, version) -> true)).isEmpty();
     }
 
