@@ -54,7 +54,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -81,6 +83,7 @@ final class EtcdApiIT {
     // These streams wait while the other tests run.
     private static EtcdStream<WatchRequest, WatchResponse> idleWatch;
     private static EtcdStream<WatchRequest, WatchResponse> notifiedWatch;
+    private static List<CompletableFuture<GatewayClient.Lines>> waitingLocks;
 
     @RegisterExtension
     static final AfterTestExecutionCallback FAILURES =
@@ -95,6 +98,12 @@ final class EtcdApiIT {
         EtcdClient.enableApi(CLUSTER.makeLeader(WITHOUT_PORT), "Authorization", "Bearer " + ADMIN);
         idleWatch = certified.watch(watchOf("idle"));
         notifiedWatch = certified.watch(watchOf("idle").setProgressNotify(true));
+        certified.put("held-HTTP_1_1/1", "");
+        certified.put("held-HTTP_2/1", "");
+        waitingLocks = Stream.of(HttpClient.Version.values())
+                .map(version -> CLUSTER.gateway(version, ADMIN)
+                        .start("lock/lock", "{'name':<held-%s>,'lease':%d}".formatted(version, certified.grant(3600))))
+                .toList();
     }
 
     @AfterAll
@@ -210,7 +219,7 @@ final class EtcdApiIT {
             client().range(rangeOf(key));
             gateway().call("lock/unlock", "{'key':" + held + "}");
 
-            assertThat(second.join().status()).isEqualTo(200);
+            assertThat(second.orTimeout(30, TimeUnit.SECONDS).join().status()).isEqualTo(200);
             assertThat(client().range(rangeOf(key)).getKvs(0).getVersion()).isEqualTo(2);
         }
 
@@ -534,7 +543,7 @@ final class EtcdApiIT {
     final class AfterIdling extends OnCluster {
         /** Two notifications take 30 seconds, which exceeds the port's stream timeout. */
         @Test
-        void shouldKeepWatchesOpenAndNotifyOnlyOnRequest() {
+        void shouldKeepWatchesAndLockCallsOpenAndNotifyOnlyOnRequest() {
             assertThat(List.of(notifiedWatch.next(), notifiedWatch.next()))
                     .allMatch(progress -> progress.getEventsCount() == 0 && !progress.getCanceled());
 
@@ -542,6 +551,13 @@ final class EtcdApiIT {
 
             assertThat(idleWatch.next().getEventsList()).hasSize(1);
             assertThat(idleWatch.exchange(progressRequest()).getWatchId()).isEqualTo(-1);
+
+            assertThat(waitingLocks).noneMatch(CompletableFuture::isDone);
+            Stream.of(HttpClient.Version.values())
+                    .forEach(version -> client().delete(deleteOf(rangeOf("held-" + version + "/1"))));
+            assertThat(waitingLocks)
+                    .allMatch(
+                            lock -> lock.orTimeout(30, TimeUnit.SECONDS).join().status() == 200);
         }
     }
 

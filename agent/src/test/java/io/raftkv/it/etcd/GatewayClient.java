@@ -52,7 +52,6 @@ record GatewayClient(HttpClient http, String url, String token) {
             request.header("Authorization", token);
         }
         return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofInputStream())
-                .orTimeout(30, TimeUnit.SECONDS)
                 .thenApply(response -> new Lines(
                         response.statusCode(),
                         response.body(),
@@ -60,7 +59,7 @@ record GatewayClient(HttpClient http, String url, String token) {
     }
 
     Lines open(String path, String json) {
-        return start(path, json).join();
+        return start(path, json).orTimeout(30, TimeUnit.SECONDS).join();
     }
 
     JsonNode call(String path, String json) throws IOException {

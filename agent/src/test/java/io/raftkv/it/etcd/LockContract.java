@@ -15,6 +15,7 @@ import io.grpc.CallOptions;
 import io.raftkv.it.clients.EtcdStream;
 import io.raftkv.it.cluster.Await;
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** The behavior of the lock and election services that RaftKV shares with etcd. */
@@ -107,7 +108,7 @@ interface LockContract extends EtcdFixture {
 
             assertThat(seen).hasToString("abcd");
         }
-        assertThat(second.join().next().at("/leader/key"))
+        assertThat(second.orTimeout(30, TimeUnit.SECONDS).join().next().at("/leader/key"))
                 .isEqualTo(gateway()
                         .call("election/leader", "{'name':<%s>}".formatted(name))
                         .at("/kv/key"));

@@ -57,7 +57,7 @@ final class SparesIT {
         awaitOutput("status", "node4 took over this node's vote");
         assertThat(run("health")).contains("HEALTHY", "tolerates 1 failure");
         awaitOutput("timeline", "promoted the spare node4 in place of node1");
-        run("playground start node1");
+        run("node start node1");
         run("cluster placement --swap-after 5m");
         run("wait --for=caught-up");
         assertThat(run("backup create " + home + "/backup.tar.gz --dry-run")).contains("node1");
