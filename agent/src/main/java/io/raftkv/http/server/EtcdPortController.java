@@ -13,7 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http2.SessionContainer;
 import org.eclipse.jetty.http2.api.Session;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.server.internal.HttpConnection;
 import org.eclipse.jetty.util.IO;
 import org.eclipse.jetty.util.component.Graceful;
 import org.eclipse.jetty.util.component.LifeCycle;
@@ -30,6 +33,9 @@ final class EtcdPortController implements Graceful {
 
     /** Outlasts a write's wait for an election, but not the server's stop timeout. */
     private static final long CLOSING_IDLE_MILLIS = 4000;
+
+    /** An HTTP/1.1 client gets no GOAWAY, and its idle connection takes two timeouts to close. Requests ignore this timeout. */
+    private static final long CLOSING_HTTP1_IDLE_MILLIS = 1000;
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdPortController.class);
     private static final HealthProblem CLOSED = new HealthProblem(
@@ -88,6 +94,9 @@ final class EtcdPortController implements Graceful {
 
     /** Must be called every {@link #CHECK_MILLIS}. */
     synchronized void check() {
+        if (state == State.CLOSING || state == State.SHUT_DOWN) {
+            expireIdleGatewayConnections();
+        }
         if (state == State.CLOSED && connector.getServer().isStarted() && hasCaughtUp()) {
             open();
         } else if (state == State.OPEN && node.isExcluded()) {
@@ -98,6 +107,15 @@ final class EtcdPortController implements Graceful {
             state = State.CLOSED;
         } else if (state == State.CLOSING) {
             sendGoAway(); // A connection may have completed its handshake meanwhile.
+        }
+    }
+
+    private void expireIdleGatewayConnections() {
+        for (EndPoint socket : connector.getConnectedEndPoints()) {
+            EndPoint plain = socket.getConnection() instanceof SslConnection tls ? tls.getSslEndPoint() : socket;
+            if (plain.getConnection() instanceof HttpConnection) {
+                socket.setIdleTimeout(CLOSING_HTTP1_IDLE_MILLIS);
+            }
         }
     }
 
