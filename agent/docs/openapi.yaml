@@ -6,7 +6,7 @@ info:
   description: >-
     The API of raftkv-agent for clients and operators. Any node accepts any request, and forwards it to the leader if
     necessary. Every GET route also supports HEAD. Clients must ignore unknown response fields, because later versions
-    may add fields. See api.md in the manual for the full semantics.
+    may add fields. See api.md in the manual for the conventions, limits and error codes.
 
 servers:
   - url: '{scheme}://{address}'
@@ -36,6 +36,10 @@ paths:
       operationId: getKey
       tags: [keys]
       summary: Read a key
+      description: >-
+        A read with `revision` fails with 410 below the oldest readable revision, and with 400 above the current
+        revision. A revision inside a batch shows part of that batch. The reported TTL is then the time from now until
+        that value's deadline, or 0.
       security: [{bearer: [read]}]
       parameters:
         - $ref: '#/components/parameters/Key'
@@ -172,6 +176,10 @@ paths:
       operationId: listKeys
       tags: [keys]
       summary: List keys in byte order
+      description: >-
+        With `revision` or `pin_revision`, the cursor contains the revision and works on any node. If a later page fails
+        with 410, start the listing again. Each such page scans all changes since the revision, and fails with 413 if
+        the range's changed keys need more than a sixteenth of the heap.
       security: [{bearer: [read]}]
       parameters:
         - $ref: '#/components/parameters/Prefix'
@@ -216,7 +224,11 @@ paths:
       operationId: listChanges
       tags: [keys]
       summary: List the changes in the revision history
-      description: Without `after`, the list is complete for the log entries after `oldest.index`.
+      description: >-
+        The list is linearizable and in revision order. Without `after`, it is complete for the log entries after
+        `oldest.index`. If `after` is no longer readable, the request fails with 410 instead of skipping changes. A page
+        also ends after 1 MiB of keys or 100,000 scanned changes. To get a value, read the key at the change's
+        `revision`.
       security: [{bearer: [read]}]
       parameters:
         - $ref: '#/components/parameters/Prefix'
@@ -265,7 +277,7 @@ paths:
           schema: {type: integer, format: int64, minimum: 0}
         - name: initial
           in: query
-          description: Send all current keys first if `after` is absent or outside the watch buffer.
+          description: Send all current keys first if `after` is absent, or its changes are no longer available.
           schema: {type: boolean, default: false}
         - name: values
           in: query
@@ -302,12 +314,18 @@ paths:
       operationId: batch
       tags: [keys]
       summary: Apply several operations atomically
+      description: >-
+        Unknown fields are rejected, so that a misspelled condition cannot be silently ignored. The number of value
+        conditions is limited because the node must read each value. With `show_current`, the node reads the key after
+        the failure, and omits `current` if the key does not exist at that time.
       security: [{bearer: [write]}]
       parameters:
         - $ref: '#/components/parameters/RequestId'
         - name: X-Raftkv-Keep-History
           in: header
-          description: Reject the batch with 413 if it replaces so much data that it risks erasing the revision history.
+          description: >-
+            Reject a batch of several operations with 413 if the revision history is enabled and the batch would replace
+            more than 12 MiB, which risks erasing the history.
           schema: {type: boolean}
       requestBody:
         required: true
@@ -433,6 +451,9 @@ paths:
       operationId: listMembers
       tags: [cluster]
       summary: List the members
+      description: >-
+        Reads the node's local state, so it works without a leader. `removed` covers the current epoch. A fenced node is
+        listed as `Voter` until it is removed.
       security: []
       parameters:
         - $ref: '#/components/parameters/RequestId'
@@ -473,7 +494,23 @@ paths:
       operationId: addMember
       tags: [cluster]
       summary: Add a member
-      description: Can take up to 60 seconds. Also accepts the cluster token.
+      description: >-
+        The node joins as a nonvoter, and is promoted once it has caught up. The request can take up to 60 seconds, and
+        also accepts the cluster token.
+
+
+        A join is rejected if the joining agent sent the request itself (`auto`) and was removed earlier, if the joining
+        node belongs to another cluster according to `cluster_id` or its response at the `http` URL, or if the receiving
+        node has `raft.enabled: false`, among other reasons.
+
+
+        If an operator omits `http` and the node is unreachable at the default URL, the response includes a `warning`.
+        Members send the cluster token to a URL from an operator's request only after the new node has confirmed the
+        URL.
+
+
+        A joining agent retries after 404, 408, 425, 429 and any 5xx status, with a delay of 0.5 to 5 seconds. It exits
+        after any other rejection.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/Lease'
@@ -534,7 +571,8 @@ paths:
       operationId: promoteMember
       tags: [cluster]
       summary: Promote a nonvoter
-      description: Can take up to 60 seconds.
+      description: >-
+        Promotion is idempotent, and requires a small replication lag. It can take up to 60 seconds.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/Lease'
@@ -565,7 +603,8 @@ paths:
       operationId: transferLeadership
       tags: [cluster]
       summary: Transfer leadership
-      description: Can take up to 60 seconds.
+      description: >-
+        Writes in progress finish first, and new writes wait for the new leader. The request can take up to 60 seconds.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/Lease'
@@ -606,6 +645,10 @@ paths:
       operationId: acquireLease
       tags: [cluster]
       summary: Acquire the lease
+      description: >-
+        The operation lease allows one cluster change at a time. While it is held, an operator's join, remove, promote
+        and transfer requests must carry its number in `X-Raftkv-Lease`. An agent that joins automatically does not need
+        the header. See internals/replication.md.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/Operation'
@@ -624,6 +667,9 @@ paths:
       operationId: renewLease
       tags: [cluster]
       summary: Renew the lease
+      description: >-
+        The TTL restarts after each renewal and leader change. An expired lease is still shown, and can still be
+        renewed, until another operation acquires it.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/HeldLease'
@@ -638,6 +684,8 @@ paths:
       operationId: releaseLease
       tags: [cluster]
       summary: Release the lease
+      description: >-
+        Releasing a lease that was already released or taken over succeeds and changes nothing.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/HeldLease'
@@ -653,6 +701,10 @@ paths:
       operationId: listRecords
       tags: [cluster]
       summary: List the records that administrators share
+      description: >-
+        raftkvctl stores the facts that administrators share as records, such as each node's host and each operation
+        (see formats/operation.md). Records contain no secrets, are replicated and backed up like keys, and can be read
+        without a quorum.
       security: [{bearer: [admin]}]
       parameters:
         - name: prefix
@@ -675,6 +727,9 @@ paths:
       operationId: putRecord
       tags: [cluster]
       summary: Store a record
+      description: >-
+        A cluster stores up to 1,000 records of up to 16 KiB each. The leader acts on the records below `placement/`,
+        which define the spares and zones (see internals/replication.md).
       security: [{bearer: [admin]}]
       parameters:
         - name: name
@@ -717,6 +772,16 @@ paths:
       operationId: getHealth
       tags: [monitoring]
       summary: Check liveness
+      description: >-
+        A member or standalone node always returns 200. If its internal health check hangs, it reports `degraded` after
+        1.5 seconds. A node that is waiting to join or bootstrap a cluster returns 503 here and from `/ready`, with the
+        reason and a `status` of `joining` or `founding`. It rejects all other requests with `NOT_READY`, except those
+        that initialize a cluster (see start-rules.md).
+
+
+        A node that can vote may still be partitioned from the leader. raftkvctl therefore counts a voter toward quorum
+        only if the leader lists it with a status other than `down`, and its `X-Raftkv-Cluster` header shows the
+        leader's epoch.
       security: []
       parameters:
         - $ref: '#/components/parameters/RequestId'
@@ -841,6 +906,10 @@ paths:
       operationId: getHistory
       tags: [monitoring]
       summary: Read the node history
+      description: >-
+        Each row covers the period that begins at its `time`, and the last row may be incomplete. There are no rows for
+        periods in which the agent was not running. Look up metrics by name in `columns`, because later versions may add
+        columns.
       security: [{bearer: [monitor]}]
       parameters:
         - name: step
@@ -870,6 +939,8 @@ paths:
       operationId: getEventLog
       tags: [monitoring]
       summary: Read the replicated event log
+      description: >-
+        Returns this node's replica of the event log and its queued records, and needs no quorum.
       security: [{bearer: [monitor]}]
       parameters:
         - name: since
@@ -914,7 +985,15 @@ paths:
       operationId: createSnapshot
       tags: [maintenance]
       summary: Create a snapshot on this node
-      description: Can take up to ten minutes.
+      description: >-
+        The snapshot contains every write that was acknowledged before the request, and can take up to ten minutes.
+        Without a quorum, the node waits for up to `limits.request_timeout` and then creates the snapshot anyway, with a
+        `warning` that acknowledged writes may be missing.
+
+
+        The node then normally deletes the WAL that the snapshot covers. It keeps entries that other members still need,
+        and names those members in `warning`. If free disk space is less than twice `storage.reserve`, it deletes those
+        entries too.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/Operation'
@@ -949,6 +1028,10 @@ paths:
       operationId: enableRevisions
       tags: [maintenance]
       summary: Enable the revision history permanently, or change its limits
+      description: >-
+        Enabling the revision history prevents a downgrade (see upgrading.md). Its limits are initially one hour and 1
+        GiB, and an absent limit keeps its value. `revision_above` can be up to 2^50. If it raises the revision, all
+        earlier revisions are compacted.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/RequestId'
@@ -967,6 +1050,9 @@ paths:
       operationId: compact
       tags: [maintenance]
       summary: Reclaim disk space on this node
+      description: >-
+        Compacting one node empties the whole cluster's revision history. The response is 409 while another compaction
+        is running.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/Operation'
@@ -992,7 +1078,35 @@ paths:
       tags: [maintenance]
       summary: Download a backup
       description: >-
-        For an incremental backup, set all of `parent`, `cluster_id`, `epoch`, `after_term` and `after_index`.
+        The archive contains a new snapshot and the subsequent WAL, up to the last entry that this node has applied. By
+        default, that includes every write that was acknowledged before the request. Without a quorum, use
+        `consistency=stale`. A backup from a follower has the least impact on clients. `curl -fOJ` saves the archive
+        under the backup's name.
+
+
+        With `from=oldest`, the archive starts at the oldest snapshot that the retained WAL continues without a gap. If
+        the WAL has never been compacted, the archive has no snapshot and cannot be restored.
+
+
+        An incremental backup contains only the WAL after `after_index`. To request one, set all of `parent`,
+        `cluster_id`, `epoch`, `after_term` and `after_index`. 503 `NOT_READY` means that this node has not yet reached
+        the parent's last entry. 409 `NO_CONTINUATION` means that you need a full backup: either this node's WAL does
+        not contain the parent's last entry with the same term, or the parent belongs to another cluster or epoch. `GET
+        /admin/wal` shows the retained WAL, and a backup position makes the nodes retain it.
+
+
+        If the backup fails during the transfer, the node closes the connection in the middle of a chunk. A proxy may
+        hide this and drop the digest trailer, but verification still detects the truncation from the archive's
+        manifest.
+
+
+        A node streams at most two backups at a time, and a third request gets 503 `OVERLOADED`. While the node is
+        applying writes, and only then, the stream uses at most 5% of the host's CPU capacity.
+
+
+        The node retains the snapshot and WAL until the stream ends. If this blocks WAL compaction and free space falls
+        below `storage.reserve`, the node aborts the stream and logs 507 `NO_SPACE`. A node also rejects and aborts
+        backups if it was removed, belongs to an earlier epoch, or has diverged from the other replicas.
       security: [{bearer: [backup]}]
       parameters:
         - $ref: '#/components/parameters/Consistency'
@@ -1079,6 +1193,14 @@ paths:
       operationId: listBackupPositions
       tags: [maintenance]
       summary: Show how far the backup repositories are behind
+      description: >-
+        The read is linearizable. `after_index` has an effect only if this node's WAL contains that index.
+
+
+        `lag_ms` is the age of the oldest change that the repository lacks, or 0. Bookkeeping entries, such as positions
+        and clock readings, are not changes. `retained` says whether this node retains the WAL after the position.
+        `behind` is true if a continuous backup's lag exceeds three intervals, plus one minute unless `last_error` is
+        set.
       security: [{bearer: [backup]}]
       parameters:
         - name: after_index
@@ -1101,6 +1223,8 @@ paths:
       operationId: putBackupPosition
       tags: [maintenance]
       summary: Record a repository's position, from which the WAL is retained
+      description: >-
+        A cluster stores up to 32 positions. api.md describes their fields.
       security: [{bearer: [backup]}]
       parameters:
         - $ref: '#/components/parameters/Operation'
@@ -1158,6 +1282,10 @@ paths:
       operationId: getConfig
       tags: [maintenance]
       summary: Show the configuration
+      description: >-
+        Values are normalized, so `64MiB` and `67108864` are shown identically. A secret is shown as three asterisks and
+        16 bits of its SHA-256, so that you can compare nodes without revealing the secret. Two different secrets have a
+        1 in 65,536 chance of looking the same.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/RequestId'
@@ -1233,7 +1361,15 @@ paths:
       operationId: drain
       tags: [maintenance]
       summary: Drain this node
-      description: Waits up to 30 seconds for running data requests to finish.
+      description: >-
+        Takes this node out of service without stopping it. `/ready` returns 503, new data requests are rejected with
+        `DRAINING`, and watches end within two seconds. A leader transfers leadership, unless no other voter can take
+        over. The node continues to vote, replicate the log and serve the Consul API. It stays drained until you undrain
+        or restart it.
+
+
+        If data requests are still running after 30 seconds, the response has the status `draining`, and you can repeat
+        the request.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/Operation'
@@ -1304,7 +1440,10 @@ paths:
       operationId: createToken
       tags: [security]
       summary: Create a token
-      description: The caller generates the secret and sends only its SHA-256. See security.md.
+      description: >-
+        The caller generates the secret and sends only its SHA-256 (see security.md). Creation is idempotent. It fails
+        with 409 if a different token has the same name, authentication is disabled, or a member does not support
+        tokens. A cluster can have 10,000 tokens. Unlike `raftkvctl token create`, the API sets no default expiry.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/Operation'
@@ -1323,6 +1462,9 @@ paths:
       operationId: rotateToken
       tags: [security]
       summary: Rotate a token's secret
+      description: >-
+        The previous secret stays valid for `overlap_ms`, but not beyond its original expiry time. Any older secret
+        becomes invalid immediately. To end an overlap early, send the current secret's hash with an `overlap_ms` of 0.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/Operation'
@@ -1342,6 +1484,9 @@ paths:
       operationId: revokeToken
       tags: [security]
       summary: Revoke a token or a subject's JWTs
+      description: >-
+        Works even if authentication is disabled. JWTs whose `iat` is later than the revocation, according to the
+        leader's clock, remain valid.
       security: [{bearer: [admin]}]
       parameters:
         - name: name
@@ -1367,6 +1512,11 @@ paths:
       operationId: getAccessStatus
       tags: [security]
       summary: Show certificates and unprotected clients
+      description: >-
+        `unprotected` lists the clients that would be rejected once TLS and authentication are required, most recent
+        first. The node tracks them during an access migration, groups similar requests, and keeps the last 100 groups
+        in memory for 48 hours. Hellos, members' events and forwarded requests are not listed. api.md explains the
+        values in `lacks`.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/RequestId'
@@ -1387,6 +1537,9 @@ paths:
       operationId: getUsage
       tags: [monitoring]
       summary: Show the clients that use the most of this node
+      description: >-
+        Returns the limits that this node has reached in the last five minutes, each with the client that had the
+        highest demand, and the heaviest writers.
       security: [{bearer: [admin]}]
       parameters:
         - name: prefixes
@@ -1411,6 +1564,9 @@ paths:
       operationId: getAuditLog
       tags: [security]
       summary: Read the audit log
+      description: >-
+        To get older entries, set `until` to the time of the last returned entry. A forwarded request is in the audit
+        logs of both the forwarding node and the leader.
       security: [{bearer: [admin]}]
       parameters:
         - name: limit
@@ -1451,6 +1607,9 @@ paths:
       operationId: enableConsul
       tags: [consul]
       summary: Enable the Consul API permanently
+      description: >-
+        Enabling the API prevents a downgrade (see upgrading.md). `datacenter` defaults to the current name, or to
+        `dc1`.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/RequestId'
@@ -1469,6 +1628,18 @@ paths:
       operationId: consulGet
       tags: [consul]
       summary: Read a key or list a prefix
+      description: >-
+        `ModifyIndex` is the key's revision. `Value` is `null` if it is empty. `Session` is present while the key is
+        locked, and `LockIndex` counts the acquisitions.
+
+
+        `recurse` returns all entries with the prefix, in byte order and from one revision. `keys` returns their names,
+        and copies no values out of the database. Both return 404 if nothing matches, but `keys` returns `[]` for the
+        empty prefix.
+
+
+        To compute a list's index, the node first reads the revision of every key and tombstone below the prefix, even
+        with `separator`. Identical blocking queries share this scan, but each streamed response needs its own.
       security: [{bearer: [read]}]
       parameters:
         - $ref: '#/components/parameters/ConsulKey'
@@ -1492,6 +1663,14 @@ paths:
       operationId: consulPut
       tags: [consul]
       summary: Write, lock or unlock a key
+      description: >-
+        Sets the value and `flags` (default 0), and returns `true`. Locks are advisory, so the holder stays. A put that
+        changes nothing keeps the revision and wakes no blocking query.
+
+
+        With `cas`, returns `false` unless the key has that revision. `acquire` writes and locks the key, and returns
+        `false` if another session holds it or a lock delay is active. Acquiring a key does not renew the session.
+        `release` writes and unlocks the key without a lock delay, and returns `false` unless this session holds it.
       security: [{bearer: [write]}]
       parameters:
         - $ref: '#/components/parameters/ConsulKey'
@@ -1512,6 +1691,9 @@ paths:
       operationId: consulDelete
       tags: [consul]
       summary: Delete a key or prefix
+      description: >-
+        Returns `true`, even if the key is absent or locked. With `cas`, returns `false` if the key exists with another
+        revision.
       security: [{bearer: [write]}]
       parameters:
         - $ref: '#/components/parameters/ConsulKey'
@@ -1528,6 +1710,21 @@ paths:
       operationId: consulTransact
       tags: [consul]
       summary: Run a transaction
+      description: >-
+        Steps run in order, and either all or none take effect. A 409 response lists every failed step.
+
+
+        `set`, `cas`, `lock` and `unlock` fail if the corresponding PUT would not return `true`, and return the entry
+        without its value. `delete`, `delete-cas` and `delete-tree` fail if the corresponding DELETE would return
+        `false`, and return nothing.
+
+
+        `get` returns the entry, and fails if the key is absent. `get-or-empty` returns an entry with zeros instead of
+        failing. `get-tree` returns one entry per key.
+
+
+        `check-index` and `check-session` fail if the key is absent or does not match `Index` or `Session`, and return
+        the entry without its value. `check-not-exists` fails if the key exists, and returns nothing.
       security: [{bearer: [read]}]
       parameters:
         - $ref: '#/components/parameters/ConsulStale'
@@ -1549,6 +1746,15 @@ paths:
       operationId: consulCreateSession
       tags: [consul]
       summary: Create a session
+      description: >-
+        All fields are optional. Without a `TTL`, the session lasts until it is destroyed. When it expires or is
+        destroyed, the `Behavior` `release` unlocks its keys, and `delete` deletes them. The keys then cannot be
+        acquired for `LockDelay`, of which at most 60 seconds take effect. If `LockDelay` is a number, it is in seconds
+        below 1000, and otherwise in nanoseconds.
+
+
+        `Name` and `Node` are only labels. `Node` is a member's ID, by default that of the contacted node. `Checks`,
+        `NodeChecks` and `ServiceChecks` may contain only `serfHealth`, which has no effect.
       security: [{bearer: [write]}]
       parameters:
         - $ref: '#/components/parameters/ConsulDc'
@@ -1566,6 +1772,8 @@ paths:
       operationId: consulRenewSession
       tags: [consul]
       summary: Renew a session
+      description: >-
+        Returns an array with the session, or 404 if it no longer exists.
       security: [{bearer: [write]}]
       parameters:
         - $ref: '#/components/parameters/ConsulId'
@@ -1581,6 +1789,8 @@ paths:
       operationId: consulDestroySession
       tags: [consul]
       summary: Destroy a session
+      description: >-
+        Returns `true`, even for an expired session.
       security: [{bearer: [write]}]
       parameters:
         - $ref: '#/components/parameters/ConsulId'
@@ -1595,6 +1805,8 @@ paths:
       operationId: consulGetSession
       tags: [consul]
       summary: Read a session
+      description: >-
+        Returns an empty array if the session does not exist.
       security: [{bearer: [read]}]
       parameters:
         - $ref: '#/components/parameters/ConsulId'
