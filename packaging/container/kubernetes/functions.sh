@@ -38,7 +38,10 @@ on_volume() { # on_volume NODE COMMAND...
     local image result=0
     kubectl get "persistentvolumeclaim/data-$1" >/dev/null || return
     image=$(kubectl get statefulset/raftkv --output 'jsonpath={.spec.template.spec.containers[0].image}') || return
-    # Fails if the pod exists, because an interrupted command may still be running in it.
+    if kubectl get pod/raftkv-maintenance >/dev/null 2>&1; then
+        echo "An interrupted on_volume may still be running. When it has finished, run: kubectl delete pod/raftkv-maintenance" >&2
+        return 1
+    fi
     sed "s|data-raftkv-0|data-$1|; s|image: .*|image: $image|" maintenance.yaml | kubectl create --filename - >&2 || return
     kubectl wait pod/raftkv-maintenance --for=condition=Ready --timeout="$(_timeout)s" >&2 &&
         kubectl exec pod/raftkv-maintenance -- "${@:2}" || result=$?

@@ -50,7 +50,9 @@ public final class OperationExecutor {
                             + " was started with different steps than this version would use: "
                             + originalSteps + ", now " + procedure.stepNames() + "; it was started by "
                             + journal.operation().begun().program(),
-                    "raftkvctl op abort --as-it-stands " + journal.operation().id());
+                    "revert any changes to the context, or use the raftkvctl version that started the operation;"
+                            + " if the cluster is already repaired: raftkvctl op abort --as-it-stands "
+                            + journal.operation().id());
         }
     }
 

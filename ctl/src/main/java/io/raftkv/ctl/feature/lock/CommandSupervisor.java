@@ -96,7 +96,7 @@ final class CommandSupervisor {
             throw new CtlException(
                     ExitCode.LOCKED,
                     command.name() + " was stopped, because the lock " + lock.key() + " was lost: " + stopped.get(),
-                    "check how far the command got before you run it again; raftkvctl runbook show lock");
+                    "check how far the command got before you run it again, and whether the cluster is healthy and your token is valid; raftkvctl runbook show lock");
         }
         return process.exitValue();
     }

@@ -280,7 +280,7 @@ public final class RestoreOperation implements OperationKind {
             AgentBinaryLocator.find(invocation.environment());
             return Optional.empty();
         } catch (CtlException notFound) {
-            return Optional.of(notFound.getMessage());
+            return Optional.of(notFound.getMessage() + "; " + notFound.remedy().orElseThrow());
         }
     }
 

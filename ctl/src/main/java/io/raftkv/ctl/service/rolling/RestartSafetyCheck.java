@@ -102,7 +102,7 @@ final class RestartSafetyCheck {
                         ExitCode.REFUSED,
                         next.nodeId() + " would start with a different " + key
                                 + " than the cluster uses, so nodes and clients would fail to authenticate",
-                        "rotate it in three rolling restarts, so that both values are valid in"
+                        "if the difference is a mistake, correct it on that host; otherwise, rotate it in three rolling restarts, so that both values are valid in"
                                 + " between: raftkvctl runbook show secret");
             }
         }
