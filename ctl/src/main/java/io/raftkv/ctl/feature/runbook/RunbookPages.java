@@ -9,15 +9,20 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Provides the runbook pages that the two indexes list. Each page is named after its file. */
+/** Provides the runbook pages that the manual's index and the table of alerts list. Each page is named after its file. */
 final class RunbookPages {
-    private static final List<String> INDEXES = List.of("README.md", "alerts/README.md");
-    /** Matches an index row with a page's purpose and link. */
-    private static final Pattern ROW =
-            Pattern.compile("(?m)^\\| ([^|\\[]*?)(?: \\| )?\\[([\\w-]+)(?:\\.md)?]\\(\\2\\.md\\) \\|(.*)$");
+    /** Matches a link to a runbook in the manual's index. The link text is the page's purpose. */
+    private static final Pattern RUNBOOK_LINK =
+            Pattern.compile("\\[(?<purpose>[^]]+)]\\(\\.\\./\\.\\./runbooks/(?!README)(?<name>[\\w-]+)\\.md\\)");
+
+    private static final Pattern ALERT_ROW = Pattern.compile("(?m)^\\| \\[(?<name>\\w+)].* \\| (?<severity>P\\d) \\|$");
 
     /** Maps the page names of earlier releases, which alerts and scripts may still use, to the current names. */
     private static final Map<String, String> RENAMED = Map.ofEntries(
+            Map.entry("p1", "incident"),
+            Map.entry("p2", "incident"),
+            Map.entry("p3", "incident"),
+            Map.entry("p4", "incident"),
             Map.entry("unusual", "anomalies"),
             Map.entry("rehearse", "playground"),
             Map.entry("configure", "config-apply"),
@@ -32,15 +37,14 @@ final class RunbookPages {
 
     static List<RunbookPage> all() {
         List<RunbookPage> pages = new ArrayList<>();
-        for (String index : INDEXES) {
-            String directory = index.substring(0, index.lastIndexOf('/') + 1);
-            Matcher row = ROW.matcher(RunbookPage.read(index).orElseThrow());
-            while (row.find()) {
-                String about = directory.isEmpty()
-                        ? row.group(1)
-                        : "alert, " + row.group(3).replace("|", "").strip();
-                pages.add(new RunbookPage(row.group(2), about, directory + row.group(2) + ".md"));
-            }
+        Matcher link = RUNBOOK_LINK.matcher(RunbookPage.read("manual/README.md").orElseThrow());
+        while (link.find()) {
+            pages.add(new RunbookPage(link.group("name"), link.group("purpose"), link.group("name") + ".md"));
+        }
+        Matcher row = ALERT_ROW.matcher(RunbookPage.read("alerts/README.md").orElseThrow());
+        while (row.find()) {
+            String name = row.group("name");
+            pages.add(new RunbookPage(name, "alert, " + row.group("severity"), "alerts/" + name + ".md"));
         }
         return pages;
     }

@@ -3,7 +3,10 @@ package io.raftkv.ctl.feature.runbook;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.ctl.testing.CtlRun;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,7 +17,7 @@ final class RunbookCommandTest {
     private Path home;
 
     @ParameterizedTest
-    @CsvSource({"P1,P1:", "p1,P1:", "p2,P2:", "P3.md,P3:", "P4,P4:", "tuning,Tune", "support,Collect"})
+    @CsvSource({"Incident,Respond", "incident.md,Respond", "raftnoleader,RaftNoLeader", "tuning,Tune", "support,Collect"})
     void shouldFindAPageHoweverItsNameIsTyped(String name, String title) {
         assertThat(show(name)).startsWith(title);
     }
@@ -33,6 +36,10 @@ final class RunbookCommandTest {
 
     @ParameterizedTest
     @CsvSource({
+        "P1,incident",
+        "p2,incident",
+        "P3.md,incident",
+        "P4,incident",
         "unusual,anomalies",
         "Rehearse,playground",
         "runbooks/configure.md,config-apply",
@@ -45,6 +52,18 @@ final class RunbookCommandTest {
     })
     void shouldAcceptThePageNamesOfEarlierReleases(String earlier, String current) {
         assertThat(show(earlier)).isEqualTo(show(current));
+    }
+
+    @Test
+    void shouldListEveryRunbookOnce() throws IOException {
+        Path runbooks = Path.of("../runbooks");
+        try (Stream<Path> files = Files.walk(runbooks)) {
+            assertThat(RunbookPages.all())
+                    .extracting(page -> runbooks.resolve(page.file()))
+                    .containsExactlyInAnyOrderElementsOf(files.filter(Files::isRegularFile)
+                            .filter(file -> !file.endsWith("README.md"))
+                            .toList());
+        }
     }
 
     @Test
