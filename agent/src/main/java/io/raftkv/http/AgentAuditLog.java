@@ -244,7 +244,8 @@ public final class AgentAuditLog {
             LOG.error("{} dir={} error={}", action, files.directory(), e.toString());
         }
         failure = action + ": " + ErrorMessages.of(e) + "; lines that could not be written are in the agent's log";
-        remedy = SystemdSandboxDiagnostics.remedy(files.directory(), e).orElse("free disk space, or make audit.dir writable for the agent");
+        remedy = SystemdSandboxDiagnostics.remedy(files.directory(), e)
+                .orElse("free disk space, or make audit.dir writable for the agent");
     }
 
     /** Returns the problem for the health check to report, if any. */

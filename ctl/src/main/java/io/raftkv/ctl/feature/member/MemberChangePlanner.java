@@ -98,7 +98,10 @@ final class MemberChangePlanner {
         String id = node.id();
         Quorum remaining = new Quorum(status.voters() - 1);
         if (remaining.voters() == 0) {
-            throw new CtlException(ExitCode.REFUSED, id + " is the last voter and cannot be removed", "add another voter first: raftkvctl runbook show join");
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    id + " is the last voter and cannot be removed",
+                    "add another voter first: raftkvctl runbook show join");
         }
         long reachable = status.others(id, NodeStatus::isAnsweringVoter);
         if (!remaining.isReachedBy(reachable)) {

@@ -17,7 +17,8 @@ final class RunbookCommandTest {
     private Path home;
 
     @ParameterizedTest
-    @CsvSource({"Incident,Respond", "incident.md,Respond", "raftnoleader,RaftNoLeader", "tuning,Tune", "support,Collect"})
+    @CsvSource({"Incident,Respond", "incident.md,Respond", "raftnoleader,RaftNoLeader", "tuning,Tune", "support,Collect"
+    })
     void shouldFindAPageHoweverItsNameIsTyped(String name, String title) {
         assertThat(show(name)).startsWith(title);
     }
