@@ -2524,7 +2524,9 @@ components:
         - NO_SPACE
 
     Encoding:
-      description: The encoding of a key or value in JSON. An absent encoding means `utf8`.
+      description: >-
+        The encoding of a key or value in JSON. An absent encoding means `utf8`. Responses use `base64` for data that is
+        not UTF-8.
       type: string
       enum: [utf8, base64]
 
@@ -2815,7 +2817,10 @@ components:
           type: string
           enum: [release, delete]
           description: Present only if the session was created through the Consul API, like `lock_delay_ms`.
-        lock_delay_ms: {type: integer, format: int64}
+        lock_delay_ms:
+          type: integer
+          format: int64
+          description: The time after the session's end during which Consul clients cannot lock its keys.
         keys:
           type: array
           items: {type: string}
