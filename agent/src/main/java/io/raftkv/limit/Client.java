@@ -5,7 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The unit by which the use of a {@link SharedLimit} is counted.
+ * The unit by which the use of a {@link SharedLimit} is counted. On the HTTP port, an address is one client, because a
+ * connection carries only one request at a time.
  *
  * @param token {@code null} for a client without credentials
  * @param address {@code null} for a client with a token
