@@ -41,8 +41,11 @@ final class PlaygroundSelectionOptions {
         return givenDirectory != null ? givenDirectory.toAbsolutePath().normalize() : registeredPath(environment);
     }
 
+    /** Resolves the registered link, so that a node's paths do not depend on how its playground was selected. */
     Optional<Playground> find(Map<String, String> environment) throws IOException {
-        return Playground.find(directory(environment));
+        Path directory = directory(environment);
+        boolean linked = givenDirectory == null && Files.isSymbolicLink(directory);
+        return Playground.find(linked ? directory.resolveSibling(Files.readSymbolicLink(directory)) : directory);
     }
 
     /** @throws CtlException if the playground does not exist */

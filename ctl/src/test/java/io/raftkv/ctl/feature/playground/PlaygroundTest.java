@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** The process part, with a program in the agent's place that does nothing but run. */
 final class PlaygroundTest {
@@ -62,6 +64,18 @@ final class PlaygroundTest {
         Playground again = Playground.find(directory).orElseThrow();
 
         assertThat(again.nodeStatuses()).isEqualTo(playground.nodeStatuses());
+    }
+
+    @Test
+    void shouldKeepItsDirectoryWhenItIsSelectedByName() throws Exception {
+        Map<String, String> environment = Map.of("HOME", temporary.toString());
+        CommandLine.populateCommand(new PlaygroundSelectionOptions(), "--dir", directory.toString())
+                .register(environment);
+
+        Playground found =
+                CommandLine.populateCommand(new PlaygroundSelectionOptions()).require(environment);
+
+        assertThat(found.directory()).isEqualTo(directory);
     }
 
     @Test
