@@ -8,6 +8,8 @@ import io.raftkv.api.cluster.Placement;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -171,11 +173,19 @@ public record ClusterStatus(
         }
     }
 
-    /** Returns a caught-up nonvoter that could replace a voter, preferably a spare. */
+    /** Returns a caught-up nonvoter that could replace a voter, preferably a spare that keeps the voters spread over zones. */
     public Optional<NodeStatus> standby() {
         return members().stream()
                 .filter(node -> !node.isVoter() && node.state().equals("up") && node.replicates() && node.isCaughtUp())
-                .min(Comparator.comparing(node -> !isSpare(node.id())));
+                .min(Comparator.comparing((NodeStatus node) -> !isSpare(node.id()))
+                        .thenComparingLong(this::workingVotersInZoneOf));
+    }
+
+    private long workingVotersInZoneOf(NodeStatus node) {
+        Map<String, String> zones = placementOrDefault().zones();
+        return nodes.stream()
+                .filter(voter -> voter.isAble() && Objects.equals(zones.get(voter.id()), zones.get(node.id())))
+                .count();
     }
 
     /** Returns whether the cluster continues without all queried nodes, so that its state is unknown. */

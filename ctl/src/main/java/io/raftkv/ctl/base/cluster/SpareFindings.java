@@ -1,6 +1,7 @@
 package io.raftkv.ctl.base.cluster;
 
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
+import static io.raftkv.ctl.base.remedy.ActionKind.JOIN;
 import static io.raftkv.ctl.base.remedy.ActionKind.PROMOTE;
 import static io.raftkv.ctl.base.remedy.ActionKind.REMOVE;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPLACE;
@@ -23,10 +24,31 @@ record SpareFindings(ClusterStatus status) {
     static List<ClusterFinding> of(ClusterStatus status) {
         Placement placement = status.placementOrDefault();
         SpareFindings findings = new SpareFindings(status);
-        return Stream.concat(
-                        Stream.ofNullable(placement.waiting()).map(findings::waiting),
-                        Stream.ofNullable(placement.swap()).flatMap(swap -> findings.latest(swap).stream()))
+        return Stream.of(
+                        Optional.ofNullable(placement.waiting()).map(findings::waiting),
+                        Optional.ofNullable(placement.swap()).flatMap(findings::latest),
+                        findings.soleVoter(placement))
+                .flatMap(Optional::stream)
                 .toList();
+    }
+
+    /** A recovery or a removal can leave spares with a single voter, whose failure ends the quorum that a swap needs. */
+    private Optional<ClusterFinding> soleVoter(Placement placement) {
+        if (status.voters() != 1
+                || !status.hasLeader()
+                || placement.spares().isEmpty()
+                || placement.unfinishedSwap().isPresent()) {
+            return Optional.empty();
+        }
+        Remedy addVoter = status.standby()
+                .filter(any -> placement.spares().size() >= 2)
+                .map(spare -> PROMOTE.on(spare.id()))
+                .orElse(JOIN.on("ID"));
+        return Optional.of(warning(
+                FindingCode.NO_REDUNDANCY,
+                null,
+                status.leader() + " is the only voter, so no spare can take over if it fails",
+                addVoter.comment("continue until there are three voters")));
     }
 
     private ClusterFinding waiting(SwapWait wait) {

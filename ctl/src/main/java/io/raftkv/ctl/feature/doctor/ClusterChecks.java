@@ -66,9 +66,15 @@ final class ClusterChecks {
                                 .comment("the 'leadership lost' lines show the cause")));
     }
 
-    /** Reports a single voter that remains from a larger cluster. Two voters are reported as {@code EVEN_VOTERS}. */
+    /**
+     * Reports a single voter that remains from a larger cluster. The status already reports two voters, and a single
+     * voter with spares.
+     */
     static Optional<DoctorFinding> checkRedundancy(Invocation invocation, ClusterStatus status) {
-        if (status.voters() != 1 || !status.hasLeader() || status.epoch() == null) {
+        if (status.voters() != 1
+                || !status.hasLeader()
+                || status.epoch() == null
+                || !status.placementOrDefault().spares().isEmpty()) {
             return Optional.empty();
         }
         List<String> lost = new HostRecordClient(invocation.agentOf(status.require(status.leader())))

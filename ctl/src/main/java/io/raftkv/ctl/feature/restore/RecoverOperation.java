@@ -6,6 +6,7 @@ import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.LeasePolicy;
@@ -209,13 +210,19 @@ public final class RecoverOperation implements OperationKind {
                 .map(restoreDestination -> restoreDestination.node() + ":" + restoreDestination.aside())
                 .toList();
         RestoredLocks locks = RestoredLocks.find(invocation::client);
+        // The new epoch decides the roles, so the journal does not have them.
+        ClusterStatus status = invocation.clusterProbe().collect();
+        List<String> spares =
+                parameters.nodes().stream().filter(status::isSpare).toList();
+        List<String> voters =
+                parameters.nodes().stream().filter(id -> !spares.contains(id)).toList();
         CommandReport report = CommandReport.of(
                         "Recovered",
                         new Recovered(
                                 parameters.clusterId(),
                                 parameters.chosen().node(),
                                 parameters.point().index(),
-                                parameters.nodes(),
+                                voters,
                                 parameters.lost(),
                                 aside,
                                 locks.locks()))
@@ -224,22 +231,26 @@ public final class RecoverOperation implements OperationKind {
                         parameters.cluster(),
                         " from ",
                         parameters.chosen().node() + ", " + parameters.point().reach(),
-                        "  voters " + String.join(", ", parameters.nodes()))
+                        "  voters " + String.join(", ", voters),
+                        spares.isEmpty() ? "" : "  spares " + String.join(", ", spares))
                 .names(parameters.nodes());
         aside.forEach(path -> report.line("  set aside  ", path));
         locks.addTo(report);
         if (parameters.lost().isEmpty()) {
             return report.line("  next: raftkvctl backup create");
         }
-        int voters = parameters.nodes().size();
-        int tolerated = new Quorum(voters).faultTolerance();
+        int tolerated = new Quorum(voters.size()).faultTolerance();
         return report.line("  " + SPLIT_BRAIN_RISK)
                 .line("  a lost node is fenced (SUPERSEDED) once it reaches a survivor; to add it back: "
                         + parameters.lost().stream()
                                 .map(id -> "raftkvctl replace " + id)
                                 .collect(Collectors.joining("; ")))
-                .line("  next: raftkvctl backup create; then add nodes (see the join runbook): " + voters
-                        + (voters == 1 ? " voter tolerates " : " voters tolerate ") + tolerated
+                .line("  next: raftkvctl backup create; then "
+                        + (spares.isEmpty()
+                                ? "add nodes (see the join runbook)"
+                                : "add voters as raftkvctl doctor advises")
+                        + ": " + voters.size()
+                        + (voters.size() == 1 ? " voter tolerates " : " voters tolerate ") + tolerated
                         + (tolerated == 1 ? " failure" : " failures"));
     }
 

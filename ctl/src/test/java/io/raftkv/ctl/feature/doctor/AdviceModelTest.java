@@ -9,6 +9,7 @@ import io.raftkv.ctl.base.remedy.Action;
 import io.raftkv.ctl.base.remedy.ActionKind;
 import io.raftkv.ctl.feature.doctor.ModelCluster.Work;
 import io.raftkv.ctl.feature.doctor.ModelNode.Condition;
+import io.raftkv.ctl.feature.doctor.ModelNode.Role;
 import io.raftkv.ctl.feature.doctor.ModelObserver.Access;
 import io.raftkv.ctl.feature.doctor.ModelObserver.Unknown;
 import io.raftkv.ctl.feature.doctor.ModelOperator.WrongAdvice;
@@ -93,6 +94,29 @@ final class AdviceModelTest {
             }
         }
         assertProven("a spare, " + access + " " + work);
+    }
+
+    @Test
+    void shouldLeadToThreeVotersIfTwoAreLostAndTwoSparesSurvive() {
+        for (Condition first : Condition.values()) {
+            List<Condition> conditions =
+                    List.of(first, Condition.LOST, Condition.LOST, Condition.HEALTHY, Condition.HEALTHY);
+            follow(new ModelObserver(new ModelCluster(conditions, Work.NONE), Access.SSH, Unknown.NOTHING, ""));
+        }
+
+        assertProven("two spares");
+    }
+
+    @Test
+    void shouldPromoteTheSpareInTheZoneThatHasNoVoter() {
+        ModelCluster cluster = new ModelCluster(
+                List.of(Condition.HEALTHY, Condition.HEALTHY, Condition.LOST, Condition.HEALTHY, Condition.HEALTHY),
+                Work.NONE);
+        cluster.node("node3").member = false;
+        ModelObserver observer = new ModelObserver(cluster, Access.SSH, Unknown.NOTHING, "");
+
+        assertThat(observer.diagnose(observer.status()).get(0).advice().first().command())
+                .isEqualTo("raftkvctl promote node5");
     }
 
     @Test
@@ -195,6 +219,10 @@ final class AdviceModelTest {
         boolean idle = cluster.work == Work.NONE || cluster.work == Work.RUNNING;
         if (!idle || !cluster.members().stream().allMatch(node -> node.replicates() && node.responds())) {
             throw new WrongAdvice("a fault is not reported");
+        }
+        if (cluster.members(Role.VOTER).size() == 1
+                && !cluster.members(Role.SPARE).isEmpty()) {
+            throw new WrongAdvice("spares remain beside a single voter");
         }
     }
 

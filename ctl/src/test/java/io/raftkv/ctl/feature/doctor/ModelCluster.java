@@ -37,9 +37,10 @@ final class ModelCluster {
                 .mapToObj(i -> new ModelNode("node" + (i + 1), conditions.get(i)))
                 .toList();
         this.work = work == Work.SWAP ? Work.NONE : work;
-        if (nodes.size() > 3) {
-            last().role = work == Work.SWAP ? Role.SUCCESSOR : Role.SPARE;
-            nodes.get(2).role = work == Work.SWAP ? Role.SPARE : Role.VOTER;
+        nodes.stream().skip(3).forEach(node -> node.role = Role.SPARE);
+        if (work == Work.SWAP) {
+            last().role = Role.SUCCESSOR;
+            nodes.get(2).role = Role.SPARE;
         }
         if (work == Work.REBUILD) {
             setAside = true;

@@ -214,14 +214,14 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
                 .flatMap(successor -> spares.stream().map(voter -> new VoterSwap(voter, successor.id, null)))
                 .findFirst();
         Optional<VoterSwap> finished = spares.stream()
-                .filter(id -> !id.equals("node4"))
+                .filter(id -> id.compareTo("node4") < 0)
                 .map(id -> new VoterSwap(id, "node4", 0L))
                 .findFirst();
         SwapWait.Reason reason = cluster.readySpare().isEmpty()
                 ? SwapWait.Reason.NO_READY_SPARE
                 : cluster.work == Work.NONE ? SwapWait.Reason.WAITING_PERIOD : SwapWait.Reason.OPERATION;
         return new Placement(
-                Map.of(),
+                Map.of("node1", "a", "node2", "b", "node3", "c", "node4", "a", "node5", "c"),
                 spares,
                 1,
                 null,
