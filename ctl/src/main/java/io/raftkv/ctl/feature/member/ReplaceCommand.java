@@ -146,6 +146,7 @@ public final class ReplaceCommand extends CtlCommand {
                 !joiningNode.hasOldData()
                         ? "there is no data on its disk; if its volume is not mounted, mount it instead"
                         : "its old data is kept in " + joiningNode.aside());
+        MemberChangePlanner.zoneWarning(status, id, !joiningNode.nonvoter()).ifPresent(remarks::add);
         remarks.add("it joins through the current members; an outdated raft.join_addr is updated");
         return new MemberChangeParameters(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);
     }
@@ -172,6 +173,7 @@ public final class ReplaceCommand extends CtlCommand {
                 joiningNode.nonvoter()
                         ? id + " returns as a spare"
                         : MemberChangePlanner.describeQuorumChange(status, 1));
+        MemberChangePlanner.zoneWarning(status, id, !joiningNode.nonvoter()).ifPresent(remarks::add);
         return new MemberChangeParameters(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);
     }
 

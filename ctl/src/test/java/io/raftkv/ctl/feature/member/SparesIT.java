@@ -34,7 +34,9 @@ final class SparesIT {
         run("playground start --nodes 4 --dir " + home.resolve("nodes"));
         run("context use playground");
         run("remove node4 --yes");
-        run("cluster placement --zone node1=a,node2=b,node3=c --spare node4");
+        run("cluster placement --zone node1=a,node2=b,node3=c");
+        assertThat(run("replace node4 --dry-run")).as("as a fourth voter").contains("ZONES:");
+        run("cluster placement --spare node4");
         run("replace node4 --yes");
         assertThat(run("cluster placement --zone node4=a"))
                 .contains("node4  spare  a", "survives the loss of any one zone");
@@ -96,9 +98,11 @@ final class SparesIT {
             new LocalDisk().deleteTree(home.resolve("nodes/" + node + "/data"));
         }
         awaitOutput("status", "no leader");
-        run("recover quorum --lost node2,node3 --yes --accept-data-loss="
+        String result = run("recover quorum --lost node2,node3 --yes --accept-data-loss="
                 + status().path("cluster_id").asText());
 
+        assertThat(result).contains("voters node1  spares node4", "1 voter tolerates 0 failures");
+        assertThat(run("status")).contains("NO_REDUNDANCY");
         assertThat(run("kv get key")).contains("value");
         assertThat(run("cluster placement")).contains("node1  voter  a", "node4  spare  a");
     }
