@@ -12,11 +12,13 @@ import io.raftkv.api.StopCause;
 import io.raftkv.ctl.base.client.ExitReason;
 import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.remedy.Remedy;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -27,6 +29,7 @@ import java.util.regex.Pattern;
  * configuration, and the cause of its last exit is known to be harmless.
  */
 record NodeCheck(NodeFacts node, ClusterFacts facts) {
+    private static final Path TLS_DIRECTORY = HostService.DEFAULT_CONFIG_DIRECTORY.resolve("tls");
     private static final Pattern LISTENER = Pattern.compile("(\\d+) (\\d+) (.+)");
 
     /** The causes that have to be repaired even if the node has no data, and that may be hiding its data. */
@@ -164,9 +167,7 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
             case FILE_UNREADABLE ->
                 node.host()
                         .flatMap(host -> host.fact("User"))
-                        .map(user -> onHost("chgrp " + user + " " + PosixQuoting.argument(exit.file()))
-                                .then(onHost("chmod g+r " + PosixQuoting.argument(exit.file())))
-                                .then(start))
+                        .map(user -> grantAccess(user, exit.file(), start))
                         .orElse(logs);
             case CERTIFICATE_EXPIRED ->
                 REPAIR_HOST
@@ -202,6 +203,22 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
                         .orElse(logs);
             case UNKNOWN -> logs;
         };
+    }
+
+    /**
+     * The agent names only one file, although its directory and the files next to it may be unreadable too. Only the
+     * node's own TLS directory is changed as a whole, because another directory may hold other programs' keys.
+     */
+    private Remedy grantAccess(String group, String file, Remedy start) {
+        if (file.startsWith(TLS_DIRECTORY + "/")) {
+            return onHost("chgrp -R " + group + " " + TLS_DIRECTORY)
+                    .then(onHost("chmod -R g+rX " + TLS_DIRECTORY))
+                    .then(start);
+        }
+        return onHost("chgrp " + group + " " + PosixQuoting.argument(file))
+                .then(onHost("chmod g+r " + PosixQuoting.argument(file)))
+                .then(start)
+                .or("the user " + group + " also needs access to the file's directories and the other TLS files");
     }
 
     private Remedy foreignData(ExitReason exit) {

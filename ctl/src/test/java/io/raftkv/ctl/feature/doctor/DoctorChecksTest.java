@@ -367,6 +367,7 @@ final class DoctorChecksTest {
             delimiter = '|',
             value = {
                 "cannot read /tls/node.pem: permission denied | chgrp raftkv /tls/node.pem",
+                "cannot read /etc/raftkv/tls/ca.pem: permission denied | chmod -R g+rX /etc/raftkv/tls;",
                 "/tls/node.pem expired at 2026-01-01T00:00:00Z | raftkvctl tls renew node1",
                 "/tls/node.pem is empty | or the file that it names"
             })
