@@ -9,7 +9,6 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
-import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.output.CtlException;
@@ -20,7 +19,6 @@ import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.datadir.FileView;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -137,12 +135,7 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
                                 .map(NodeStatus::http)
                                 .toList(),
                         invocation.context().nodes());
-        configurationProblems(node, next).stream().findFirst().ifPresent(problem -> {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    id + " would not start with its configuration: " + problem,
-                    "correct " + next.file() + " on its host, then: raftkvctl doctor");
-        });
+        next.requireValid(invocation.hosts(), node, invocation.output());
         // The old data is kept, and the new copy needs at least as much space as the old state.
         FileView files = node.files().view();
         Path state = node.dataDirectory().resolve("state");
@@ -151,23 +144,6 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
                         files.usableBytes(node.dataDirectory()),
                         files.exists(state) ? files.usedBytes(state) : 0,
                         status.diskReserveBytes(id));
-    }
-
-    private List<String> configurationProblems(ManagedNode node, NodeStartupConfig next) {
-        try {
-            boolean readable = new RemoteFile(invocation.hosts().host(next.node()), next.file())
-                    .bytesIfExists()
-                    .isPresent();
-            return readable && node.software().installed().isPresent()
-                    ? node.software().validate(next.file())
-                    : List.of();
-        } catch (HostException e) {
-            if (e.isUnreachable()) {
-                throw e;
-            }
-            invocation.warn(node.id() + "'s agent did not validate its configuration: " + e.getMessage());
-            return List.of();
-        }
     }
 
     /**

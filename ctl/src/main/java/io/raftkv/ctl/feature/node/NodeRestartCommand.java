@@ -1,7 +1,9 @@
 package io.raftkv.ctl.feature.node;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.output.CtlException;
@@ -9,7 +11,9 @@ import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import java.io.IOException;
 import java.util.List;
@@ -56,11 +60,26 @@ final class NodeRestartCommand extends CtlCommand {
                 invocation::hasToken,
                 status,
                 ids);
+        ids.forEach(each -> requireUsableTlsFiles(invocation, status, each));
         RollingRestartOperation kind = new RollingRestartOperation(invocation);
         Procedure procedure = kind.procedure(rolling);
         if (new ConfirmationPrompt(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
             new OperationRunner(invocation).executeAndPrint(kind, procedure);
         }
         return ExitCode.OK;
+    }
+
+    /**
+     * A node that has rejected its new TLS files still serves with the previous ones, which a restart would lose. A start
+     * accepts some files that a reload rejects, so the agent on the host decides.
+     */
+    private static void requireUsableTlsFiles(Invocation invocation, ClusterStatus status, String id) {
+        if (status.node(id)
+                .filter(node -> node.reports(HealthProblem.CERTIFICATE))
+                .isPresent()) {
+            NodeEntry entry = NodeArgument.entry(invocation.context(), id);
+            NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), entry)
+                    .requireValid(invocation.hosts(), invocation.cluster().node(entry), invocation.output());
+        }
     }
 }

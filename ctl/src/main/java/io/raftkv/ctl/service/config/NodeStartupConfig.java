@@ -1,12 +1,15 @@
 package io.raftkv.ctl.service.config;
 
+import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.config.EffectiveSetting;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostConnector;
+import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
@@ -63,6 +66,32 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
         } catch (CtlException notReadable) {
             output.warn("the configuration of " + node.id() + " was not checked: " + notReadable.getMessage());
             return Optional.empty();
+        }
+    }
+
+    /** @throws CtlException if the installed agent rejects the configuration, or a file that the configuration names */
+    public void requireValid(HostConnector hosts, ManagedNode managed, Output output) {
+        problems(hosts, managed, output).stream().findFirst().ifPresent(problem -> {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node.id() + " would not start with its configuration: " + problem,
+                    "correct " + file + ", or the file that it names, on the node's host; then: raftkvctl doctor");
+        });
+    }
+
+    private List<String> problems(HostConnector hosts, ManagedNode managed, Output output) {
+        try {
+            boolean readable =
+                    new RemoteFile(hosts.host(node), file).bytesIfExists().isPresent();
+            return readable && managed.software().installed().isPresent()
+                    ? managed.software().validate(file)
+                    : List.of();
+        } catch (HostException e) {
+            if (e.isUnreachable()) {
+                throw e;
+            }
+            output.warn(node.id() + "'s agent did not validate its configuration: " + e.getMessage());
+            return List.of();
         }
     }
 

@@ -8,6 +8,7 @@ import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.WriteCondition;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.tls.CertificateNames;
@@ -60,6 +61,7 @@ final class CertificatesIT {
     void shouldRenewCertificates() throws Exception {
         startWithTls();
         renew();
+        refuseRestartWithAnUnusableCertificate();
     }
 
     @Test
@@ -176,6 +178,19 @@ final class CertificatesIT {
                 .containsPattern("node1 +both +CA of playground +\\S+ \\(in 824 days\\) +node1, ");
         assertThat(curl("--cacert", ca.toString(), "--cert", client.toString(), "--tls-max", "1.2", ready))
                 .isTrue();
+    }
+
+    private void refuseRestartWithAnUnusableCertificate() throws Exception {
+        Files.writeString(directory("node2").resolve("tls/node.pem"), "");
+        Await.that(
+                "node2 has rejected the file",
+                SOON,
+                () -> program.ctl("status").out().contains("NODE_DEGRADED node2"));
+
+        CtlRun restart = program.ctl("node", "restart", "--all", "--yes");
+
+        assertThat(restart.code()).as(restart.err()).isEqualTo(ExitCode.REFUSED);
+        assertThat(restart.err()).contains("node2 would not start", "node.pem");
     }
 
     private void changeUntilClientsHaveTheirTurn() throws IOException {
