@@ -44,6 +44,14 @@ public record OperationAdvice(Invocation invocation) {
                 .orElseGet(() -> abandon(operation));
     }
 
+    /** Applies {@link OperationKind#formerMembersInUse} to a shared record. */
+    public List<String> formerMembersInUse(Operation recorded) {
+        return askKind(
+                        new KnownOperation(recorded, recorded.state(false), false),
+                        kind -> Optional.of(kind.formerMembersInUse(recorded)))
+                .orElse(List.of());
+    }
+
     /** Returns the way past the operation if these nodes are lost, or empty if the operation does not need them. */
     Optional<Remedy> without(KnownOperation known, List<String> lost) {
         return lost.isEmpty() ? Optional.empty() : askKind(known, kind -> kind.remedyWithout(known.operation(), lost));
@@ -56,7 +64,7 @@ public record OperationAdvice(Invocation invocation) {
     }
 
     /** Returns empty if the kind is unknown, or if a shared record has parameters that the kind cannot interpret. */
-    private Optional<Remedy> askKind(KnownOperation known, Function<OperationKind, Optional<Remedy>> question) {
+    private <T> Optional<T> askKind(KnownOperation known, Function<OperationKind, Optional<T>> question) {
         try {
             return invocation.findKind(known.operation()).flatMap(question);
         } catch (RuntimeException e) {

@@ -93,6 +93,10 @@ public final class FakeCluster implements Closeable {
         return all.get(number - 1);
     }
 
+    public String clusterId() {
+        return clusterId;
+    }
+
     public String endpoints() {
         return String.join(",", all.stream().map(FakeAgent::url).toList());
     }

@@ -61,6 +61,11 @@ public interface OperationKind extends ProcedureKind {
         return List.of();
     }
 
+    /** Returns the IDs of nodes that a takeover needs in the inventory, even if the operation has already removed them. */
+    default List<String> formerMembersInUse(Operation operation) {
+        return List.of();
+    }
+
     /** Returns whether the operation starts a new epoch, which supersedes the unfinished operations of the old epoch. */
     default boolean startsEpoch() {
         return false;

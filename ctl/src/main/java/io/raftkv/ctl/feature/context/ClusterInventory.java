@@ -4,6 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.ClusterRecord;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.RequestSender;
+import io.raftkv.ctl.base.cluster.ClusterOperationRecords;
 import io.raftkv.ctl.base.cluster.ClusterProbe;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
@@ -11,9 +12,12 @@ import io.raftkv.ctl.base.cluster.HostRecord;
 import io.raftkv.ctl.base.cluster.HostRecordClient;
 import io.raftkv.ctl.base.cluster.NodeAddressSelector;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.RemovedHost;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.CtlException;
-import java.time.Duration;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationAdvice;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -21,14 +25,18 @@ import java.util.SortedMap;
  * A cluster's members and host records, as its leader reports them.
  *
  * @param records empty if the caller is not an administrator or the leader is too old
+ * @param inUse the removed nodes' hosts that an unfinished operation still needs
  */
 record ClusterInventory(
-        ClusterStatus status, HostRecordClient leader, Optional<SortedMap<String, ClusterRecord<HostRecord>>> records) {
+        ClusterStatus status,
+        HostRecordClient leader,
+        Optional<SortedMap<String, ClusterRecord<HostRecord>>> records,
+        List<RemovedHost> inUse) {
     /** @throws CtlException if there is no leader, because another node's member list may be incomplete */
-    static ClusterInventory fetch(AgentClient client, Context context, Duration timeout) {
+    static ClusterInventory fetch(Invocation invocation, AgentClient client, Context context) {
         NodeAddressSelector addresses = new NodeAddressSelector();
         ClusterStatus status =
-                new ClusterProbe(client, context, timeout, addresses, collected -> {}).collectWithRetry();
+                new ClusterProbe(client, context, invocation.timeout(), addresses, collected -> {}).collectWithRetry();
         if (status.verdict() == ClusterVerdict.UNREACHABLE) {
             NodeStatus first = status.nodes().get(0);
             throw new CtlException(
@@ -47,7 +55,23 @@ record ClusterInventory(
         }
         NodeStatus node = status.require(status.leader());
         HostRecordClient leader = new HostRecordClient(client.at(addresses.choose(client, node, node.http())));
-        return new ClusterInventory(status, leader, leader.list());
+        Optional<SortedMap<String, ClusterRecord<HostRecord>>> records = leader.list();
+        return new ClusterInventory(
+                status,
+                leader,
+                records,
+                records.isPresent() ? hostsInUse(invocation, leader.client(), status) : List.of());
+    }
+
+    private static List<RemovedHost> hostsInUse(Invocation invocation, AgentClient leader, ClusterStatus status) {
+        List<String> ids = new ClusterOperationRecords(leader)
+                .list().stream()
+                        .filter(operation -> operation.ended().isEmpty())
+                        .flatMap(operation -> new OperationAdvice(invocation).formerMembersInUse(operation).stream())
+                        .toList();
+        return RemovedHost.list(leader, status).stream()
+                .filter(host -> ids.contains(host.id()))
+                .toList();
     }
 
     /** Returns the member's record, unless the record describes an earlier node with the same ID. */

@@ -40,7 +40,7 @@ final class ContextPublishCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         Context context = invocation.context();
-        ClusterInventory cluster = ClusterInventory.fetch(invocation.client(), context, invocation.timeout());
+        ClusterInventory cluster = ClusterInventory.fetch(invocation, invocation.client(), context);
         Map<String, HostRecord> changed = new TreeMap<>();
         List<String> steps = new ArrayList<>();
         List<String> skipped = new ArrayList<>();

@@ -24,8 +24,8 @@ import picocli.CommandLine.Option;
         name = "sync",
         description = {
             "Update a context from its cluster, or create a context from one host.",
-            "New members are added, and nodes that are not members are removed. You must confirm each new or changed"
-                    + " SSH destination, because it comes from the cluster. Exits with code 3 if a member was skipped."
+            "New members are added, and nodes that are not members are removed, unless an unfinished operation needs them."
+                    + " You must confirm each new or changed SSH destination, because it comes from the cluster. Exits with code 3 if a member was skipped."
         },
         footer = {
             "raftkvctl context sync --dry-run",
@@ -60,8 +60,7 @@ final class ContextSyncCommand extends CtlCommand {
     private ExitCode update(Invocation invocation) throws IOException {
         Context stored = argument.stored(invocation);
         invocation.selectContext(stored.name());
-        ClusterInventory cluster =
-                ClusterInventory.fetch(invocation.client(), invocation.context(), invocation.timeout());
+        ClusterInventory cluster = ClusterInventory.fetch(invocation, invocation.client(), invocation.context());
         requireOneCluster(cluster.status());
         ContextSyncPlan plan = new ContextSyncPlanner(stored, cluster).plan(keepHosts);
         warn(invocation, cluster, plan);
@@ -136,6 +135,9 @@ final class ContextSyncCommand extends CtlCommand {
                                 .isPresent())) {
             invocation.info("some members have no host record; to record their hosts: raftkvctl context publish");
         }
+        cluster.inUse()
+                .forEach(host -> invocation.info(
+                        host.id() + " is not a member, but an unfinished operation needs it in the inventory"));
         plan.skipped()
                 .forEach(reason -> invocation.warn(reason
                         + ". To specify the node yourself: raftkvctl context set --node id=ID,http=URL,ssh=HOST,sudo=true;"

@@ -7,6 +7,7 @@ import io.raftkv.ctl.base.cluster.FormerMember;
 import io.raftkv.ctl.base.cluster.HostRecord;
 import io.raftkv.ctl.base.cluster.InventoryEditor;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.RemovedHost;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.context.SshDestination;
@@ -41,9 +42,13 @@ final class ContextSyncPlanner {
                 planMember(member);
             }
         }
+        cluster.inUse().stream()
+                .filter(host -> context.node(host.id()).isEmpty())
+                .forEach(host -> addChange(host.entry(context), "recorded at its removal"));
         List<String> removed = context.nodes().stream()
                 .map(NodeEntry::id)
                 .filter(id -> status.member(id).isEmpty())
+                .filter(id -> cluster.inUse().stream().map(RemovedHost::id).noneMatch(id::equals))
                 .toList();
         removed.forEach(id -> steps.add("remove " + id + ", which is not a member"));
         List<String> endpoints = new ArrayList<>(context.endpoints());

@@ -97,7 +97,7 @@ final class SeedHost {
             }
             try (AgentClient client =
                     AgentClient.of(context.withTls(tls), explicitToken().or(this::signToken), invocation.timeout())) {
-                return ClusterInventory.fetch(client, context, invocation.timeout());
+                return ClusterInventory.fetch(invocation, client, context);
             }
         } finally {
             Files.deleteIfExists(ca);

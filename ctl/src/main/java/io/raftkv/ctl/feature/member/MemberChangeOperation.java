@@ -76,6 +76,19 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         return operation.parameters(MemberChangeParameters.class).newEntries();
     }
 
+    @Override
+    public List<String> formerMembersInUse(Operation operation) {
+        MemberChangeParameters change = operation.parameters(MemberChangeParameters.class);
+        return Stream.concat(
+                        change.arrivals().stream()
+                                .filter(JoiningNode::comesBack)
+                                .map(JoiningNode::id),
+                        change.departures().stream()
+                                .filter(node -> node.place() != null)
+                                .map(LeavingNode::id))
+                .toList();
+    }
+
     /** Shows the plan, asks for confirmation, and runs the operation. */
     ExitCode execute(MemberChangeParameters change, ChangeOptions options) throws IOException {
         return execute(change, options, () -> {});

@@ -3,12 +3,17 @@ package io.raftkv.ctl.feature.context;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
 import io.raftkv.api.Role;
 import io.raftkv.ctl.base.cluster.HostRecord;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextFile;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.FreePortFinder;
+import io.raftkv.ctl.base.journal.JournalRecord;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationRecord;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
 import io.raftkv.ctl.testing.FakeHosts;
@@ -69,6 +74,47 @@ final class SharedClusterContextTest {
         succeed("bob", "context sync");
         assertThat(succeed("bob", "status")).doesNotContain("node4");
         assertThat(context("bob").endpoints()).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "[{'place': {'id': 'node4'}, 'comes_back': true}] | []",
+                "[] | [{'id': 'node4', 'place': {'id': 'node4'}}]"
+            },
+            quoteCharacter = '"')
+    void shouldSyncRemovedNodeThatAnUnfinishedOperationNeeds(String arrivals, String departures) throws IOException {
+        succeed("alice", "remove node4 --yes");
+        succeed("bob", "context sync");
+        assertThat(context("bob").node("node4")).isEmpty();
+
+        recordUnfinishedChange("{'arrivals': %s, 'departures': %s, 'remarks': []}".formatted(arrivals, departures));
+        assertThat(run("bob", "context sync").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
+        succeed("bob", "context sync --yes");
+
+        assertThat(succeed("bob", "context sync")).contains("an unfinished operation needs it");
+        assertThat(context("bob").node("node4").flatMap(NodeEntry::ssh)).contains("bob@127.0.0.1");
+    }
+
+    private void recordUnfinishedChange(String parameters) throws IOException {
+        Operation operation = Operation.begin(new JournalRecord.Begun(
+                1,
+                "9f2c",
+                "membership",
+                "Change node4",
+                "prod",
+                "prod",
+                null,
+                new OperatorIdentity("alice", null, "ops", null),
+                "",
+                0,
+                Json.mapper().readTree(parameters.replace('\'', '"')),
+                List.of("remove node4"),
+                List.of(),
+                null,
+                null));
+        cluster.records().put("operation/9f2c", OperationRecord.of(operation, cluster.clusterId() + "/1"));
     }
 
     @Test
