@@ -45,7 +45,7 @@ public final class AgentBinaryLocator {
                 .orElseThrow(() -> new CtlException(
                         ExitCode.REFUSED,
                         NAME + " was not found next to this program or on PATH",
-                        "install it, or set " + VARIABLE + " to its path"));
+                        "install its package and run systemctl disable raftkv, or set " + VARIABLE + " to its path"));
     }
 
     private static List<Path> installationCandidates() {
