@@ -45,7 +45,8 @@ public final class AgentBinaryLocator {
                 .orElseThrow(() -> new CtlException(
                         ExitCode.REFUSED,
                         NAME + " was not found next to this program or on PATH",
-                        "install its package and run systemctl disable raftkv, or set " + VARIABLE + " to its path"));
+                        "install it, or set " + VARIABLE
+                                + " to its path; on a host that is not a node, also disable its service"));
     }
 
     private static List<Path> installationCandidates() {
