@@ -103,7 +103,7 @@ final class ConsulOperationsIT {
                 .containsPattern("session \\d+: crashed");
 
         List<String> remedies = sessionRemedies();
-        assertThat(remedies).singleElement().asString().startsWith("raftkvctl consul sessions --end " + stuck);
+        assertThat(remedies).singleElement().asString().endsWith("raftkvctl consul sessions --end " + stuck);
         assertThat(program.ctl("consul", "sessions", "--end", stuck).code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
         assertThat(program.succeed("consul", "sessions", "--end", stuck, "--dry-run")
                         .out())
