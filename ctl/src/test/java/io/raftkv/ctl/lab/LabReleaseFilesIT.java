@@ -39,7 +39,10 @@ final class LabReleaseFilesIT {
 
     @Test
     void shouldListExactlyTheShippedLibrariesInTheSbom() throws Exception {
-        String shipped = run("find 'my programs' -name '*.jar' -printf '%f\\n'").replaceAll("(-linux-\\w+)?\\.jar", "");
+        // The build repacks the cryptography provider under another name.
+        String shipped = run("find 'my programs' -name '*.jar' -printf '%f\\n'")
+                .replaceAll("(-linux-\\w+)?\\.jar", "")
+                .replace("corretto-crypto-provider", "AmazonCorrettoCryptoProvider");
         String listed = run("jq -r '.components[] | .name + \"-\" + .version' first/*.cdx.json");
 
         assertThat(listed.lines().toList())
