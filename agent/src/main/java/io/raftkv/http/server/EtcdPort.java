@@ -73,15 +73,12 @@ final class EtcdPort {
     }
 
     private static ConnectionFactory[] factories(Optional<JettyTls> tls, boolean acceptsPlaintext) {
-        HttpConfiguration configuration = new HttpConfiguration();
-        configuration.setSendServerVersion(false);
-        configuration.setSendDateHeader(false);
-        HttpConnectionFactory http1 = new HttpConnectionFactory(configuration);
-        ConnectionFactory plaintextHttp2 = forGrpc(new HTTP2CServerConnectionFactory(configuration));
+        HttpConnectionFactory http1 = new HttpConnectionFactory(configuration());
+        ConnectionFactory plaintextHttp2 = forGrpc(new HTTP2CServerConnectionFactory(configuration()));
         if (tls.isEmpty()) {
             return new ConnectionFactory[] {http1, plaintextHttp2};
         }
-        ConnectionFactory http2 = forGrpc(new HTTP2ServerConnectionFactory(configuration));
+        ConnectionFactory http2 = forGrpc(new HTTP2ServerConnectionFactory(configuration()));
         ALPNServerConnectionFactory alpn = new ALPNServerConnectionFactory("h2", "http/1.1");
         alpn.setDefaultProtocol(http1.getProtocol());
         SslConnectionFactory ssl = new SslConnectionFactory(tls.get().server(), alpn.getProtocol());
@@ -89,6 +86,19 @@ final class EtcdPort {
         return acceptsPlaintext
                 ? new ConnectionFactory[] {new DetectorConnectionFactory(ssl), http1, plaintextHttp2, alpn, http2}
                 : new ConnectionFactory[] {ssl, alpn, http2, http1};
+    }
+
+    /**
+     * Each protocol needs its own instance, because {@link #forGrpc} changes it. An HTTP/1.1 stream holds its input buffer
+     * until it ends, so that buffer must stay small.
+     */
+    private static HttpConfiguration configuration() {
+        HttpConfiguration configuration = new HttpConfiguration();
+        configuration.setSendServerVersion(false);
+        configuration.setSendDateHeader(false);
+        // The cache would take 100 KiB for each HTTP/1.1 connection that sends a second request.
+        configuration.setHeaderCacheSize(0);
+        return configuration;
     }
 
     private static ConnectionFactory forGrpc(HTTP2ServerConnectionFactory factory) {
