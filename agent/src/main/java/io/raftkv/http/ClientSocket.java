@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
+import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.thread.Invocable;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 import org.eclipse.jetty.util.thread.Scheduler;
@@ -28,6 +29,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClientSocket extends SocketChannelEndPoint {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSocket.class);
+
+    private static final int WRITE_BYTES_MAX = 256 << 10;
 
     private final Invocable.Task wakeReader = new Invocable.Task() {
         @Override
@@ -144,16 +147,38 @@ public final class ClientSocket extends SocketChannelEndPoint {
     }
 
     /**
-     * Registers a one-shot listener for when the client sends data or closes its end while no read is pending. Jetty
-     * alone would detect a disconnect only when a write fails. No data is consumed.
+     * Registers a one-shot listener for when the client sends data, or either side closes the socket, while no read is
+     * pending. Jetty alone would detect a disconnect only when a write fails. No data is consumed.
      *
      * @param listener a non-blocking listener, or {@code null} to clear it
      */
-    synchronized void onInput(Runnable listener) {
-        onInput = listener;
-        if (listener != null) {
-            setReadInterest();
+    void onInput(Runnable listener) {
+        synchronized (this) {
+            onInput = listener;
+            if (listener != null) {
+                setReadInterest();
+            }
         }
+        if (!isOpen()) {
+            notifyInputListener();
+        }
+    }
+
+    private void notifyInputListener() {
+        Runnable listener;
+        synchronized (this) {
+            listener = onInput;
+            onInput = null;
+        }
+        if (listener != null) {
+            execute(listener);
+        }
+    }
+
+    @Override
+    public void onClose(Throwable cause) {
+        super.onClose(cause);
+        notifyInputListener();
     }
 
     /** Runs a task on the selector thread. A failure does not prevent later tasks from running. */
@@ -187,6 +212,28 @@ public final class ClientSocket extends SocketChannelEndPoint {
         return filled;
     }
 
+    /**
+     * Writes a large response in parts. For each attempt, the JDK copies all remaining bytes into direct buffers, however
+     * few the socket accepts, and the thread keeps these buffers.
+     */
+    @Override
+    public boolean flush(ByteBuffer... buffers) throws IOException {
+        if (BufferUtil.remaining(buffers) <= WRITE_BYTES_MAX) {
+            return super.flush(buffers);
+        }
+        for (ByteBuffer buffer : buffers) {
+            while (buffer.hasRemaining()) {
+                ByteBuffer part = buffer.slice(buffer.position(), Math.min(buffer.remaining(), WRITE_BYTES_MAX));
+                boolean complete = super.flush(part);
+                buffer.position(buffer.position() + part.position());
+                if (!complete) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
     @Override
     protected synchronized void needsFillInterest() {
         readerWaiting = true;
@@ -208,10 +255,7 @@ public final class ClientSocket extends SocketChannelEndPoint {
             return super.onSelected();
         }
         drained = false;
-        if (onInput != null) {
-            execute(onInput);
-            onInput = null;
-        }
+        notifyInputListener();
         boolean hadReader = readerWaiting;
         readerWaiting = false;
         if (ready == SelectionKey.OP_READ && hadReader) {

@@ -96,7 +96,7 @@ final class EtcdOverloadTest {
     }
 
     @Test
-    void shouldCloseTheNewestConnectionsIfRenewalStreamsFillThePort() {
+    void shouldCloseTheNewestConnectionsAndEndTheirWatchesIfStreamsFillThePort() throws IOException {
         long lease = etcd.client.grant(60);
         LeaseKeepAliveRequest renewal =
                 LeaseKeepAliveRequest.newBuilder().setID(lease).build();
@@ -112,6 +112,14 @@ final class EtcdOverloadTest {
             leaked.get(0).keepAlive().send(renewal);
 
             Await.that(() -> get("/admin/usage").text().contains("etcd_connections"));
+            try (RawClient gateway = RawClient.connect(etcd.port)) {
+                String watch = "{\"create_request\": {\"key\": \"aw==\"}}";
+                gateway.send("POST /v3/watch HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%s"
+                        .formatted(watch.length(), watch));
+                assertThat(gateway.statusLine()).contains("200");
+                gateway.drainUntilClosed();
+                Await.that(() -> get("/metrics").text().contains("raftkv_watch_streams 0"));
+            }
             assertThat(oldest.exchange(renewal).getTTL()).isEqualTo(60);
         } finally {
             leaked.forEach(EtcdClient::close);

@@ -132,7 +132,10 @@ abstract class MisbehavingClientContract {
 
             List<ApiClient.Pending> pending = misbehave(offender, misbehavior);
             Await.that("the offender has reached the limit", Duration.ofSeconds(90), () -> {
-                boolean named = isNamed(name, misbehavior.limit);
+                // Each of the gateway's watches needs a connection, and the port may hold fewer connections than
+                // watches.
+                boolean named = isNamed(name, misbehavior.limit)
+                        || (api == Api.GATEWAY && misbehavior.leaks() && isNamed(name, LimitKind.ETCD_CONNECTIONS));
                 if (misbehavior.leaks()) {
                     misbehave(offender, misbehavior); // the last round would be enough to fill the reserve too
                 }
