@@ -198,8 +198,9 @@ public final class LeaderClient implements AutoCloseable {
                     .method(message.method())
                     .path(message.target())
                     .timeout(timeoutMillis, TimeUnit.MILLISECONDS)
-                    // Only the timeout above applies while awaiting the response. It is longer for some routes.
-                    .idleTimeout(0, TimeUnit.MILLISECONDS)
+                    // The timeout above always expires first. With zero here, Jetty would abort a request that was
+                    // sent just as its pooled connection's idle timeout expired.
+                    .idleTimeout(timeoutMillis + IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .headers(headers -> headers.add(message.headers()))
                     .body(message.body().length == 0 ? null : new BytesRequestContent(message.body()))
                     .onRequestBegin(request -> begin(request, forwards))
