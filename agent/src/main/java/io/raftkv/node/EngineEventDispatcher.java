@@ -1,6 +1,7 @@
 package io.raftkv.node;
 
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.StateHeader;
 import io.raftkv.node.cluster.SystemRecordCache;
 import io.raftkv.node.revision.HistoryLoss;
 import io.raftkv.node.watch.WatchHub;
@@ -30,7 +31,9 @@ public final class EngineEventDispatcher implements EngineListener {
     /** 0 while this node is not the leader. */
     private volatile long leaderTerm;
 
-    private volatile long revision;
+    /** The header of the state that the system records reflect. The state itself may briefly be ahead. */
+    private volatile StateHeader reflected;
+
     private volatile Runnable newLeaderListener = () -> {};
 
     EngineEventDispatcher(
@@ -46,12 +49,17 @@ public final class EngineEventDispatcher implements EngineListener {
         this.watches = watches;
         this.listener = listener;
         this.fatal = fatal;
-        this.revision = state.header().revision();
+        this.reflected = state.header();
     }
 
-    /** Returns the revision that the system records reflect. The state's revision may briefly be ahead. */
+    /** Returns the revision that the system records reflect. */
     long revision() {
-        return revision;
+        return reflected.revision();
+    }
+
+    /** Returns the last log index that the system records reflect. */
+    long appliedIndex() {
+        return reflected.applied().index();
     }
 
     /**
@@ -97,7 +105,7 @@ public final class EngineEventDispatcher implements EngineListener {
                 records.forEach(subscriber -> subscriber.onApplied(key.key(), value));
             }
         });
-        revision = run.header().revision();
+        reflected = run.header();
         // Only the leader reports a loss, because other nodes may be replaying old entries.
         if (leaderTerm > 0) {
             run.historyLosses().forEach(cause -> listener.historyLost(new HistoryLoss(cause)));
@@ -116,7 +124,7 @@ public final class EngineEventDispatcher implements EngineListener {
     public void stateReplaced(SnapshotManifest snapshot) {
         cache.invalidateAll();
         records.forEach(subscriber -> subscriber.load(state));
-        revision = state.header().revision();
+        reflected = state.header();
         watches.ifPresent(present -> present.onStateReplaced(state.header()));
         listener.snapshotInstalled();
     }

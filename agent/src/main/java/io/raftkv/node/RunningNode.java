@@ -347,6 +347,7 @@ public final class RunningNode implements AutoCloseable {
                 self,
                 engine,
                 directory,
+                events::appliedIndex,
                 gate,
                 divergenceDetector,
                 matchIndexStore,

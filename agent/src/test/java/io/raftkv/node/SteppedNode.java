@@ -190,7 +190,17 @@ public final class SteppedNode {
                 () -> keySpace.header().revision(),
                 clockNanos);
         helloHandler = new HelloHandler(
-                self, engine, directory, gate, hashes, matchIndexStore, peers, fence, intents, () -> null);
+                self,
+                engine,
+                directory,
+                events::appliedIndex,
+                gate,
+                hashes,
+                matchIndexStore,
+                peers,
+                fence,
+                intents,
+                () -> null);
         exchange = new HelloSender(contacts, urls, helloHandler::localHello, helloHandler::onResponse);
         HelloVerifier askingBack = new HelloVerifier(
                 self, true, directory, contacts, helloHandler::localHello, helloHandler::onResponse, clockNanos);

@@ -113,8 +113,9 @@ public final class NodeFencer {
 
     /** Evaluates a response to this node's own hello. Thread-safe. */
     public synchronized void onHelloResponse(PeerHello response) {
-        applyVerdict(
-                FencingPolicy.evaluate(self, engine.status(), hasAppliedOwnJoin.getAsBoolean(), response), response);
+        // Read the status second, so that its log contains the join if the join is applied.
+        boolean joined = hasAppliedOwnJoin.getAsBoolean();
+        applyVerdict(FencingPolicy.evaluate(self, engine.status(), joined, response), response);
     }
 
     private void applyVerdict(Verdict verdict, PeerHello peerHello) {

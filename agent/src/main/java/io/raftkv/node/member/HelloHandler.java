@@ -22,6 +22,7 @@ import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.RaftEngine;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -34,6 +35,7 @@ public final class HelloHandler {
     private final NodeIdentity self;
     private final RaftEngine engine;
     private final MemberRecordCache directory;
+    private final LongSupplier appliedIndex;
     private final ServingGate gate;
     private final DivergenceDetector divergenceDetector;
     private final MatchIndexCache matchIndexes;
@@ -43,10 +45,12 @@ public final class HelloHandler {
     private final Supplier<PeerStorageStatus> storage;
     private final long startedNanos = System.nanoTime();
 
+    /** @param appliedIndex the last log index that {@code directory} reflects */
     public HelloHandler(
             NodeIdentity self,
             RaftEngine engine,
             MemberRecordCache directory,
+            LongSupplier appliedIndex,
             ServingGate gate,
             DivergenceDetector divergenceDetector,
             MatchIndexCache matchIndexes,
@@ -57,6 +61,7 @@ public final class HelloHandler {
         this.self = self;
         this.engine = engine;
         this.directory = directory;
+        this.appliedIndex = appliedIndex;
         this.gate = gate;
         this.divergenceDetector = divergenceDetector;
         this.matchIndexes = matchIndexes;
@@ -67,7 +72,7 @@ public final class HelloHandler {
     }
 
     public PeerHello localHello() {
-        return hello(null, null, divergenceDetector.latest());
+        return hello(engine.status(), appliedIndex.getAsLong(), null, null, divergenceDetector.latest());
     }
 
     /**
@@ -76,9 +81,15 @@ public final class HelloHandler {
      */
     public PeerHello reply(PeerHello from) {
         if (from.nodeId() == null || from.clusterId() == null) {
-            return hello(null, null, divergenceDetector.latest());
+            return localHello();
         }
         peers.onIncomingHello(from);
+        // The peer decides from the role and the applied index whether to trust the records, and may fence itself.
+        // Read the records last, so that they are at least as new as the response claims.
+        EngineStatus status = engine.status();
+        long applied = appliedIndex.getAsLong();
+        boolean shareRecords = mayShareRecords(status.role());
+        boolean hasAppliedOwnJoin = directory.hasRecordOf(self);
         MemberRecords memberRecords = directory.contents();
         VersionedRecord<MemberRecord> member = memberRecords.members().get(from.nodeId());
         VersionedRecord<MemberTombstone> tombstone = memberRecords.tombstones().get(from.nodeId());
@@ -96,8 +107,10 @@ public final class HelloHandler {
             recorded = new RecordedPeerState(null, null, false, recordedMatchIndex);
         }
         return hello(
-                directory.hasRecordOf(self) ? isMember : null,
-                recordsAreCurrent() ? recorded : null,
+                status,
+                applied,
+                hasAppliedOwnJoin ? isMember : null,
+                shareRecords ? recorded : null,
                 divergenceDetector.sampleFor(from.hashIndex()));
     }
 
@@ -105,8 +118,8 @@ public final class HelloHandler {
      * Returns false on a leader that has not yet applied all earlier leaders' commits, because peers trust a leader's
      * records.
      */
-    private boolean recordsAreCurrent() {
-        return engine.status().role() != EngineRole.LEADER || reconciler.isLeader();
+    private boolean mayShareRecords(EngineRole role) {
+        return role != EngineRole.LEADER || reconciler.isLeader();
     }
 
     /** Handles another agent's response to this node's hello. */
@@ -123,14 +136,14 @@ public final class HelloHandler {
         }
     }
 
-    private PeerHello hello(Boolean knowsYou, RecordedPeerState you, StateHashSample sample) {
-        EngineStatus status = engine.status();
+    private PeerHello hello(
+            EngineStatus status, long applied, Boolean knowsYou, RecordedPeerState you, StateHashSample sample) {
         return new PeerHello(
                 self.description(),
                 self.clusterId().toString(),
                 self.epoch(),
                 ClusterView.stateName(status.role()),
-                status.appliedIndex(),
+                applied,
                 sample == null ? null : sample.hash(),
                 sample == null ? null : (Long) sample.index(),
                 knowsYou,

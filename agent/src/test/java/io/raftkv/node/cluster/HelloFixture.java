@@ -82,6 +82,7 @@ public final class HelloFixture {
                 SELF,
                 new RunningEngine(),
                 directory,
+                () -> status.appliedIndex(),
                 gate,
                 new DivergenceDetector("node1", Set::of, text -> {}, raised -> {}),
                 new MatchIndexCache(),

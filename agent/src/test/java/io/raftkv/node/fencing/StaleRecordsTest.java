@@ -29,6 +29,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -80,6 +82,65 @@ class StaleRecordsTest {
         assertThat(answer.knowsYou()).isEqualTo(instanceId.equals(SELF.instanceId()) ? true : null);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
+    void shouldNotFenceMemberWhoseJoinThePeerAppliesWhileResponding(int readsBeforeElection) {
+        for (boolean wins : List.of(true, false)) {
+            RestartedPeer peer = new RestartedPeer(readsBeforeElection, wins);
+            HelloHandler handler = handler(peer, peer.directory, peer::reflectedIndex, peer::hasCaughtUp);
+
+            for (int i = 0; i < 12; i++) {
+                PeerHello response = handler.reply(hello("node1", 54, "null"));
+
+                assertThat(FencingPolicy.evaluate(SELF, new StoppedEngine(54, 60).status(), true, response))
+                        .as("%s", response)
+                        .isEqualTo(Verdict.FINE);
+            }
+            assertThat(handler.reply(hello("node1", 54, "null")).you().instanceId())
+                    .isEqualTo(SELF.instanceId());
+        }
+    }
+
+    /** A peer that starts from the backup's records, and advances by one stage whenever its progress is read. */
+    private static final class RestartedPeer extends RaftEngineStub {
+        private static final int ELECTION_OVER = 0;
+        private static final int STATE_APPLIED = 1;
+        private static final int RECORDS_UPDATED = 2;
+
+        final MemberRecordCache directory = directoryOf(member("node1", "old"));
+        private final boolean wins;
+        private int stage;
+
+        RestartedPeer(int readsBeforeElection, boolean wins) {
+            this.wins = wins;
+            stage = ELECTION_OVER - readsBeforeElection - 1;
+        }
+
+        private int advance() {
+            if (++stage == RECORDS_UPDATED) {
+                apply(directory, member("node1", SELF.instanceId()));
+            }
+            return stage;
+        }
+
+        @Override
+        public EngineStatus status() {
+            EngineRole elected = wins ? EngineRole.LEADER : EngineRole.FOLLOWER;
+            EngineRole role = advance() >= ELECTION_OVER ? elected : EngineRole.CANDIDATE;
+            long applied = stage >= STATE_APPLIED ? 60 : 54;
+            return new EngineStatus(
+                    role, Optional.empty(), 3, applied, applied, 60, new Membership(List.of(), List.of()));
+        }
+
+        long reflectedIndex() {
+            return advance() >= RECORDS_UPDATED ? 60 : 54;
+        }
+
+        boolean hasCaughtUp() {
+            return advance() >= RECORDS_UPDATED && wins;
+        }
+    }
+
     private static MemberRecord member(String nodeId, String instanceId) {
         return new MemberRecord(
                 new NodeDescription(
@@ -90,25 +151,35 @@ class StaleRecordsTest {
     private static MemberRecordCache directoryOf(MemberRecord... members) {
         MemberRecordCache directory = new MemberRecordCache();
         for (MemberRecord member : members) {
-            Mutation.Put record = (Mutation.Put) MemberRecordCache.put(member);
-            directory.onApplied(record.key(), new StoredValue(1, record.value()));
+            apply(directory, member);
         }
         return directory;
     }
 
+    private static void apply(MemberRecordCache directory, MemberRecord member) {
+        Mutation.Put record = (Mutation.Put) MemberRecordCache.put(member);
+        directory.onApplied(record.key(), new StoredValue(1, record.value()));
+    }
+
     private static HelloHandler introductions(EngineRole role, boolean leads, MemberRecordCache directory) {
+        return handler(inRole(role), directory, () -> 54, () -> leads);
+    }
+
+    private static HelloHandler handler(
+            RaftEngine engine, MemberRecordCache directory, LongSupplier appliedIndex, BooleanSupplier leads) {
         ServingGate gate = new ServingGate();
         return new HelloHandler(
                 SELF,
-                inRole(role),
+                engine,
                 directory,
+                appliedIndex,
                 gate,
                 new DivergenceDetector("node1", Set::of, text -> {}, raised -> {}),
                 new MatchIndexCache(),
                 new PeerHelloCache(() -> 0),
                 new NodeFencer(
                         SELF, new StoppedEngine(0, 0), gate, () -> true, new HelloFixture.Remembered(), failure -> {}),
-                new MembershipReconciler(SELF, directory, null, null, null, null, () -> leads),
+                new MembershipReconciler(SELF, directory, null, null, null, null, leads),
                 () -> null);
     }
 
