@@ -8,7 +8,7 @@
   <parent>
     <groupId>io.raftkv</groupId>
     <artifactId>raftkv</artifactId>
-    <version>1.5.0</version>
+    <version>1.6.0</version>
   </parent>
   <artifactId>raftkv-packages</artifactId>
   <packaging>pom</packaging>

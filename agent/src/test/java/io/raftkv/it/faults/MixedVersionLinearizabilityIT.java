@@ -35,6 +35,11 @@ class MixedVersionLinearizabilityIT {
     }
 
     @Test
+    void shouldStayLinearizableWithAReleaseWithoutSpares() {
+        assertLinearizableWhicheverVersionLeads(ReleasedAgent.V1_4_0);
+    }
+
+    @Test
     void shouldStayLinearizableWithAReleaseWithoutOperationRecords() {
         assertLinearizableWhicheverVersionLeads(ReleasedAgent.V1_3_0);
     }

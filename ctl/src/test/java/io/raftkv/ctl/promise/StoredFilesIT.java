@@ -28,8 +28,16 @@ final class StoredFilesIT {
 
     /** The releases before 1.4.0 have only the golden files of each format. */
     static Stream<Path> archives() throws IOException {
+        return recorded("files.tar.gz");
+    }
+
+    static Stream<Path> fencedArchives() throws IOException {
+        return recorded("fenced.tar.gz");
+    }
+
+    private static Stream<Path> recorded(String name) throws IOException {
         return Promised.releases().stream()
-                .map(release -> release.resolve("files.tar.gz").toAbsolutePath())
+                .map(release -> release.resolve(name).toAbsolutePath())
                 .filter(Files::exists);
     }
 
@@ -58,6 +66,20 @@ final class StoredFilesIT {
         assertThat(succeed("backup branch list" + repository).out()).containsSubsequence(" running ", " retired ");
         succeed("restore keys in-final-backup --yes --backup " + finalBackup(repository) + withKey);
         assertThat(node.get("/keys/in-final-backup").text()).isEqualTo("3");
+    }
+
+    @ParameterizedTest
+    @MethodSource("fencedArchives")
+    void shouldKeepTheFencesThatAReleaseStored(Path archive) throws IOException {
+        cluster.shell("tar --extract --no-same-owner --file '" + archive + "'");
+
+        TestNode superseded = cluster.newNode("node2").running(AGENT).start();
+        TestNode removed = cluster.newNode("node3").running(AGENT).start();
+
+        assertThat(superseded.get("/keys/before-fence?consistency=stale").code())
+                .isEqualTo("SUPERSEDED");
+        assertThat(removed.json("/health").path("problems").findValuesAsText("code"))
+                .contains("REMOVED");
     }
 
     /** A sole voter would begin a new epoch if its address changed. It never connects to the address itself. */
