@@ -32,6 +32,11 @@ public sealed class BackupInvalidException extends IOException
     public static final class BackupUnreadableException extends BackupInvalidException {
         private static final long serialVersionUID = 1L;
 
+        /** A missing file proves no corruption, because it may be a temporary copy or may return. */
+        public BackupUnreadableException(Path archive, String reason) {
+            super(archive, reason);
+        }
+
         BackupUnreadableException(Path archive, long afterByte, IOException cause) {
             super(archive, "it cannot be read beyond byte " + afterByte + ": " + cause.getMessage());
             initCause(cause);

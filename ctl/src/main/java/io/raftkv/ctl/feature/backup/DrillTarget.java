@@ -192,7 +192,7 @@ final class DrillTarget {
             if (!archives.contains(missing)) {
                 throw e; // another path, such as a temporary directory, is missing; the backup may be intact
             }
-            throw new BackupInvalidException(missing, "the file no longer exists");
+            throw new BackupUnreadableException(missing, "the file no longer exists");
         }
     }
 

@@ -80,7 +80,7 @@ public final class RepositoryVerifier {
                 throw e; // another path is missing, such as the temporary directory
             }
             BackupInvalidException missing = new BackupInvalidException(displayPath(entry), "it is missing");
-            record(entry, BackupCheckResult.bad(clock.millis(), verificationLevel, missing.reason()));
+            record(entry, BackupCheckResult.bad(clock.millis(), VerificationLevel.UNREAD, missing.reason()));
             throw missing;
         } catch (BackupInvalidException e) {
             record(entry, BackupCheckResult.of(e, verificationLevel, clock.millis()));

@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
@@ -23,6 +25,9 @@ import java.util.function.Consumer;
 public final class ScratchDirectory implements AutoCloseable {
     private static final String PREFIX = "raftkv-drill-";
     private static final String LOCK_SUFFIX = ".lock";
+
+    /** The lock files of this process. Closing any descriptor of a file would release the process's lock on it. */
+    private static final Set<Path> OWN_LOCKS = ConcurrentHashMap.newKeySet();
 
     private final Path path;
     private final Path lockFile;
@@ -46,6 +51,7 @@ public final class ScratchDirectory implements AutoCloseable {
             String name = PREFIX
                     + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
             Path lockFile = parent.resolve(name + LOCK_SUFFIX);
+            OWN_LOCKS.add(lockFile.getFileName());
             FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
             // Another command may have deleted the file as a leftover before it was locked.
             if (tryLock(channel) && Files.exists(lockFile)) {
@@ -61,6 +67,9 @@ public final class ScratchDirectory implements AutoCloseable {
     private static void deleteAbandoned(Path parent, Consumer<Path> cleared) throws IOException {
         try (DirectoryStream<Path> locks = Files.newDirectoryStream(parent, PREFIX + "*" + LOCK_SUFFIX)) {
             for (Path lockFile : locks) {
+                if (OWN_LOCKS.contains(lockFile.getFileName())) {
+                    continue;
+                }
                 try (FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.WRITE)) {
                     if (tryLock(channel)) {
                         Path abandoned = directoryOf(lockFile);
@@ -107,6 +116,8 @@ public final class ScratchDirectory implements AutoCloseable {
     public void close() throws IOException {
         try (lock) {
             remove();
+        } finally {
+            OWN_LOCKS.remove(lockFile.getFileName());
         }
     }
 }

@@ -1,0 +1,31 @@
+package io.raftkv.ctl.service.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ScratchDirectoryTest {
+    @TempDir
+    private Path parent;
+
+    @Test
+    void shouldKeepItsLockWhenTheSameProcessCreatesAnotherDirectory() throws IOException {
+        List<Path> cleared = new ArrayList<>();
+        try (ScratchDirectory first = ScratchDirectory.create(parent, cleared::add);
+                ScratchDirectory second = ScratchDirectory.create(parent, cleared::add)) {
+            for (ScratchDirectory directory : List.of(first, second)) {
+                Object inode = Files.getAttribute(Path.of(directory.path() + ".lock"), "unix:ino");
+                assertThat(Files.readAllLines(Path.of("/proc/locks")))
+                        .as("the kernel's locks")
+                        .anyMatch(lock -> lock.contains(":" + inode + " "));
+            }
+        }
+        assertThat(cleared).isEmpty();
+    }
+}
