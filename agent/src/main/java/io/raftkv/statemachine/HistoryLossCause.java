@@ -10,5 +10,7 @@ public enum HistoryLossCause {
     REVISION_RAISED,
     /** An administrator compacted a data directory. */
     COMPACTION,
-    LOW_DISK
+    LOW_DISK,
+    /** Changes were dated far in the future, so the clock of this leader or of an earlier one was wrong. */
+    CLOCK
 }

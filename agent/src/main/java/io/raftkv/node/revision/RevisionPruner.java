@@ -87,15 +87,20 @@ public final class RevisionPruner implements SystemRecordCache {
     /** A timestamp far in the future also expires, or one leader's wrong clock would stop all pruning by age. */
     private long floorByAge(RevisionsRecord history, long nowMillis) {
         long[] floor = {history.floor()};
+        boolean[] isFuture = {false};
         if (Math.abs(nowMillis - lastAgeCheckMillis) >= AGE_CHECK_MILLIS) {
             lastAgeCheckMillis = nowMillis;
             ChangeRecord.scan(state, history.floor() - 1, Long.MAX_VALUE, change -> {
                 boolean expired = Math.abs(nowMillis - change.stampMillis()) > history.maxAgeMillis();
                 if (expired) {
                     floor[0] = change.revision() + 1;
+                    isFuture[0] |= change.stampMillis() > nowMillis;
                 }
                 return expired;
             });
+        }
+        if (isFuture[0]) {
+            lossListener.accept(new HistoryLoss(HistoryLossCause.CLOCK));
         }
         return floor[0];
     }

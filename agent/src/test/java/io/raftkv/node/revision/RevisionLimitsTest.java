@@ -65,6 +65,8 @@ final class RevisionLimitsTest {
 
     @Test
     void shouldNotLetAFutureTimestampStopPruning() {
+        List<HistoryLoss> losses = new ArrayList<>();
+        pruner.onLoss(losses::add);
         nowMillis += 100 * HOUR;
         put(0);
         nowMillis -= 100 * HOUR;
@@ -74,6 +76,7 @@ final class RevisionLimitsTest {
         prune(false);
 
         assertThat(history().changes()).isZero();
+        assertThat(losses).containsExactly(new HistoryLoss(HistoryLossCause.CLOCK));
     }
 
     @Test

@@ -46,6 +46,7 @@ record NodeEventFormatter(NodeEvent event) {
             case "LARGE_SESSION" -> "a session or etcd lease ended with more than 16 MiB of keys";
             case "LOW_DISK" -> event.member() + " was low on disk space";
             case "COMPACTION" -> event.member() + " was compacted";
+            case "CLOCK" -> "the leader's clock was behind the time of the changes";
             case "NEW_EPOCH" -> "a new epoch began";
             case "REVISION_RAISED" -> "the revision was raised with --revision-above";
             default -> cause;
