@@ -105,8 +105,10 @@ final class ProblemDetector {
     }
 
     private static HistoryEvent startOf(HealthProblem problem, Instant now) {
-        Map<String, String> details =
-                new HashMap<>(START_EVENTS.containsKey(problem.code()) ? Map.of() : problem.details());
+        Map<String, String> details = new HashMap<>(problem.details());
+        if (START_EVENTS.containsKey(problem.code())) {
+            details.keySet().retainAll(Set.of("witness", "epoch"));
+        }
         details.put("problem", problem.code());
         return new HistoryEvent(
                 now.toEpochMilli(), START_EVENTS.getOrDefault(problem.code(), HistoryEvent.PROBLEM_BEGAN), details);

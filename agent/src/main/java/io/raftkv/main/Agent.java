@@ -146,8 +146,7 @@ final class Agent {
                 walCounters,
                 prepared.identity().bootstrapIndex(),
                 prepared.initialMembership(),
-                Optional.ofNullable(prepared.identity().fence()),
-                prepared.identity().ahead(),
+                prepared.identity().allEvidence(),
                 prepared.identityFile(),
                 prepared.membersOnDisk(),
                 throwaway);
@@ -197,11 +196,6 @@ final class Agent {
                 self.epoch(),
                 build.version(),
                 BuildInfo.ENGINE);
-        if (prepared.identity().fence() != null) {
-            log.warn(
-                    "this node is not serving clients reason=\"{}\"",
-                    String.join("; ", node.status().health().reasons()));
-        }
         return new Agent(certificates, client, prepared, node, http, historyRecorder);
     }
 

@@ -3,6 +3,7 @@ package io.raftkv.main;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.StopCause;
 import io.raftkv.history.HistoryRecorder;
+import io.raftkv.node.fencing.FenceLiftedException;
 import io.raftkv.raft.EngineHangsException;
 import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.util.ThreadDumper;
@@ -38,6 +39,7 @@ final class FatalErrorHandler implements Consumer<Throwable> {
                 StopCause.HUNG,
                 AgentExitCode.HUNG,
                 "start the node again, and keep this log: the thread dump at its end shows why the agent hung"),
+        FENCE_LIFTED(StopCause.STOPPED, AgentExitCode.HUNG, "start the node again, unless its supervisor does"),
         BUG(
                 StopCause.BUG,
                 AgentExitCode.FATAL,
@@ -58,6 +60,9 @@ final class FatalErrorHandler implements Consumer<Throwable> {
                 if (cause instanceof IOException || cause instanceof KeySpaceException) {
                     return DISK;
                 }
+            }
+            if (failure instanceof FenceLiftedException) {
+                return FENCE_LIFTED;
             }
             return failure instanceof EngineHangsException ? HANG : BUG;
         }
@@ -118,7 +123,7 @@ final class FatalErrorHandler implements Consumer<Throwable> {
             switch (kind) {
                 case DISK -> FailureMarker.ofDisk(dataDirectory).record(describe(cause));
                 case HANG -> FailureMarker.hang(dataDirectory).record(describe(cause));
-                case BUG -> {} // no metric reports this kind
+                case BUG, FENCE_LIFTED -> {} // no metric reports these kinds
             }
         } finally {
             reported.countDown();

@@ -1,6 +1,7 @@
 package io.raftkv.node;
 
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.LogPosition;
 import io.raftkv.command.StateHeader;
 import io.raftkv.node.cluster.SystemRecordCache;
 import io.raftkv.node.revision.HistoryLoss;
@@ -57,9 +58,9 @@ public final class EngineEventDispatcher implements EngineListener {
         return reflected.revision();
     }
 
-    /** Returns the last log index that the system records reflect. */
-    long appliedIndex() {
-        return reflected.applied().index();
+    /** Returns the last log entry that the system records reflect. */
+    LogPosition applied() {
+        return reflected.applied();
     }
 
     /**

@@ -2,8 +2,7 @@ package io.raftkv.node;
 
 import io.raftkv.config.AgentConfig;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.bootstrap.FenceRecord;
-import io.raftkv.node.bootstrap.HigherEpochMember;
+import io.raftkv.node.bootstrap.FenceEvidence;
 import io.raftkv.node.bootstrap.IdentityFile;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.raft.Membership;
@@ -11,7 +10,6 @@ import io.raftkv.rocks.RebuildableKeySpace;
 import io.raftkv.snapshot.SnapshotStore;
 import io.raftkv.wal.RecoveredWal;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -19,9 +17,8 @@ import java.util.Set;
  *
  * @param bootstrapIndex the log's last index when this node bootstrapped its epoch, otherwise 0
  * @param initialMembership only this node for a bootstrap node, or empty for a joining node
- * @param fence the reason that this node was fenced in an earlier run, if any
+ * @param fenceEvidence the reports that fenced or suspended this node in an earlier run
  * @param membersOnDisk the base URLs to contact until the state lists members
- * @param ahead the members that an earlier run saw in a higher epoch without a leader
  * @param throwaway whether this is a test copy, in which keys and sessions never expire
  */
 public record NodeResources(
@@ -34,8 +31,7 @@ public record NodeResources(
         WalCounters walCounters,
         long bootstrapIndex,
         Membership initialMembership,
-        Optional<FenceRecord> fence,
-        List<HigherEpochMember> ahead,
+        List<FenceEvidence> fenceEvidence,
         IdentityFile identityFile,
         Set<String> membersOnDisk,
         boolean throwaway) {}

@@ -9,6 +9,7 @@ import io.raftkv.api.cluster.Placement;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.auth.TokenLookup;
 import io.raftkv.command.Command;
+import io.raftkv.command.LogPosition;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.MemoryBudget;
 import io.raftkv.limit.LimitLog;
@@ -41,8 +42,10 @@ import io.raftkv.node.expiry.RaftSessionService;
 import io.raftkv.node.expiry.SessionService;
 import io.raftkv.node.fencing.DivergenceDetector;
 import io.raftkv.node.fencing.FencingPeerUrlSupplier;
+import io.raftkv.node.fencing.HelloClient;
 import io.raftkv.node.fencing.HelloSender;
 import io.raftkv.node.fencing.HelloVerifier;
+import io.raftkv.node.fencing.LocalMembership;
 import io.raftkv.node.fencing.MatchIndexCache;
 import io.raftkv.node.fencing.MatchIndexRecorder;
 import io.raftkv.node.fencing.NodeFencer;
@@ -79,6 +82,7 @@ import io.raftkv.raft.Proposer;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.raft.ReplicatedStateMachine;
 import io.raftkv.statemachine.KvStateMachine;
+import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -221,9 +225,16 @@ public final class RunningNode implements AutoCloseable {
         expiryState.revisions().onLoss(listener::historyLost);
         matchIndexStore.scanWal(
                 parts.wal().wal(), parts.state().header().applied().index());
+        LocalMembership localMembership = new LocalMembership(
+                self, directory, matchIndexStore, parts.wal().wal(), this::reflected);
         fence = new NodeFencer(
-                self, stoppedEngine(), gate, () -> directory.hasRecordOf(self), parts.identityFile(), onFatalError);
-        fence.restoreSuspension(parts.ahead());
+                self,
+                localMembership,
+                gate,
+                parts.identityFile(),
+                onFatalError,
+                task -> DaemonThreads.start("raftkv-fence", task));
+        fence.restore(parts.fenceEvidence());
         dataDirMonitor = new DataDirMonitor(
                 self.nodeId(),
                 config.storage().dataDir(),
@@ -347,22 +358,23 @@ public final class RunningNode implements AutoCloseable {
                 self,
                 engine,
                 directory,
-                events::appliedIndex,
+                () -> events.applied().index(),
                 gate,
                 divergenceDetector,
                 matchIndexStore,
                 peers,
-                fence,
+                localMembership::members,
                 reconciler,
                 this::storage);
         FencingPeerUrlSupplier loggedMembers =
                 new FencingPeerUrlSupplier(self, peerUrls, matchIndexStore, state::header);
-        exchange = new HelloSender(client, loggedMembers::urls, helloHandler::localHello, helloHandler::onResponse);
+        HelloClient hellos = fence.evaluating(client::hello);
+        exchange = new HelloSender(hellos, loggedMembers::urls, helloHandler::localHello, helloHandler::onResponse);
         HelloVerifier peerVerification = new HelloVerifier(
                 self,
                 config.tls().acceptsPlaintext(),
                 directory,
-                client,
+                hellos,
                 helloHandler::localHello,
                 helloHandler::onResponse,
                 System::nanoTime);
@@ -386,7 +398,7 @@ public final class RunningNode implements AutoCloseable {
                         dataDirMonitor::check,
                         snapshots::check,
                         scrub::scrubIfDue,
-                        () -> fence.dropFormerMembers(directory.contents()),
+                        fence::dropFormerMembers,
                         () -> checkAccessCaughtUp(epoch, carried)),
                 onFatalError);
 
@@ -739,8 +751,11 @@ public final class RunningNode implements AutoCloseable {
     private boolean mayParticipate(PeerClient client) throws StartRefusedException {
         NodeIdentity self = parts.self();
         return new StartupFenceCheck(self, parts.state().header(), client)
-                .mayParticipate(
-                        parts.fence(), peerUrls.beforeStart(parts.membersOnDisk()), PEER_QUERY_TIMEOUT, fence, gate);
+                .mayParticipate(peerUrls.beforeStart(parts.membersOnDisk()), PEER_QUERY_TIMEOUT, fence);
+    }
+
+    private LogPosition reflected() {
+        return events.applied();
     }
 
     private RaftEngine stoppedEngine() {

@@ -25,6 +25,7 @@ import java.util.Optional;
  *
  * @param raft {@code whole}, or the problem with {@code raft/}
  * @param supersededBy the epoch in which the cluster continued without this node
+ * @param higherEpoch the highest epoch that has superseded or suspended this node
  * @param recordsProblem the reason that member names are unavailable, or an empty string
  * @param start {@code ok}, or the reason that an agent would refuse to start on this directory
  */
@@ -39,6 +40,7 @@ record OfflineNodeReport(
         Boolean foundedEpoch,
         String fenced,
         Long supersededBy,
+        Long higherEpoch,
         String instanceId,
         Long starts,
         String identityWritten,
@@ -101,6 +103,9 @@ record OfflineNodeReport(
                 identity.map(StoredIdentity::fence)
                         .filter(fence -> fence.kind() == FenceReason.SUPERSEDED)
                         .map(FenceRecord::epoch)
+                        .orElse(null),
+                identity.filter(stored -> stored.highestEpoch() > stored.epoch())
+                        .map(StoredIdentity::highestEpoch)
                         .orElse(null),
                 identity.map(StoredIdentity::instanceId).orElse(null),
                 identity.map(StoredIdentity::bootCounter).orElse(null),

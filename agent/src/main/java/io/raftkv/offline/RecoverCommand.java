@@ -41,6 +41,13 @@ final class RecoverCommand extends OfflineSubcommand {
             description = "Confirm that this cluster may lose the data that only other members had.")
     private String accepted;
 
+    @Option(
+            names = "--abandon-epoch",
+            paramLabel = "EPOCH",
+            description = "Recover although this higher epoch has superseded the member. Stop that epoch's nodes first;"
+                    + " its writes are lost.")
+    private long abandonedEpoch;
+
     @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
     private boolean dryRun;
 
@@ -61,7 +68,7 @@ final class RecoverCommand extends OfflineSubcommand {
                 : LockedDataDirectory.openForWriting(disk, directory)) {
             return takeBack
                     ? takeBack(RecoveryRollback.of(disk, stopped.path()))
-                    : recover(ForcedRecovery.of(disk, stopped.path(), Instant.now()));
+                    : recover(ForcedRecovery.of(disk, stopped.path(), abandonedEpoch, Instant.now()));
         } catch (StartRefusedException e) {
             throw new OfflineException(AgentExitCode.REFUSED, e.reason(), e.remedy());
         }

@@ -83,6 +83,8 @@ final class FakeCluster implements ClusterService {
                 null,
                 "node1:7000",
                 null,
+                null,
+                null,
                 null);
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Nodes whose data directory is not what the members remember stay out, and say what to do. */
+/** A node whose data directory contradicts the members' records does not serve, and prints a remedy. */
 class FencingIT {
     private static final Duration SOON = Duration.ofSeconds(90);
 
@@ -39,7 +39,7 @@ class FencingIT {
     }
 
     @Test
-    @Tag("weekly-processes")
+    @Tag("release-processes")
     void shouldRejectEmptyDataDirectoryWithExistingMemberId() {
         List<TestNode> nodes = cluster.voters(3);
         TestNode third = nodes.get(2);
@@ -53,7 +53,7 @@ class FencingIT {
     }
 
     @Test
-    @Tag("weekly-processes")
+    @Tag("release-processes")
     void shouldRejectStaleDataDirectory() {
         List<TestNode> nodes = cluster.voters(3);
         TestNode third = nodes.get(2);
@@ -94,14 +94,14 @@ class FencingIT {
         TestNode imaged = nodes.get(1);
         TestNode lagging = nodes.get(2);
         assertThat(first.put("before", "1").status()).isEqualTo(201);
-        Await.that("it is recorded that node2 has it", SOON, () -> reachOf(imaged, lagging) > 0);
+        Await.that("it is recorded that node2 has it", SOON, () -> recordedIndex(imaged, lagging) > 0);
         cluster.shell("cp -a " + imaged.data() + " " + imaged.data() + ".image");
-        long imageEnd = endOfLog(imaged);
+        long imageEnd = lastIndex(imaged);
         assertThat(first.put("after", "2").status()).isEqualTo(201);
-        Await.that("node3 knows that node2 went on", SOON, () -> reachOf(imaged, lagging) > imageEnd);
+        Await.that("node3 knows that node2 went on", SOON, () -> recordedIndex(imaged, lagging) > imageEnd);
         // A follower may apply an entry before it has written it.
         long applied = lagging.json("/admin/hash").path("index").asLong();
-        lagging.await("has that in its log", SOON, () -> endOfLog(lagging) >= applied);
+        lagging.await("has that in its log", SOON, () -> lastIndex(lagging) >= applied);
         lagging.kill9();
         assertThat(first.put("last", "3").status()).isEqualTo(201);
 
@@ -124,12 +124,12 @@ class FencingIT {
         assertThat(lagging.getServed("/keys/last").text()).isEqualTo("3");
     }
 
-    private static long endOfLog(TestNode node) throws IOException {
+    static long lastIndex(TestNode node) throws IOException {
         return node.json("/admin/wal").path("last_index").asLong();
     }
 
-    /** How far {@code witness} knows the log of {@code member} to have reached, as it tells that member. */
-    private static long reachOf(TestNode member, TestNode witness) throws IOException {
+    /** Returns the member's match index in the witness's records. */
+    static long recordedIndex(TestNode member, TestNode witness) throws IOException {
         JsonNode version = member.json("/version");
         String hello = "{\"node_id\":\"" + member.id() + "\",\"cluster_id\":\""
                 + version.path("cluster_id").asText() + "\",\"epoch\":1,\"state\":\"Starting\",\"address\":\""
@@ -141,7 +141,7 @@ class FencingIT {
     }
 
     @Test
-    @Tag("weekly-processes")
+    @Tag("release-processes")
     void shouldFenceNodesFromPreviousEpoch() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         assertThat(nodes.get(0).put("a", "1").status()).isEqualTo(201);
@@ -175,7 +175,7 @@ class FencingIT {
     }
 
     @Test
-    @Tag("weekly-processes")
+    @Tag("release-processes")
     void shouldNotBeFencedByUnauthenticatedClient() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         for (TestNode node : nodes) {

@@ -69,7 +69,6 @@ final class FakeBackupEngine implements RaftEngine {
                 null,
                 0,
                 prepared.initialMembership(),
-                Optional.empty(),
                 List.of(),
                 null,
                 Set.of(),

@@ -6,7 +6,9 @@ import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.cluster.RemoveRequest;
+import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.command.ClockReading;
+import io.raftkv.command.LogPosition;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.disk.Disk;
 import io.raftkv.node.bootstrap.PeerClient;
@@ -22,8 +24,11 @@ import io.raftkv.node.cluster.NotServingReason;
 import io.raftkv.node.cluster.OperationLeaseCache;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.fencing.DivergenceDetector;
+import io.raftkv.node.fencing.FencingPeerUrlSupplier;
+import io.raftkv.node.fencing.HelloClient;
 import io.raftkv.node.fencing.HelloSender;
 import io.raftkv.node.fencing.HelloVerifier;
+import io.raftkv.node.fencing.LocalMembership;
 import io.raftkv.node.fencing.MatchIndexCache;
 import io.raftkv.node.fencing.MatchIndexRecorder;
 import io.raftkv.node.fencing.NodeFencer;
@@ -54,7 +59,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -77,6 +81,7 @@ public final class SteppedNode {
     private final MemberRecordCache directory = new MemberRecordCache();
     private final DivergenceDetector hashes;
     private final NodeFencer fence;
+    private final EngineEventDispatcher events;
     private final RaftEngine engine;
     private final LeaderTracker leaderTracker;
     private final Proposer proposer;
@@ -128,9 +133,10 @@ public final class SteppedNode {
                 prepared.wal().wal(), keySpace.header().applied().index());
         RaftEngine none = new StoppedEngine(
                 keySpace.header().applied().index(), prepared.wal().wal().lastIndex());
-        fence = new NodeFencer(
-                self, none, gate, () -> directory.hasRecordOf(self), prepared.identityFile(), fatal, Runnable::run);
-        fence.restoreSuspension(identity.ahead());
+        LocalMembership localMembership = new LocalMembership(
+                self, directory, matchIndexStore, prepared.wal().wal(), this::reflected);
+        fence = new NodeFencer(self, localMembership, gate, prepared.identityFile(), fatal, Runnable::run);
+        fence.restore(identity.allEvidence());
         hashes = new DivergenceDetector(self.nodeId(), directory::voters, fence::onDivergence, raised -> {});
         ReplicatedStateMachine state = new HashRecordingStateMachine(
                 new PersistentStateMachine(
@@ -142,17 +148,12 @@ public final class SteppedNode {
                 hashes,
                 HASH_INTERVAL_ENTRIES);
         ReadCache cache = new ReadCache(false, 0, 0, NO_TIME);
-        EngineEventDispatcher events = new EngineEventDispatcher(
+        events = new EngineEventDispatcher(
                 keySpace, cache, List.of(directory, matchIndexStore), Optional.empty(), NodeListener.NONE, fatal);
         PeerUrlSupplier urls = new PeerUrlSupplier(
                 self, directory, matchIndexStore, config.raft().joinAddr());
         StartupFenceCheck inquiry = new StartupFenceCheck(self, keySpace.header(), contacts);
-        engine = inquiry.mayParticipate(
-                        Optional.ofNullable(identity.fence()),
-                        urls.beforeStart(prepared.membersOnDisk()),
-                        NO_TIME,
-                        fence,
-                        gate)
+        engine = inquiry.mayParticipate(urls.beforeStart(prepared.membersOnDisk()), NO_TIME, fence)
                 ? engineMaker.make(state, events)
                 : none;
         fence.attachEngine(engine);
@@ -193,17 +194,19 @@ public final class SteppedNode {
                 self,
                 engine,
                 directory,
-                events::appliedIndex,
+                () -> events.applied().index(),
                 gate,
                 hashes,
                 matchIndexStore,
                 peers,
-                fence,
+                localMembership::members,
                 intents,
                 () -> null);
-        exchange = new HelloSender(contacts, urls, helloHandler::localHello, helloHandler::onResponse);
+        HelloClient hellos = fence.evaluating(contacts::hello);
+        FencingPeerUrlSupplier targets = new FencingPeerUrlSupplier(self, urls, matchIndexStore, keySpace::header);
+        exchange = new HelloSender(hellos, targets::urls, helloHandler::localHello, helloHandler::onResponse);
         HelloVerifier askingBack = new HelloVerifier(
-                self, true, directory, contacts, helloHandler::localHello, helloHandler::onResponse, clockNanos);
+                self, true, directory, hellos, helloHandler::localHello, helloHandler::onResponse, clockNanos);
         service = new MembershipService(
                 null, gate, null, null, null, null, null, null, helloHandler, askingBack, null, null);
         keyValues = new ReplicatedKvService(
@@ -221,6 +224,10 @@ public final class SteppedNode {
     }
 
     private boolean atOnce;
+
+    private LogPosition reflected() {
+        return events.applied();
+    }
 
     private void proposeAtOnce() {
         // The clock of a world moves with every look at it, so a batch that gathers is due soon.
@@ -266,18 +273,18 @@ public final class SteppedNode {
 
     /** What the node does for itself every second. */
     public void look() {
-        fence.dropFormerMembers(directory.contents());
+        fence.dropFormerMembers();
         if (epoch.isOpen()) {
             gate.open(NotServingReason.STARTING);
         }
     }
 
     /** The leader's look after its cluster; the engine must carry out what it is asked before it returns. */
-    public void carryOn() {
-        waiting(() -> {
+    public boolean carryOn() {
+        return waiting(() -> {
             intents.reconcile();
             reach.recordIfDue();
-            return null;
+            return true;
         });
     }
 
@@ -285,8 +292,8 @@ public final class SteppedNode {
         return asLeader(gate.faultRejection(), () -> joining.join(request, true));
     }
 
-    public void remove(String nodeId) {
-        asLeader(gate.fenceRejection(), () -> removal.remove(new RemoveRequest(nodeId, null)));
+    public RemoveResponse remove(String nodeId) {
+        return asLeader(gate.fenceRejection(), () -> removal.remove(new RemoveRequest(nodeId, null)));
     }
 
     /** The highest boot counter that this node's state holds of a member, 0 for none. */
@@ -297,12 +304,9 @@ public final class SteppedNode {
                 : BootIdCodec.counter(member.value().bootId());
     }
 
-    public Set<String> tombstones() {
-        return directory.contents().tombstones().keySet();
-    }
-
-    public Set<String> members() {
-        return directory.contents().members().keySet();
+    /** Returns false for a new leader that has not applied its predecessors' entries yet. */
+    public boolean sharesRecords() {
+        return helloHandler.reply(helloHandler.localHello()).you() != null;
     }
 
     public void stop() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.bootstrap.DataDirectoryReport;
+import io.raftkv.node.bootstrap.FenceEvidence;
 import io.raftkv.node.bootstrap.FenceReason;
 import io.raftkv.node.bootstrap.ForcedRecovery;
 import io.raftkv.node.bootstrap.IdentityFile;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -114,7 +116,7 @@ class RecoverTest {
             Path copy = node.copyTo(temporary.resolve("step" + step));
             FailingDisk failing = new FailingDisk(DISK, step);
             try {
-                ForcedRecovery.of(failing.disk(), copy, Instant.now()).execute();
+                ForcedRecovery.of(failing.disk(), copy, 0, Instant.now()).execute();
                 completed = true;
             } catch (IOException expected) {
                 assertThat(expected).hasMessage(FailingDisk.MESSAGE);
@@ -149,14 +151,48 @@ class RecoverTest {
                 .term();
     }
 
+    private void fence(FenceEvidence... evidence) throws IOException {
+        new IdentityFile(DISK, data.resolve("raft")).saveEvidence(List.of(evidence));
+    }
+
+    private static FenceEvidence evidence(FenceReason reason, long epoch) {
+        return new FenceEvidence(reason, "node2", "http://node2", epoch, 0, true);
+    }
+
     @Test
-    void shouldRefuseToRecoverFencedMember() throws Exception {
-        new IdentityFile(DISK, data.resolve("raft")).saveFence(FenceReason.SUPERSEDED, 99, "node2");
+    void shouldRecoverASupersededMemberOnlyOnRequestAndAboveTheAbandonedEpoch() throws Exception {
+        long future = Instant.now().getEpochSecond() + 1_000_000;
+        fence(evidence(FenceReason.SUPERSEDED, future));
+        String accept = "--accept-data-loss=" + before.clusterId();
 
-        Ended ended = run("recover", "--accept-data-loss=" + before.clusterId(), data);
+        Ended refused = run("recover", accept, data);
+        assertThat(refused.exitCode()).isEqualTo(6);
+        assertThat(refused.err()).contains("continued without node1 in epoch " + future, "--abandon-epoch " + future);
+        assertThat(run("recover", accept, "--abandon-epoch=" + (future - 1), data)
+                        .exitCode())
+                .isEqualTo(6);
 
-        assertThat(ended.exitCode()).isEqualTo(6);
-        assertThat(ended.err()).contains("continued without node1 in epoch 99", "raft.bootstrap: true");
+        assertThat(run("recover", accept, "--abandon-epoch=" + (future + 5), data)
+                        .exitCode())
+                .isZero();
+        StoredIdentity recovered = DataDirectoryReport.of(DISK, data).identity().orElseThrow();
+        assertThat(recovered.epoch()).isEqualTo(future + 6);
+        assertThat(recovered.allEvidence()).isEmpty();
+
+        assertThat(run("recover", "--take-back", data).exitCode()).isZero();
+        assertThat(DataDirectoryReport.of(DISK, data).identity().orElseThrow().allEvidence())
+                .containsExactly(evidence(FenceReason.SUPERSEDED, future));
+    }
+
+    @Test
+    void shouldNeverRecoverAStaleOrRemovedMemberEvenIfItIsAlsoSuperseded() throws Exception {
+        for (FenceReason reason : List.of(FenceReason.OLD_COPY, FenceReason.OTHER_INSTANCE, FenceReason.REMOVED)) {
+            fence(evidence(reason, 1), evidence(FenceReason.SUPERSEDED, 99));
+
+            Ended ended = run("recover", "--accept-data-loss=" + before.clusterId(), "--abandon-epoch=99", data);
+
+            assertThat(ended.exitCode()).as("%s", reason).isEqualTo(6);
+        }
     }
 
     @Test
@@ -167,7 +203,8 @@ class RecoverTest {
 
         assertThat(ended.exitCode()).isEqualTo(6);
         assertThat(ended.err()).contains("would not start", "at byte");
-        assertThatThrownBy(() -> ForcedRecovery.of(DISK, data, Instant.now())).hasMessageContaining("recover another");
+        assertThatThrownBy(() -> ForcedRecovery.of(DISK, data, 0, Instant.now()))
+                .hasMessageContaining("recover another");
     }
 
     @Test

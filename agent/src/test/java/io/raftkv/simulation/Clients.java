@@ -30,13 +30,15 @@ final class Clients {
     }
 
     void act() {
-        world.any(Machine::isUp).ifPresent(machine -> {
-            if (world.random().nextInt(4) == 0) {
-                read(machine);
-            } else {
-                write(machine);
-            }
-        });
+        boolean findsLeader = world.random().nextBoolean();
+        world.any(machine -> machine.isUp() && (!findsLeader || machine.leads()))
+                .ifPresent(machine -> {
+                    if (world.random().nextInt(4) == 0) {
+                        read(machine);
+                    } else {
+                        write(machine);
+                    }
+                });
     }
 
     private void write(Machine machine) {

@@ -10,6 +10,8 @@ import io.raftkv.wal.WalEntry;
 import io.raftkv.wal.WalEntryType;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** What one group has committed, kept outside of every node, and the state that follows from it. */
@@ -22,6 +24,7 @@ final class CommittedStateOracle {
     private final TreeMap<Long, WalEntry> entries = new TreeMap<>();
     private final TreeMap<Long, List<CommandResult>> results = new TreeMap<>();
     private final TreeMap<Long, StateHeader> headers = new TreeMap<>();
+    private final MembershipOracle membership;
     private long committed;
 
     /** @param beginning the state that the group was founded on */
@@ -30,7 +33,12 @@ final class CommittedStateOracle {
         this.keySpace = beginning;
         this.reference = new KvStateMachine(beginning);
         this.committed = beginning.header().applied().index();
+        this.membership = new MembershipOracle(beginning);
         headers.put(committed, beginning.header());
+    }
+
+    MembershipOracle membership() {
+        return membership;
     }
 
     long committed() {
@@ -54,6 +62,7 @@ final class CommittedStateOracle {
         results.put(committed, applied.results());
         headers.put(committed, applied.header());
         StateHeader after = applied.header();
+        membership.onCommitted(committed, applied.changes(), after.epoch() >= epoch);
         require(after.revision() >= before.revision(), "revision went back from %s to %s", before, after);
         require(
                 after.epoch() == before.epoch() || after.revision() >= before.revision() + REVISIONS_PER_EPOCH,
@@ -112,12 +121,11 @@ final class CommittedStateOracle {
         require(right == null || seen.equals(right), "%s answers %s for entry %d", who, seen, index);
     }
 
-    boolean knows(long index) {
-        return headers.containsKey(index);
-    }
-
-    StateHeader headerAt(long index) {
-        return headers.floorEntry(index).getValue();
+    /** Returns the state at a committed index, or empty if the index is outside this group's history. */
+    Optional<StateHeader> headerAt(long index) {
+        return Optional.ofNullable(headers.floorEntry(index))
+                .filter(entry -> index <= committed)
+                .map(Map.Entry::getValue);
     }
 
     private void require(boolean holds, String format, Object... arguments) {

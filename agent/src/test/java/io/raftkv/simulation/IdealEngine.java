@@ -1,9 +1,11 @@
 package io.raftkv.simulation;
 
+import io.raftkv.api.ApiException;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.StateHeader;
+import io.raftkv.node.SteppedNode;
 import io.raftkv.raft.EngineListener;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
@@ -31,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** One member of an {@link IdealGroup}: its real log and its real state, moved by the group. */
 final class IdealEngine extends RaftEngineStub {
@@ -46,6 +49,14 @@ final class IdealEngine extends RaftEngineStub {
     private long leadsSinceIndex = Long.MAX_VALUE;
     private boolean closed;
     private boolean atOnce;
+    private boolean diskStalled;
+    private boolean statusCached;
+
+    /** The leader that last sent entries to this node. */
+    private IdealEngine contact;
+
+    /** The status that an isolated engine keeps reporting, or {@code null} while the engine is connected. */
+    private EngineStatus isolatedStatus;
 
     IdealEngine(
             Machine machine,
@@ -85,7 +96,51 @@ final class IdealEngine extends RaftEngineStub {
     }
 
     boolean isAlive() {
-        return !closed && !machine.isPowerCut() && machine.engine() == this;
+        return !closed && isolatedStatus == null && !machine.isPowerCut() && machine.engine() == this;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Cuts the engine off from Raft, but not from hellos. A leader keeps its role, like a process that was frozen. */
+    void isolate() {
+        if (isolatedStatus == null) {
+            contact = null;
+            isolatedStatus = status();
+            group.left(this);
+            group.say(machine.id() + " is isolated as " + isolatedStatus.role());
+        }
+    }
+
+    /** Makes a follower keep new entries in memory, from where it still acknowledges the leader's probes. */
+    void stallDisk() {
+        diskStalled = group.leader() != this;
+        group.say(machine.id() + " has a stalled disk: " + diskStalled);
+    }
+
+    boolean isDiskStalled() {
+        return diskStalled;
+    }
+
+    /** Makes the status omit the log's uncommitted entries, as an engine does whose lock has been busy since its start. */
+    void cacheStatus() {
+        statusCached = true;
+    }
+
+    void endFaults() {
+        diskStalled = false;
+        statusCached = false;
+        if (isolatedStatus != null) {
+            isolatedStatus = null;
+            deposed();
+            group.entered(this);
+            group.say(machine.id() + " is connected again");
+        }
+    }
+
+    void follow(IdealEngine leader) {
+        contact = leader;
     }
 
     long appliedIndex() {
@@ -96,9 +151,24 @@ final class IdealEngine extends RaftEngineStub {
         commitIndex = Math.max(commitIndex, Math.min(index, log.wal().lastIndex()));
     }
 
-    /** From now on whatever is asked of this engine is carried out before it answers. */
-    void atOnce(boolean now) {
-        atOnce = now;
+    /**
+     * Runs a request on this leader, and commits each of the request's proposals before the proposal returns.
+     *
+     * @return empty if the request failed, or would wait behind proposals that no majority has stored
+     */
+    <T> Optional<T> serve(Function<SteppedNode, T> request) {
+        group.settle();
+        if (!isAlive() || !proposals.isEmpty()) {
+            return Optional.empty();
+        }
+        atOnce = true;
+        try {
+            return Optional.of(request.apply(machine.node()));
+        } catch (ApiException | NullPointerException failed) {
+            return Optional.empty();
+        } finally {
+            atOnce = false;
+        }
     }
 
     void leads(long firstIndexOfTerm) {
@@ -135,7 +205,7 @@ final class IdealEngine extends RaftEngineStub {
 
     @Override
     public CompletableFuture<Long> readIndex() {
-        if (!isAlive() || !group.confirmsLeader()) {
+        if (!isAlive() || !group.confirmsLeader() || !group.replicatesTo(self)) {
             return CompletableFuture.failedFuture(
                     new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, "no leader"));
         }
@@ -151,16 +221,21 @@ final class IdealEngine extends RaftEngineStub {
 
     @Override
     public EngineStatus status() {
+        if (isolatedStatus != null && !closed) {
+            return isolatedStatus;
+        }
         IdealEngine leader = group.leader();
         boolean leads = leader == this;
         EngineRole role = closed ? EngineRole.INACTIVE : leads ? EngineRole.LEADER : EngineRole.FOLLOWER;
+        boolean knowsLeader = !closed && leader != null && (leads || (contact == leader && group.replicatesTo(self)));
+        long lastIndex = leads ? group.lastIndex() : log.wal().lastIndex();
         return new EngineStatus(
                 role,
-                closed || leader == null ? Optional.empty() : Optional.of(leader.self()),
+                knowsLeader ? Optional.of(leader.self()) : Optional.empty(),
                 group.term(),
                 commitIndex,
                 appliedIndex,
-                leads ? group.lastIndex() : log.wal().lastIndex(),
+                statusCached ? commitIndex : lastIndex,
                 group.membership());
     }
 

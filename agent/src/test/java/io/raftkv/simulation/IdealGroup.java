@@ -35,6 +35,10 @@ final class IdealGroup {
     private final List<WalEntry> unwritten = new ArrayList<>();
 
     private final Map<PeerAddress, Long> matched = new HashMap<>();
+
+    /** The indexes that followers with a stalled disk have acknowledged from memory. These never commit an entry. */
+    private final Map<PeerAddress, Long> probed = new HashMap<>();
+
     private Membership members;
     private Membership pending;
     private long pendingIndex;
@@ -78,12 +82,17 @@ final class IdealGroup {
         return pending != null;
     }
 
+    void say(String event) {
+        trace.say(event);
+    }
+
     void entered(IdealEngine engine) {
         engines.put(engine.self(), engine);
     }
 
     void left(IdealEngine engine) {
         engines.remove(engine.self(), engine);
+        probed.remove(engine.self());
         if (leader == engine) {
             leader = null;
             unwritten.clear();
@@ -106,7 +115,15 @@ final class IdealGroup {
                 || pending != null && pending.voters().contains(peer);
     }
 
-    private boolean isMajority(Set<PeerAddress> who) {
+    /** Returns whether the leader sends entries to this address. */
+    boolean replicatesTo(PeerAddress peer) {
+        return counts(peer)
+                || (pending != null
+                        && (pending.voters().contains(peer)
+                                || pending.nonvoters().contains(peer)));
+    }
+
+    boolean isMajority(Set<PeerAddress> who) {
         return isMajority(who, members) && (pending == null || isMajority(who, pending));
     }
 
@@ -135,8 +152,9 @@ final class IdealGroup {
             leader = null;
         }
         unwritten.clear();
-        List<IdealEngine> voters =
-                alive().stream().filter(engine -> votes(engine.self())).toList();
+        List<IdealEngine> voters = alive().stream()
+                .filter(engine -> votes(engine.self()) && !engine.isDiskStalled())
+                .toList();
         if (voters.isEmpty()) {
             return;
         }
@@ -183,6 +201,7 @@ final class IdealGroup {
         term = newTerm;
         leader = elected;
         matched.clear();
+        probed.clear();
         if (pending != null && elected.log().wal().lastIndex() < pendingIndex) {
             pending = null;
         }
@@ -240,9 +259,15 @@ final class IdealGroup {
 
     /** Raft paper, section 5.3, in one step. */
     void replicate(IdealEngine follower, int entriesMax) {
-        if (leader() == null || follower == leader || !follower.isAlive()) {
+        if (leader() == null || follower == leader || !follower.isAlive() || !replicatesTo(follower.self())) {
             return;
         }
+        follower.follow(leader);
+        if (follower.isDiskStalled()) {
+            probed.put(follower.self(), lastIndex());
+            return;
+        }
+        probed.remove(follower.self());
         // Raft paper, section 5.1: a term is forced before anything of it is accepted.
         if (follower.machine().term() < term && !follower.machine().enter(term)) {
             return;
@@ -313,6 +338,7 @@ final class IdealGroup {
         if (pending != null && pendingIndex <= committedStateOracle.committed()) {
             members = pending;
             pending = null;
+            matched.keySet().removeIf(peer -> !counts(peer));
             trace.say(name + " members " + members);
         }
         committing.commitUpTo(committedStateOracle.committed());
@@ -336,7 +362,8 @@ final class IdealGroup {
             IdealEngine engine = engines.get(peer);
             boolean up = engine != null && engine.isAlive();
             if (!peer.equals(leader.self())) {
-                progress.put(peer, new PeerProgress(matched.getOrDefault(peer, 0L), up ? 0 : -1, false));
+                long fsynced = matched.getOrDefault(peer, 0L);
+                progress.put(peer, new PeerProgress(probed.getOrDefault(peer, fsynced), fsynced, up ? 0 : -1, false));
             }
         }
         return progress;

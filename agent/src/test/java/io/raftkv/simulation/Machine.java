@@ -1,5 +1,7 @@
 package io.raftkv.simulation;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.Json;
 import io.raftkv.command.StateHeader;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.disk.SimulatedDisk;
@@ -9,7 +11,10 @@ import io.raftkv.node.bootstrap.PreparedNode;
 import io.raftkv.node.bootstrap.SnapshotPublisher;
 import io.raftkv.node.bootstrap.StartRefusedException;
 import io.raftkv.node.bootstrap.SteppedStart;
+import io.raftkv.node.bootstrap.StoredIdentity;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.NotServingReason;
+import io.raftkv.node.fencing.FenceLiftedException;
 import io.raftkv.raft.EngineListener;
 import io.raftkv.raft.LogCompactionPolicy;
 import io.raftkv.raft.Membership;
@@ -21,12 +26,15 @@ import io.raftkv.raft.jraft.JraftFileStore;
 import io.raftkv.raft.jraft.SteppedLog;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.wal.Wal;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** A machine with one disk and, now and then, one process on it. */
 final class Machine {
@@ -34,14 +42,18 @@ final class Machine {
     private final World world;
     private final SimulatedDisk disk;
     private final Path data;
-    private final ExpectedFencingState expectedFencingState = new ExpectedFencingState();
+    private final FencingOracle fencing;
     private boolean bootstrap;
     private long cutAt = Long.MAX_VALUE;
     private SteppedNode node;
     private IdealEngine engine;
     private EngineListener listener;
     private FileKeySpace keySpace;
+    private Wal wal;
     private boolean spoiled;
+    private int process;
+    private boolean exited;
+    private long checkedOperations;
     /** As this process knows it; -1 before it has looked. */
     private long term = -1;
 
@@ -50,6 +62,7 @@ final class Machine {
         this.world = world;
         this.disk = new SimulatedDisk(diskSeed);
         this.data = Path.of("/" + id);
+        this.fencing = new FencingOracle(this, world);
     }
 
     String id() {
@@ -64,8 +77,77 @@ final class Machine {
         return data;
     }
 
-    ExpectedFencingState lessons() {
-        return expectedFencingState;
+    FencingOracle fencing() {
+        return fencing;
+    }
+
+    /** Returns a number that changes whenever a process ends. */
+    int process() {
+        return process;
+    }
+
+    boolean hasRunningEngine() {
+        return engine != null && !engine.isClosed() && !isPowerCut();
+    }
+
+    boolean leads() {
+        return hasRunningEngine() && engine.group().leader() == engine;
+    }
+
+    Optional<String> knownLeader() {
+        return Optional.ofNullable(engine)
+                .flatMap(running -> running.status().leader())
+                .map(PeerAddress::toString);
+    }
+
+    long lastIndex() {
+        return wal.lastIndex();
+    }
+
+    /** Returns whether this node has the entry that the group has committed at the index. */
+    boolean holdsCommitted(IdealGroup group, long index) {
+        return wal != null
+                && (index < wal.firstIndex()
+                        || wal.termAt(index) == group.truth().termAt(index));
+    }
+
+    boolean hasAppliedJoin() {
+        MemberRecordCache records = new MemberRecordCache();
+        records.load(keySpace);
+        String instanceId = storedIdentity().instanceId();
+        return Stream.concat(
+                        records.contents().members().values().stream()
+                                .map(member -> member.value().instanceId()),
+                        records.contents().tombstones().values().stream()
+                                .map(tombstone -> tombstone.value().instanceId()))
+                .anyMatch(instanceId::equals);
+    }
+
+    /** Reads the identity without counting as a disk operation, so that an oracle cannot trigger a power failure. */
+    StoredIdentity storedIdentity() {
+        try {
+            JsonNode file = Json.mapper().readTree(disk.content(data.resolve("raft/identity")));
+            return Json.mapper().treeToValue(file.required("identity"), StoredIdentity.class);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns whether the disk may have changed since the previous call. */
+    boolean hasUsedDisk() {
+        long before = checkedOperations;
+        checkedOperations = disk.operations();
+        return before != checkedOperations;
+    }
+
+    boolean hasExited() {
+        return exited;
+    }
+
+    void restart() {
+        world.say(id + " is restarted");
+        kill();
+        start();
     }
 
     PeerAddress address() {
@@ -115,6 +197,11 @@ final class Machine {
         disk.cutPowerAt(cutAt);
     }
 
+    void cancelPowerCut() {
+        cutAt = Long.MAX_VALUE;
+        disk.cutPowerAt(cutAt);
+    }
+
     private AgentConfig config() {
         Map<String, String> settings = new TreeMap<>(Map.of(
                 "raft.node_id",
@@ -146,7 +233,9 @@ final class Machine {
         AgentConfig config = config();
         try {
             disk.createDirectories(data);
-            PreparedNode prepared = SteppedStart.prepare(config, disk, world.contacts(), world);
+            PreparedNode prepared = SteppedStart.prepare(config, disk, world.contacts(this), world);
+            fencing.onStart(prepared.identity());
+            wal = prepared.wal().wal();
             keySpace = prepared.snapshot().isPresent()
                     ? FileKeySpace.of(
                             disk, SnapshotPublisher.source(prepared.snapshot().get()))
@@ -157,16 +246,18 @@ final class Machine {
                     disk,
                     keySpace,
                     world.random().nextLong(),
-                    world.contacts(),
+                    world.contacts(this),
                     (state, events) -> engine(prepared, state, events),
                     world::nowMillis,
                     this::fatal);
             world.say(id + " starts, epoch " + node.self().epoch() + (engine == null ? ", silent" : ""));
         } catch (StartRefusedException e) {
             world.say(id + " refuses to start");
+            if (!isPowerCut()) {
+                fencing.onPermanentFence("it refuses to start: " + e.reason());
+            }
             endProcess();
-            disk.cutPowerAt(Long.MAX_VALUE);
-            cutAt = Long.MAX_VALUE;
+            cancelPowerCut();
         } catch (IOException | RuntimeException e) {
             requirePowerCut(e);
             endProcess();
@@ -187,15 +278,25 @@ final class Machine {
         listener = events;
         engine = new IdealEngine(this, group, prepared.self(), log, state, events);
         group.entered(engine);
+        if (world.random().nextInt(3) == 0) {
+            engine.cacheStatus();
+        }
+        if (fencing.isStale()) {
+            engine.isolate();
+        }
         if (prepared.identity().isFounder()) {
             group.foundedOn(engine, prepared.identity().bootstrapIndex());
         }
         return engine;
     }
 
-    /** The process would end now; that is right only when its disk has failed. */
+    /** A process may exit only after a power failure, or to restart its engine. */
     void fatal(Throwable cause) {
-        requirePowerCut(cause);
+        if (cause instanceof FenceLiftedException) {
+            exited = true;
+        } else {
+            requirePowerCut(cause);
+        }
     }
 
     private void requirePowerCut(Throwable cause) {
@@ -226,7 +327,9 @@ final class Machine {
         node = null;
         keySpace = null;
         term = -1;
-        expectedFencingState.processEnded(isPowerCut());
+        process++;
+        exited = false;
+        fencing.onProcessEnded();
         if (ending != null) {
             ending.group().left(ending);
             ending.deposed();

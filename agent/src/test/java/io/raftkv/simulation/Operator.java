@@ -1,6 +1,5 @@
 package io.raftkv.simulation;
 
-import io.raftkv.api.ApiException;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.node.bootstrap.DataDirectoryReport;
 import io.raftkv.node.bootstrap.ForcedRecovery;
@@ -23,6 +22,8 @@ final class Operator {
     private final World world;
     private final Map<Machine, OldDisk> oldDisks = new HashMap<>();
 
+    private final Map<Machine, DirectoryImage> images = new HashMap<>();
+
     private int comebacks;
 
     private record OldDisk(DirectoryImage files, String instanceId, long bootCounter, Set<String> members) {}
@@ -32,13 +33,16 @@ final class Operator {
     }
 
     void act() {
-        switch (world.random().nextInt(9)) {
+        switch (world.random().nextInt(12)) {
             case 0, 1 -> copyDisk();
             case 2, 3 -> bringBackOldDisk();
             case 4 -> restore();
             case 5 -> replace();
             case 6 -> recover();
             case 7 -> remove();
+            case 8 -> copyRunningDisk();
+            case 9 -> revertToImage();
+            case 10 -> world.any(machine -> true).ifPresent(this::invite);
             default ->
                 world.any(Machine::isUp).ifPresent(machine -> {
                     world.say(machine.id() + " is killed");
@@ -49,7 +53,7 @@ final class Operator {
 
     /** The node is stopped, {@code cp -a} of its data directory, and started again, if it ran. */
     private void copyDisk() {
-        world.any(machine -> !machine.isSpoiled()).ifPresent(machine -> {
+        world.any(machine -> !machine.fencing().isStale()).ifPresent(machine -> {
             boolean ran = machine.isUp();
             Set<String> members = ran ? configured(machine) : Set.of();
             if (ran) {
@@ -93,11 +97,33 @@ final class Operator {
                     }
                     empty(machine, machine.data());
                     old.files().place(machine.disk(), machine.data());
-                    machine.lessons().directoryReplaced();
+                    machine.fencing().onDirectoryReplaced(true);
                     machine.spoiled(true);
-                    startAgainAndAgain(machine, old);
+                    world.network().reliably(() -> startAgainAndAgain(machine, old));
                     oldDisks.remove(machine);
                 });
+    }
+
+    /** Takes an image of a running host, whose boot counter does not reveal that it is stale. */
+    private void copyRunningDisk() {
+        world.any(Machine::isUp).ifPresent(machine -> {
+            world.say(machine.id() + " is imaged");
+            images.put(machine, DirectoryImage.of(machine.disk(), machine.data()));
+        });
+    }
+
+    /** Unlike {@link #bringBackOldDisk}, this works whether or not a member can reveal the stale directory. */
+    private void revertToImage() {
+        world.any(images::containsKey).ifPresent(machine -> {
+            world.say(machine.id() + " is reverted to its image");
+            machine.kill();
+            empty(machine, machine.data());
+            images.remove(machine).place(machine.disk(), machine.data());
+            oldDisks.remove(machine);
+            machine.fencing().onDirectoryReplaced(true);
+            machine.spoiled(false);
+            machine.start();
+        });
     }
 
     /**
@@ -112,6 +138,7 @@ final class Operator {
             world.say(machine.id() + " lost who knew it while it asked, and gets an empty disk");
             machine.kill();
             empty(machine, machine.data());
+            machine.fencing().onDirectoryReplaced(false);
             machine.spoiled(false);
             return;
         }
@@ -137,6 +164,8 @@ final class Operator {
         }
         return world.machines().stream()
                 .filter(other -> other != machine && other.isUp() && !other.isPowerCut() && other.engine() != null)
+                .filter(other ->
+                        !world.network().hasCopyAt(other) && other.node().sharesRecords())
                 // Whom the copy does not know it cannot ask: one of the time when it was alone, say.
                 .filter(other -> old.members().contains(other.id()) && namesAsMember(old, other))
                 .mapToLong(other -> other.node().bootCounterOf(machine.id(), old.instanceId()))
@@ -162,7 +191,7 @@ final class Operator {
         }
         Backup backup =
                 world.backups().get(world.random().nextInt(world.backups().size()));
-        Optional<Machine> chosen = world.any(machine -> !machine.isSpoiled());
+        Optional<Machine> chosen = world.any(machine -> !machine.fencing().isStale());
         if (chosen.isEmpty()) {
             return;
         }
@@ -183,7 +212,7 @@ final class Operator {
                     .filter(path -> path.toString().endsWith(".wal"))
                     .forEach(path -> empty(machine, path));
         }
-        machine.lessons().directoryReplaced();
+        machine.fencing().onDirectoryReplaced(false);
         world.machines().forEach(other -> other.bootstrap(other == machine));
         machine.start();
     }
@@ -191,12 +220,7 @@ final class Operator {
     /** A new disk under a member's id: refused until that member was removed. */
     private void replace() {
         world.any(machine -> !machine.isUp()).ifPresent(machine -> {
-            world.say(machine.id() + " gets an empty disk");
-            empty(machine, machine.data());
-            oldDisks.remove(machine);
-            machine.lessons().directoryReplaced();
-            machine.spoiled(false);
-            machine.bootstrap(false);
+            wipe(machine);
             if (world.random().nextBoolean()) {
                 machine.start();
             }
@@ -205,49 +229,47 @@ final class Operator {
         });
     }
 
+    /** Runs {@code raftkvctl replace}, which gives a member a new data directory. */
+    void rebuild(Machine machine) {
+        machine.kill();
+        wipe(machine);
+        remove(machine.id());
+        invite(machine);
+        machine.start();
+    }
+
+    private void wipe(Machine machine) {
+        world.say(machine.id() + " gets an empty disk");
+        empty(machine, machine.data());
+        oldDisks.remove(machine);
+        machine.fencing().onDirectoryReplaced(false);
+        machine.spoiled(false);
+        machine.bootstrap(false);
+    }
+
     private void remove() {
         world.any(machine -> world.machines().size() > 1).ifPresent(machine -> remove(machine.id()));
     }
 
     void remove(String nodeId) {
-        leaders().forEach(leader -> {
-            leader.group().settle();
-            leader.atOnce(true);
-            try {
-                leader.machine().node().remove(nodeId);
-                world.say(nodeId + " is removed from " + leader.group().name());
-            } catch (ApiException | NullPointerException refused) {
-                world.say(nodeId + " is not removed");
-            } finally {
-                leader.atOnce(false);
-            }
+        world.groups().forEach(group -> remove(group, nodeId));
+    }
+
+    void remove(IdealGroup group, String nodeId) {
+        Optional.ofNullable(group.leader()).ifPresent(leader -> {
+            boolean removed = leader.serve(node -> node.remove(nodeId)).isPresent();
+            world.say(nodeId + (removed ? " is removed from " : " is not removed from ") + group.name());
         });
     }
 
-    /** {@code raftkvctl join}: lifts a tombstone. */
+    /** Runs {@code raftkvctl join}, which deletes a tombstone. */
     void invite(Machine machine) {
+        JoinRequest request = new JoinRequest(
+                machine.id(), machine.address().toString(), machine.url(), null, null, null, null, null, null);
         leaders().forEach(leader -> {
-            leader.group().settle();
-            leader.atOnce(true);
-            try {
-                leader.machine()
-                        .node()
-                        .join(new JoinRequest(
-                                machine.id(),
-                                machine.address().toString(),
-                                machine.url(),
-                                null,
-                                null,
-                                null,
-                                null,
-                                null,
-                                null));
-                world.say(machine.id() + " is invited");
-            } catch (ApiException | NullPointerException refused) {
-                world.say(machine.id() + " is not invited");
-            } finally {
-                leader.atOnce(false);
-            }
+            leader.group().truth().membership().onJoinRequested(request);
+            boolean invited = leader.serve(node -> node.join(request)).isPresent();
+            world.say(machine.id() + (invited ? " is invited" : " is not invited"));
         });
     }
 
@@ -265,11 +287,14 @@ final class Operator {
         }
         world.machines().stream().filter(Machine::isUp).forEach(Machine::kill);
         world.pass(2000);
-        world.any(machine -> !machine.isSpoiled() && identity(machine).isPresent())
+        world.any(machine -> !machine.fencing().isStale() && identity(machine).isPresent())
                 .ifPresent(machine -> {
                     try {
+                        long abandoned = world.random().nextBoolean()
+                                ? identity(machine).orElseThrow().highestEpoch()
+                                : 0;
                         ForcedRecovery recovery = ForcedRecovery.of(
-                                machine.disk(), machine.data(), Instant.ofEpochMilli(world.nowMillis()));
+                                machine.disk(), machine.data(), abandoned, Instant.ofEpochMilli(world.nowMillis()));
                         if (recovery.newEpoch().isPresent()) {
                             recovery.execute();
                             world.say(machine.id() + " recovers alone");

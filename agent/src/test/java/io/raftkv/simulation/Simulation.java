@@ -1,23 +1,31 @@
 package io.raftkv.simulation;
 
-import io.raftkv.api.ApiException;
 import io.raftkv.disk.SimulatedDisk.Survival;
+import io.raftkv.node.cluster.MemberRecord;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** One run: a world, and what happens in it, step by step; then everybody is let up, and must agree and serve. */
 final class Simulation {
-    private static final int STEPS = 160;
+    private static final int STEPS = 240;
     private static final int HEALING_ROUNDS = 12;
     private static final int CANDIDATES_MAX = 10;
 
     private final World world;
     private final Clients clients;
     private final Operator operator;
+    private final Faults faults;
+
+    /** The share of the steps that inject one of the {@link Faults}. */
+    private final int faultPercent;
 
     Simulation(long seed) {
         world = new World(seed);
         clients = new Clients(world);
         operator = new Operator(world);
+        faults = new Faults(world, operator);
+        faultPercent = List.of(0, 2, 5, 10).get(world.random().nextInt(4));
     }
 
     Trace trace() {
@@ -36,6 +44,7 @@ final class Simulation {
     void run() {
         try {
             begin();
+            world.network().faultPercent(List.of(0, 30, 80).get(world.random().nextInt(3)));
             for (int step = 0; step < STEPS; step++) {
                 world.pass(world.random().nextInt(20));
                 step();
@@ -53,7 +62,7 @@ final class Simulation {
             if (machine == world.machines().get(0) || world.random().nextInt(6) > 0) {
                 machine.start();
                 settle();
-                lead();
+                world.electLeaders();
                 settle();
                 world.machines().stream()
                         .filter(Machine::isUp)
@@ -62,19 +71,20 @@ final class Simulation {
         }
     }
 
-    private void lead() {
-        world.groups().forEach(IdealGroup::elect);
-        duties();
-    }
-
     private void settle() {
         world.settle();
     }
 
     private void step() {
         int chance = world.random().nextInt(1000);
-        if (chance < 300) {
+        if (world.random().nextInt(100) < faultPercent) {
+            faults.act();
+        } else if (chance < 200) {
             clients.act();
+        } else if (chance < 270) {
+            world.network().deliverOne();
+        } else if (chance < 300) {
+            exchangeHellos();
         } else if (chance < 430) {
             world.any(Machine::isUp).ifPresent(machine -> machine.node().propose());
         } else if (chance < 500) {
@@ -92,14 +102,10 @@ final class Simulation {
         } else if (chance < 780) {
             world.any(this::takesPart).ifPresent(Machine::publish);
         } else if (chance < 820) {
-            world.any(Machine::isUp).ifPresent(machine -> {
-                machine.node().exchange();
-                if (machine.isUp()) {
-                    machine.node().look();
-                }
-            });
+            exchangeHellos();
         } else if (chance < 850) {
-            lead();
+            world.pass(world.random().nextInt(1000));
+            world.electLeaders();
         } else if (chance < 880) {
             world.any(Machine::isUp)
                     .ifPresent(machine -> machine.cutPowerIn(1 + world.random().nextInt(40)));
@@ -133,26 +139,20 @@ final class Simulation {
         return machine.isUp() && machine.engine() != null && machine.engine().isAlive();
     }
 
-    private void duties() {
-        for (IdealGroup group : List.copyOf(world.groups())) {
-            IdealEngine leader = group.leader();
-            if (leader != null) {
-                group.settle();
-                leader.atOnce(true);
-                try {
-                    leader.machine().node().carryOn();
-                } catch (ApiException | NullPointerException failed) {
-                    world.say("a duty failed");
-                } finally {
-                    leader.atOnce(false);
-                }
-            }
-        }
+    private void exchangeHellos() {
+        world.any(Machine::isUp).ifPresent(Simulation::exchangeHellos);
+    }
+
+    private static void exchangeHellos(Machine machine) {
+        machine.node().exchange();
+        machine.node().look();
     }
 
     /** Power is back and nothing fails any more. */
     private void heal() {
         world.say("heal");
+        world.machines().forEach(Machine::cancelPowerCut);
+        faults.end();
         for (int round = 0; round < HEALING_ROUNDS; round++) {
             for (Machine machine : world.machines()) {
                 if (!machine.isUp()) {
@@ -160,12 +160,8 @@ final class Simulation {
                     settle();
                 }
             }
-            world.machines().stream().filter(Machine::isUp).forEach(machine -> {
-                machine.node().exchange();
-                if (machine.isUp()) {
-                    machine.node().look();
-                }
-            });
+            faults.end();
+            world.machines().stream().filter(Machine::isUp).forEach(Simulation::exchangeHellos);
             settle();
             world.pass(1000);
             for (IdealGroup group : world.groups()) {
@@ -175,22 +171,43 @@ final class Simulation {
                 }
                 group.settle();
             }
-            duties();
+            world.runLeaderTasks();
             settle();
-            removeWhoeverHoldsOthersUp(round);
+            if (round == HEALING_ROUNDS / 2) {
+                world.groups().forEach(this::removeAbsentMembers);
+                settle();
+            }
         }
         requireAgreement();
+        world.groups().forEach(this::requireNoHarm);
     }
 
-    /** As the remedy of a suspended node says. */
-    private void removeWhoeverHoldsOthersUp(int round) {
-        if (round == HEALING_ROUNDS / 2) {
-            for (Machine machine : world.machines()) {
-                if (machine.isUp()) {
-                    machine.lessons().ahead().forEach(operator::remove);
-                }
+    /** Follows a suspended node's remedy for the members that will never respond in this epoch again. */
+    private void removeAbsentMembers(IdealGroup group) {
+        for (MemberRecord member : group.truth().membership().members()) {
+            if (world.runningAt(member.http())
+                    .filter(machine -> machine.fencing().isIn(group))
+                    .isEmpty()) {
+                operator.remove(group, member.nodeId());
             }
-            settle();
+        }
+    }
+
+    /** Checks that all members with intact data serve, provided that they are a majority. */
+    private void requireNoHarm(IdealGroup group) {
+        List<Machine> entitled = world.machines().stream()
+                .filter(machine -> machine.fencing().isEntitledToServeIn(group))
+                .toList();
+        if (!group.isMajority(entitled.stream().map(Machine::address).collect(Collectors.toSet()))) {
+            return;
+        }
+        for (Machine machine : entitled) {
+            Optional<String> outage = machine.isUp()
+                    ? machine.node().gate().rejection().map(Throwable::getMessage)
+                    : Optional.of("it is down");
+            if (outage.isPresent() || !machine.hasRunningEngine()) {
+                throw new Violation("harm: " + machine.id() + " does not serve after the faults: " + outage);
+            }
         }
     }
 
@@ -208,11 +225,6 @@ final class Simulation {
                     throw new Violation(engine.machine().id() + " does not catch up: " + engine.appliedIndex() + " of "
                             + group.commitIndex());
                 }
-            }
-            var refusal = leader.machine().node().gate().rejection();
-            if (refusal.isPresent()) {
-                throw new Violation(group.name() + " is whole and does not serve: "
-                        + refusal.get().getMessage());
             }
         }
     }

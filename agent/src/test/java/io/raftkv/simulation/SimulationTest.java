@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Whatever happens to machines, disks and operators: nothing acknowledged is lost, and nobody serves what was left. */
+/** No fault of machines, disks or operators loses an acknowledged write, or breaks a promise of {@link FencingOracle}. */
 @Tag("slow")
 @Tag("seeded")
 final class SimulationTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.raftkv");
     private Level level;
 
-    /** Thousands of deaths are the point here, not news. */
+    /** Thousands of expected crashes would flood the log. */
     @BeforeEach
     void quiet() {
         level = logger.getLevel();
@@ -36,7 +36,7 @@ final class SimulationTest {
         AtomicLong acknowledged = new AtomicLong();
         AtomicLong events = new AtomicLong();
         AtomicLong comebacks = new AtomicLong();
-        Campaign.of("simulation", 300, 200_000).forEachSeed(seed -> {
+        Campaign.of("simulation", 2_000, 200_000).forEachSeed(seed -> {
             Simulation simulation = new Simulation(seed);
             simulation.run();
             acknowledged.addAndGet(simulation.acknowledged());

@@ -1,11 +1,11 @@
 package io.raftkv.simulation;
 
-import io.raftkv.api.ApiException;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.command.StateHeader;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.disk.SimulatedDisk.Survival;
+import io.raftkv.node.SteppedNode;
 import io.raftkv.node.bootstrap.JoinOutcome;
 import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.bootstrap.PreparedNode;
@@ -14,7 +14,6 @@ import io.raftkv.node.bootstrap.StoredIdentity;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.statemachine.MemoryKeySpace;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,7 +34,7 @@ final class World implements SteppedStart.World {
     private final List<Machine> machines = new ArrayList<>();
     private final Map<String, IdealGroup> groups = new LinkedHashMap<>();
     private final List<Backup> backups = new ArrayList<>();
-    private final Contacts contacts = new Contacts();
+    private final HelloNetwork network = new HelloNetwork(this);
     private long nowMillis = BEGINNING_MILLIS;
 
     /** A published snapshot that somebody copied away. */
@@ -44,7 +43,7 @@ final class World implements SteppedStart.World {
     World(long seed) {
         Violation.forget();
         random = new java.util.Random(seed);
-        int count = List.of(1, 2, 3, 3, 3, 4, 5).get(random.nextInt(7));
+        int count = List.of(1, 2, 3, 3, 4, 4, 5).get(random.nextInt(7));
         for (int i = 1; i <= count; i++) {
             machines.add(new Machine("n" + i, this, random.nextLong()));
         }
@@ -75,8 +74,12 @@ final class World implements SteppedStart.World {
         return backups;
     }
 
-    PeerClient contacts() {
-        return contacts;
+    HelloNetwork network() {
+        return network;
+    }
+
+    PeerClient contacts(Machine from) {
+        return new Contacts(from);
     }
 
     long nowMillis() {
@@ -118,7 +121,11 @@ final class World implements SteppedStart.World {
                 .toList();
     }
 
-    /** The group that a starting node belongs to; a founder brings its own. */
+    Optional<IdealGroup> groupOf(StoredIdentity identity) {
+        return Optional.ofNullable(groups.get(identity.clusterId() + "/" + identity.epoch()));
+    }
+
+    /** Returns a starting node's group, which is new if the node bootstraps an epoch. */
     IdealGroup groupOf(Machine machine, PreparedNode prepared, FileKeySpace state) {
         StoredIdentity identity = prepared.identity();
         String name = identity.clusterId() + "/" + identity.epoch();
@@ -137,12 +144,8 @@ final class World implements SteppedStart.World {
         return founded;
     }
 
-    /** A new epoch begins with a state that this cluster once had, and above every epoch that the node has heard of. */
+    /** Checks that a new epoch begins with a state that this cluster once had. */
     private void requireKnown(Machine machine, StoredIdentity identity, StateHeader beginning) {
-        String silence = machine.lessons().silence(identity.epoch());
-        if (!silence.isEmpty()) {
-            throw new Violation(machine.id() + " founds epoch " + identity.epoch() + " although " + silence);
-        }
         List<IdealGroup> before = groups.values().stream()
                 .filter(group -> group.name().startsWith(identity.clusterId().toString()))
                 .toList();
@@ -152,16 +155,11 @@ final class World implements SteppedStart.World {
                 say(machine.id() + " founds below " + group.name());
             }
         }
-        boolean known = beginning.applied().index() == 0
-                || before.stream()
-                        .filter(group -> group.truth().knows(beginning.applied().index()))
-                        .anyMatch(group -> group.truth()
-                                .headerAt(beginning.applied().index())
-                                .hash()
-                                .equals(beginning.hash()))
-                || before.stream()
-                        .noneMatch(
-                                group -> group.truth().knows(beginning.applied().index()));
+        List<StateHeader> states = before.stream()
+                .flatMap(group -> group.truth().headerAt(beginning.applied().index()).stream())
+                .toList();
+        boolean known = states.isEmpty()
+                || states.stream().anyMatch(state -> state.hash().equals(beginning.hash()));
         if (!known) {
             throw new Violation(machine.id() + " founds on a state that its cluster never had: " + beginning);
         }
@@ -185,12 +183,12 @@ final class World implements SteppedStart.World {
                 say(machine.id() + " power cut " + survival);
                 machine.crash(survival);
             }
-            machine.lessons().settled();
+            if (machine.hasExited()) {
+                say(machine.id() + " exits to restart its engine");
+                machine.kill();
+            }
+            machine.fencing().check();
             if (machine.isUp()) {
-                machine.lessons().removed(machine.node().tombstones());
-                if (machine.node().members().contains(machine.id())) {
-                    machine.lessons().membersAre(machine.node().members());
-                }
                 check(machine);
             }
         }
@@ -199,11 +197,6 @@ final class World implements SteppedStart.World {
 
     private static void check(Machine machine) {
         boolean serves = machine.node().gate().rejection().isEmpty();
-        String silence = machine.lessons().silence(machine.node().self().epoch());
-        if (serves && !silence.isEmpty()) {
-            throw new Violation(
-                    machine.id() + " of epoch " + machine.node().self().epoch() + " serves although " + silence);
-        }
         if (serves && machine.node().isSilenced()) {
             throw new Violation(machine.id() + " serves although it is fenced");
         }
@@ -219,49 +212,49 @@ final class World implements SteppedStart.World {
         }
     }
 
-    private Machine at(String url) {
+    /** Lets each group elect a leader if it has none, and runs the leaders' periodic tasks. */
+    void electLeaders() {
+        groups.values().forEach(IdealGroup::elect);
+        runLeaderTasks();
+    }
+
+    void runLeaderTasks() {
+        for (IdealGroup group : List.copyOf(groups.values())) {
+            Optional.ofNullable(group.leader()).ifPresent(leader -> leader.serve(SteppedNode::carryOn));
+        }
+    }
+
+    Optional<Machine> runningAt(String url) {
         return machines.stream()
                 .filter(machine -> machine.url().equals(url) && machine.isUp() && !machine.isPowerCut())
-                .findFirst()
-                .orElse(null);
+                .findFirst();
     }
 
     private final class Contacts implements PeerClient {
+        private final Machine from;
+
+        Contacts(Machine from) {
+            this.from = from;
+        }
+
         @Override
-        public CompletableFuture<PeerHello> hello(String baseUrl, PeerHello mine) {
-            Machine target = at(baseUrl);
-            if (target == null || target.id().equals(mine.nodeId())) {
-                return CompletableFuture.failedFuture(new IOException("nobody at " + baseUrl));
-            }
-            PeerHello response = target.node().hello(mine);
-            if (target.isPowerCut() || !target.isUp()) {
-                return CompletableFuture.failedFuture(new IOException("connection lost"));
-            }
-            machines.stream()
-                    .filter(machine -> machine.id().equals(mine.nodeId()))
-                    .forEach(machine -> machine.lessons().hear(mine, response));
-            return CompletableFuture.completedFuture(response);
+        public CompletableFuture<PeerHello> hello(String baseUrl, PeerHello request) {
+            return network.send(from, baseUrl, request);
         }
 
         @Override
         public CompletableFuture<JoinOutcome> join(String baseUrl, JoinRequest request) {
-            Machine asked = at(baseUrl);
+            Machine asked = runningAt(baseUrl).orElse(null);
             IdealEngine leader = asked == null || asked.engine() == null
                     ? null
                     : asked.engine().group().leader();
             if (leader == null) {
                 return CompletableFuture.completedFuture(new JoinOutcome.Refused("nobody leads"));
             }
-            leader.group().settle();
-            leader.atOnce(true);
-            try {
-                return CompletableFuture.completedFuture(
-                        new JoinOutcome.Accepted(leader.machine().node().join(request)));
-            } catch (ApiException | NullPointerException e) {
-                return CompletableFuture.completedFuture(new JoinOutcome.Refused(String.valueOf(e.getMessage())));
-            } finally {
-                leader.atOnce(false);
-            }
+            leader.group().truth().membership().onJoinRequested(request);
+            return CompletableFuture.completedFuture(leader.serve(node -> node.join(request))
+                    .<JoinOutcome>map(JoinOutcome.Accepted::new)
+                    .orElse(new JoinOutcome.Refused("the leader has rejected the join")));
         }
     }
 }

@@ -29,7 +29,7 @@ public enum AgentExitCode {
     DIFFERENT(14),
     /** An invariant was violated, or the disk failed at runtime ({@code EX_SOFTWARE} in {@code sysexits.h}). */
     FATAL(70),
-    /** The node hung and only needs a restart ({@code EX_TEMPFAIL} in {@code sysexits.h}). */
+    /** The node only needs a restart, after a hang or a lifted fence ({@code EX_TEMPFAIL} in {@code sysexits.h}). */
     HUNG(75),
     /** The terminal was closed (128 + SIGHUP). */
     TERMINAL_CLOSED(129),

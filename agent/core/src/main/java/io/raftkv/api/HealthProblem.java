@@ -18,9 +18,9 @@ public record HealthProblem(
         String message,
         String remedy,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> details) {
-    /** The cluster has moved to a higher epoch without this node. */
+    /** The cluster has moved to a higher epoch without this node. Details: that {@code epoch}, and its {@code witness}. */
     public static final String SUPERSEDED = "SUPERSEDED";
-    /** A member is in a higher epoch that has no leader. */
+    /** A member's address reports a higher epoch that is inconclusive. Details: as for {@link #SUPERSEDED}. */
     public static final String SUSPENDED = "SUSPENDED";
     /** The node has lost data that it acknowledged, because its data directory is stale. */
     public static final String OLD_COPY = "OLD_COPY";

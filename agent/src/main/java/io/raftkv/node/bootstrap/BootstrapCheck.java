@@ -38,15 +38,14 @@ final class BootstrapCheck {
     private final PeerClient client;
     private final PeerHello localHello;
     private final Set<String> targets;
-    private final Optional<String> ownClusterId;
+    private final Optional<StoredIdentity> identity;
     private final ConcurrentHashMap<String, PeerHello> responses = new ConcurrentHashMap<>();
     private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
 
     private BootstrapCheck(AgentConfig config, PeerClient client, String version, DataDirectoryScan inspection) {
         this.config = config;
         this.client = client;
-        this.ownClusterId =
-                inspection.identity().map(identity -> identity.clusterId().toString());
+        this.identity = inspection.identity();
         this.targets = targets(config, inspection);
         this.localHello = hello(config, version, inspection);
     }
@@ -107,10 +106,11 @@ final class BootstrapCheck {
         long end = System.nanoTime() + window.toNanos();
         try (RaftPortListener watch = listens ? listen() : null) {
             while (true) {
-                BootstrapCheckResult result = evaluate(
-                        config,
-                        responsesOfOtherClusters(),
-                        Optional.ofNullable(watch).flatMap(RaftPortListener::sender));
+                BootstrapCheckResult result = ownClustersLeader()
+                        .orElseGet(() -> evaluate(
+                                config,
+                                responsesOfOtherClusters(),
+                                Optional.ofNullable(watch).flatMap(RaftPortListener::sender)));
                 boolean certain = result.finding() == Finding.MEMBER || result.finding() == Finding.ADDRESSED;
                 // Without a port to listen on, the check ends once all targets have responded.
                 boolean complete = watch == null && targets.stream().allMatch(this::hasResponded);
@@ -127,10 +127,24 @@ final class BootstrapCheck {
     /** Omits the nonvoters of a sole voter that is changing its address, because they are expected to know it. */
     private List<PeerHello> responsesOfOtherClusters() {
         return responses.values().stream()
-                .filter(response -> ownClusterId
-                        .filter(id -> id.equals(response.clusterId()))
-                        .isEmpty())
+                .filter(response ->
+                        identity.filter(own -> isSameCluster(own, response)).isEmpty())
                 .toList();
+    }
+
+    /** A sole voter's cluster can have another leader only if this data directory is a copy or is outdated. */
+    private Optional<BootstrapCheckResult> ownClustersLeader() {
+        return identity.flatMap(own -> responses.values().stream()
+                .filter(response -> isSameCluster(own, response)
+                        && response.epoch() >= own.epoch()
+                        && "Leader".equals(response.state()))
+                .findFirst()
+                .map(leader ->
+                        new BootstrapCheckResult(Finding.MEMBER, leader.nodeId() + " is the leader of that cluster")));
+    }
+
+    private static boolean isSameCluster(StoredIdentity own, PeerHello response) {
+        return own.clusterId().toString().equals(response.clusterId());
     }
 
     /** Returns false for a member that is still catching up, so that it is queried again. */

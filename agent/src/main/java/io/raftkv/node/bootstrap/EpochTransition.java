@@ -12,11 +12,19 @@ import java.time.Instant;
  */
 record EpochTransition(StoredIdentity next, long term) {
 
-    /** @param now the time from which the epoch is derived; see {@link EpochGenerator} */
+    /**
+     * @param aboveEpoch an epoch that this node may not have seen and that the new epoch must exceed, or 0
+     * @param now the time from which the epoch is derived; see {@link EpochGenerator}
+     */
     static EpochTransition of(
-            DataDirectoryScan inspection, String nodeId, String address, boolean raftEnabled, Instant now) {
+            DataDirectoryScan inspection,
+            String nodeId,
+            String address,
+            boolean raftEnabled,
+            long aboveEpoch,
+            Instant now) {
         StoredIdentity previous = inspection.identity().orElseThrow();
-        long epoch = EpochGenerator.next(Math.max(previous.epoch(), inspection.highestEpoch()), now);
+        long epoch = EpochGenerator.next(Math.max(aboveEpoch, inspection.highestEpoch()), now);
         StoredIdentity next =
                 previous.withNewEpoch(nodeId, address, raftEnabled, new BootstrapRecord(epoch, inspection.lastIndex()));
         // The old group's vote is irrelevant to the new group. Use a term above any in which this node voted, so that a

@@ -1,6 +1,6 @@
 package io.raftkv.node.bootstrap;
 
-/** The reason that a node is permanently fenced. */
+/** The reason that a node is fenced. If several apply, the last in this order is stored as the fence. */
 public enum FenceReason {
     /** The cluster continued in a higher epoch. */
     SUPERSEDED,

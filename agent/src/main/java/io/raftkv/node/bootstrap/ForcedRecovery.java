@@ -44,9 +44,11 @@ public final class ForcedRecovery {
     /**
      * Inspects a stopped node and plans the recovery. Changes nothing.
      *
+     * @param abandonedEpoch a higher epoch that the operator has declared a stray copy, or 0. A node that this epoch
+     *     has superseded can then be recovered, and the new epoch is higher still
      * @throws StartRefusedException if the cluster must not or cannot continue from this node
      */
-    public static ForcedRecovery of(Disk disk, Path dataDirectory, Instant now)
+    public static ForcedRecovery of(Disk disk, Path dataDirectory, long abandonedEpoch, Instant now)
             throws StartRefusedException, IOException {
         DataDirectoryLayout directory = new DataDirectoryLayout(dataDirectory);
         SnapshotStore store = new SnapshotStore(disk, dataDirectory);
@@ -55,8 +57,8 @@ public final class ForcedRecovery {
         requireMember(report);
         LogPosition lastPosition = lastPosition(inspection);
         StoredIdentity previous = inspection.identity().orElseThrow();
-        requireNotFenced(previous);
-        if (report.isLoneVoter()) {
+        requireNotFenced(previous, abandonedEpoch);
+        if (report.isLoneVoter() && abandonedEpoch <= previous.epoch()) {
             return new ForcedRecovery(disk, directory, report, Optional.empty(), lastPosition, now);
         }
         if (lastPosition.index() == 0) {
@@ -66,8 +68,8 @@ public final class ForcedRecovery {
                     "recover the member with the newest data; raftkv-agent offline inspect shows each"
                             + " member's last index");
         }
-        EpochTransition transition =
-                EpochTransition.of(inspection, previous.nodeId(), previous.address(), previous.raftEnabled(), now);
+        EpochTransition transition = EpochTransition.of(
+                inspection, previous.nodeId(), previous.address(), previous.raftEnabled(), abandonedEpoch, now);
         return new ForcedRecovery(disk, directory, report, Optional.of(transition), lastPosition, now);
     }
 
@@ -118,9 +120,9 @@ public final class ForcedRecovery {
         }
     }
 
-    private static void requireNotFenced(StoredIdentity previous) throws StartRefusedException {
+    private static void requireNotFenced(StoredIdentity previous, long abandonedEpoch) throws StartRefusedException {
         FenceRecord fence = previous.fence();
-        if (fence == null) {
+        if (fence == null || (fence.kind() == FenceReason.SUPERSEDED && fence.epoch() <= abandonedEpoch)) {
             return;
         }
         String reportedBy = " (reported by " + fence.toldBy() + ")";
@@ -133,9 +135,12 @@ public final class ForcedRecovery {
                 "this data directory of " + previous.nodeId() + " was replaced by another" + reportedBy;
         };
         throw new StartRefusedException(
-                reason + ". Other members have newer data",
-                "recover one of them. If all of them are permanently lost, move raft/ away and start"
-                        + " with raft.bootstrap: true; the node first checks whether any of them is still alive");
+                reason + ". Other members may have newer data",
+                fence.kind() == FenceReason.SUPERSEDED
+                        ? "recover one of them. If that epoch is only a stray copy, or is permanently lost, stop its nodes"
+                                + " and add --abandon-epoch " + fence.epoch()
+                        : "recover one of them. If all of them are permanently lost, move raft/ away and start"
+                                + " with raft.bootstrap: true; the node first checks whether any of them is still alive");
     }
 
     private static LogPosition lastPosition(DataDirectoryScan inspection) {

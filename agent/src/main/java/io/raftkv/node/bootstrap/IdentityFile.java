@@ -12,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /**
  * Reads and writes {@code raft/identity}. The file is JSON with a checksum, which detects partial writes, manual edits
@@ -60,10 +59,10 @@ public final class IdentityFile implements FenceStore {
             if (stored == null || stored.identity() == null || stored.formatVersion() != FORMAT_VERSION) {
                 throw new CorruptIdentityException(file.path() + " is not an identity of format " + FORMAT_VERSION);
             }
-            String expected = checksum(stored.identity());
-            if (!expected.equals(stored.crc32c())) {
-                throw new CorruptIdentityException(
-                        file.path() + " is corrupt: its checksum is " + stored.crc32c() + ", computed " + expected);
+            Stored expected = stored(stored.identity());
+            if (!expected.equals(stored)) {
+                throw new CorruptIdentityException(file.path() + " is corrupt: its checksum is " + stored.checksums()
+                        + ", computed " + expected.checksums());
             }
             return stored.identity();
         } catch (JsonProcessingException e) {
@@ -76,39 +75,35 @@ public final class IdentityFile implements FenceStore {
 
     /** Replaces the identity durably. A failure is fatal: the node must stop. */
     public synchronized void write(StoredIdentity identity) throws IOException {
-        Stored stored = new Stored(FORMAT_VERSION, checksum(identity), identity);
-        String json = MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(stored) + "\n";
+        String json = MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(stored(identity)) + "\n";
         file.write(json.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Does nothing if the file was deleted, because no node can start from such a directory. */
     @Override
-    public synchronized void saveFence(FenceReason kind, long byEpoch, String toldBy) throws IOException {
-        update(identity -> identity.withFence(new FenceRecord(kind, byEpoch, toldBy)));
-    }
-
-    @Override
-    public synchronized void saveSuspension(List<HigherEpochMember> members) throws IOException {
-        update(identity -> identity.withHigherEpochMembers(members));
-    }
-
-    /**
-     * Updates the identity if the file exists. No node can start from a deleted directory, so there is then nothing to
-     * persist.
-     */
-    private void update(UnaryOperator<StoredIdentity> update) throws IOException {
+    public synchronized void saveEvidence(List<FenceEvidence> evidence) throws IOException {
         try {
             Optional<StoredIdentity> present = read();
             if (present.isPresent()) {
-                write(update.apply(present.get()));
+                write(present.get().withEvidence(evidence));
             }
         } catch (CorruptIdentityException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    private static String checksum(StoredIdentity identity) throws JsonProcessingException {
-        return Checksum.of(MAPPER.writeValueAsBytes(identity));
+    private static Stored stored(StoredIdentity identity) throws JsonProcessingException {
+        return new Stored(
+                FORMAT_VERSION,
+                Checksum.of(MAPPER.writeValueAsBytes(identity.withoutEvidence())),
+                identity.evidence().isEmpty() ? null : Checksum.of(MAPPER.writeValueAsBytes(identity.evidence())),
+                identity);
     }
 
-    private record Stored(int formatVersion, String crc32c, StoredIdentity identity) {}
+    /** The evidence has its own checksum, because earlier versions drop unknown fields before they verify theirs. */
+    private record Stored(int formatVersion, String crc32c, String evidenceCrc32c, StoredIdentity identity) {
+        String checksums() {
+            return evidenceCrc32c == null ? crc32c : crc32c + "/" + evidenceCrc32c;
+        }
+    }
 }

@@ -81,7 +81,7 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
     public PreparedNode openNewEpoch(Refound decision) throws IOException {
         RaftConfig raft = config.raft();
         EpochTransition epochTransition =
-                EpochTransition.of(found, raft.nodeId(), raft.advertiseAddr(), raft.enabled(), now);
+                EpochTransition.of(found, raft.nodeId(), raft.advertiseAddr(), raft.enabled(), 0, now);
         epochTransition.write(disk, directory);
         return prepareMember(epochTransition.next());
     }

@@ -92,7 +92,8 @@ final class StartRules {
                         9,
                         StopCause.FOREIGN_DATA,
                         files.raftText() + ", and " + peerCheck.text(),
-                        "put this node's own data directory back, or " + ReplaceRemedy.of(nodeId));
+                        "if this host is a clone, empty its data directory. Otherwise, put this node's own data directory back, or "
+                                + ReplaceRemedy.of(nodeId));
             case NOTHING, NOT_MEMBER, UNSURE ->
                 new Refound("rule 9: " + files.raftText() + "; this node is the only voter and starts a new epoch");
         };

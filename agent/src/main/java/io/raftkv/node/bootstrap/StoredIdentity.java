@@ -3,9 +3,11 @@ package io.raftkv.node.bootstrap;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkv.util.Check;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Identifies the node and cluster that a data directory belongs to, as stored in {@code raft/identity}.
@@ -17,9 +19,10 @@ import java.util.UUID;
  * @param bootCounter the number of starts; incremented and fsynced as the first step of each start
  * @param epoch the cluster epoch that this node belongs to
  * @param foundings the epochs that this node bootstrapped, oldest first
- * @param fence the fence that persists across restarts, or {@code null} if the node may serve
- * @param ahead the members last seen in a higher epoch without a leader. This is too inconclusive to fence the node,
- *     but must survive a restart. Omitted from the file if empty
+ * @param fence the strongest fence in {@code evidence}, or {@code null}. Versions before 1.6 read only this field and
+ *     {@code ahead}, and never lift a fence
+ * @param ahead the witnesses of a higher epoch in {@code evidence}. Omitted from the file if empty
+ * @param evidence the reports that stop this node; see {@link #allEvidence}. Omitted from the file if empty
  */
 public record StoredIdentity(
         String nodeId,
@@ -31,7 +34,8 @@ public record StoredIdentity(
         long epoch,
         List<BootstrapRecord> foundings,
         FenceRecord fence,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<HigherEpochMember> ahead) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<HigherEpochMember> ahead,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<FenceEvidence> evidence) {
     public StoredIdentity {
         Objects.requireNonNull(nodeId, "node ID");
         Objects.requireNonNull(address, "address");
@@ -41,6 +45,7 @@ public record StoredIdentity(
         Check.argument(epoch >= 1, "epochs start at 1: %s", epoch);
         foundings = List.copyOf(foundings);
         ahead = ahead == null ? List.of() : List.copyOf(ahead);
+        evidence = evidence == null ? List.of() : List.copyOf(evidence);
     }
 
     /** Creates the identity of a node that has never started. */
@@ -53,7 +58,7 @@ public record StoredIdentity(
             long epoch,
             List<BootstrapRecord> foundings) {
         return new StoredIdentity(
-                nodeId, address, raftEnabled, instanceId, 0, clusterId, epoch, foundings, null, List.of());
+                nodeId, address, raftEnabled, instanceId, 0, clusterId, epoch, foundings, null, List.of(), List.of());
     }
 
     /** Returns whether this node bootstrapped its current epoch. */
@@ -71,24 +76,59 @@ public record StoredIdentity(
     }
 
     StoredIdentity withNextBoot() {
-        return new StoredIdentity(
-                nodeId, address, raftEnabled, instanceId, bootCounter + 1, clusterId, epoch, foundings, fence, ahead);
+        return with(bootCounter + 1, fence, ahead, evidence);
     }
 
-    StoredIdentity withFence(FenceRecord newFence) {
-        return new StoredIdentity(
-                nodeId, address, raftEnabled, instanceId, bootCounter, clusterId, epoch, foundings, newFence, ahead);
+    StoredIdentity withEvidence(List<FenceEvidence> all) {
+        FenceRecord strongest = all.stream()
+                .filter(each -> each.fence() != null)
+                .max(Comparator.comparing(FenceEvidence::fence).thenComparingLong(FenceEvidence::epoch))
+                .map(each -> new FenceRecord(each.fence(), each.epoch(), each.witness()))
+                .orElse(null);
+        List<HigherEpochMember> witnesses = all.stream()
+                .filter(FenceEvidence::concernsEpoch)
+                .map(each -> new HigherEpochMember(each.witness(), each.epoch()))
+                .toList();
+        return with(bootCounter, strongest, witnesses, all);
     }
 
-    StoredIdentity withHigherEpochMembers(List<HigherEpochMember> members) {
+    /** Returns the identity as a version before 1.6 reads it. */
+    StoredIdentity withoutEvidence() {
+        return with(bootCounter, fence, ahead, List.of());
+    }
+
+    private StoredIdentity with(
+            long boots, FenceRecord newFence, List<HigherEpochMember> witnesses, List<FenceEvidence> reports) {
         return new StoredIdentity(
-                nodeId, address, raftEnabled, instanceId, bootCounter, clusterId, epoch, foundings, fence, members);
+                nodeId,
+                address,
+                raftEnabled,
+                instanceId,
+                boots,
+                clusterId,
+                epoch,
+                foundings,
+                newFence,
+                witnesses,
+                reports);
+    }
+
+    /** Returns the evidence, or derives it if an earlier version wrote the file. Such a version's fence is confirmed. */
+    public List<FenceEvidence> allEvidence() {
+        return !evidence.isEmpty()
+                ? evidence
+                : Stream.concat(
+                                Stream.ofNullable(fence)
+                                        .map(old -> new FenceEvidence(
+                                                old.kind(), old.toldBy(), null, old.epoch(), 0, true)),
+                                ahead.stream()
+                                        .map(old -> new FenceEvidence(null, old.nodeId(), null, old.epoch(), 0, false)))
+                        .toList();
     }
 
     /** Returns the highest epoch that this node belongs to or has seen. */
-    long highestEpoch() {
-        return Math.max(
-                epoch, ahead.stream().mapToLong(HigherEpochMember::epoch).max().orElse(0));
+    public long highestEpoch() {
+        return allEvidence().stream().mapToLong(FenceEvidence::epoch).reduce(epoch, Math::max);
     }
 
     /** Returns an unfenced copy in which this node is the bootstrap node of a new epoch. */
@@ -106,6 +146,7 @@ public record StoredIdentity(
                 bootstrapRecord.epoch(),
                 all,
                 null,
+                List.of(),
                 List.of());
     }
 }

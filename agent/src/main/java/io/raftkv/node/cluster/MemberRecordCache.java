@@ -25,6 +25,13 @@ public final class MemberRecordCache implements SystemRecordCache {
         return memberRecords;
     }
 
+    /** Returns a cache with the same records, which changes independently. */
+    public MemberRecordCache copy() {
+        MemberRecordCache copy = new MemberRecordCache();
+        copy.memberRecords = memberRecords;
+        return copy;
+    }
+
     /** Returns the IDs of the members that are voters or are about to be promoted. */
     public Set<String> voters() {
         return memberRecords.members().values().stream()

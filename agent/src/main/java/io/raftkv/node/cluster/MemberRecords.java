@@ -1,7 +1,10 @@
 package io.raftkv.node.cluster;
 
+import io.raftkv.api.cluster.RecordedMatchIndex;
+import io.raftkv.api.cluster.RecordedPeerState;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** An immutable view of the member records and tombstones, sorted by node ID. */
 public record MemberRecords(
@@ -16,5 +19,28 @@ public record MemberRecords(
         return members.values().stream()
                 .filter(member -> member.value().address().equals(address))
                 .findFirst();
+    }
+
+    /**
+     * Returns the record of a node. A leaving member is not reported as removed, because it would stop, and the change of
+     * the configuration would lack its vote.
+     */
+    public RecordedPeerState stateOf(String nodeId, RecordedMatchIndex reached) {
+        VersionedRecord<MemberRecord> member = members.get(nodeId);
+        if (member != null) {
+            return new RecordedPeerState(
+                    member.value().instanceId(), member.value().bootId(), false, reached);
+        }
+        VersionedRecord<MemberTombstone> tombstone = tombstones.get(nodeId);
+        return new RecordedPeerState(
+                tombstone == null ? null : tombstone.value().instanceId(), null, tombstone != null, reached);
+    }
+
+    /** Returns the members' IDs by their verified base URLs. */
+    public Map<String, String> idsByUrl() {
+        return members.values().stream()
+                .map(VersionedRecord::value)
+                .filter(member -> member.http() != null)
+                .collect(Collectors.toMap(MemberRecord::http, MemberRecord::nodeId, (first, second) -> first));
     }
 }

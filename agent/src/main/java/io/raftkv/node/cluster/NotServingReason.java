@@ -8,7 +8,7 @@ import io.raftkv.api.ErrorCode;
 public enum NotServingReason {
     /** The cluster has moved to a higher epoch, and this data directory belongs to an abandoned history. */
     SUPERSEDED(ErrorCode.SUPERSEDED, true),
-    /** A member is in a higher epoch that has no leader. This node is superseded unless that member rolls back. */
+    /** A member's address reports a higher epoch, but without a leader or under another node ID. */
     SUSPENDED(ErrorCode.NOT_READY, true),
     /** The member records refer to another incarnation of this node ID: the data directory is stale or was replaced. */
     DISOWNED(ErrorCode.NOT_READY, true),
@@ -42,7 +42,7 @@ public enum NotServingReason {
     /**
      * Returns whether this reason stops the engine, so that the node no longer votes. A suspended node keeps voting.
      */
-    boolean fences() {
+    public boolean fences() {
         return fault && this != SUSPENDED;
     }
 }

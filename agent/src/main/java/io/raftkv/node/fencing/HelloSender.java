@@ -1,7 +1,6 @@
 package io.raftkv.node.fencing;
 
 import io.raftkv.api.cluster.PeerHello;
-import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.util.DaemonThreads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +28,7 @@ public final class HelloSender implements AutoCloseable {
 
     private static final Duration INTERVAL = Duration.ofMillis(Long.getLong(INTERVAL_PROPERTY, 5_000));
 
-    private final PeerClient client;
+    private final HelloClient client;
     private final Supplier<Set<String>> targets;
     private final Supplier<PeerHello> localHello;
     private final Consumer<PeerHello> responseHandler;
@@ -40,7 +39,7 @@ public final class HelloSender implements AutoCloseable {
      * @param responseHandler receives every response, on any thread
      */
     public HelloSender(
-            PeerClient client,
+            HelloClient client,
             Supplier<Set<String>> targets,
             Supplier<PeerHello> localHello,
             Consumer<PeerHello> responseHandler) {

@@ -1,7 +1,6 @@
 package io.raftkv.node.fencing;
 
 import io.raftkv.api.cluster.PeerHello;
-import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.NodeIdentity;
@@ -13,6 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -29,7 +29,7 @@ public final class HelloVerifier {
     private final NodeIdentity self;
     private final boolean acceptsPlaintext;
     private final MemberRecordCache directory;
-    private final PeerClient client;
+    private final HelloClient client;
     private final Supplier<PeerHello> localHello;
     private final Consumer<PeerHello> responseHandler;
     private final LongSupplier nanoClock;
@@ -44,7 +44,7 @@ public final class HelloVerifier {
             NodeIdentity self,
             boolean acceptsPlaintext,
             MemberRecordCache directory,
-            PeerClient client,
+            HelloClient client,
             Supplier<PeerHello> localHello,
             Consumer<PeerHello> responseHandler,
             LongSupplier nanoClock) {
@@ -79,7 +79,15 @@ public final class HelloVerifier {
         if (url.isEmpty() || !tryAcquire(hello.nodeId())) {
             return;
         }
-        client.hello(url.get(), localHello.get()).whenComplete((response, failure) -> {
+        // A restored copy may run on another port of a member's host, so the recorded URL is tried first.
+        String recorded = known.value().http();
+        PeerHello request = localHello.get();
+        CompletableFuture<PeerHello> verified =
+                hello.epoch() > self.epoch() && recorded != null && !recorded.equals(url.get())
+                        ? client.hello(recorded, request)
+                                .exceptionallyCompose(silent -> client.hello(url.get(), request))
+                        : client.hello(url.get(), request);
+        verified.whenComplete((response, failure) -> {
             if (response != null && hello.nodeId().equals(response.nodeId())) {
                 responseHandler.accept(response);
             }

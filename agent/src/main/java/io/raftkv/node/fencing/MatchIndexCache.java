@@ -94,7 +94,10 @@ public final class MatchIndexCache extends SingleRecordCache<MatchIndexes> {
         for (long index = wal.lastIndex(); index >= first && bytes < MAX_SCANNED_BYTES; index--) {
             WalEntry entry = wal.read(index);
             bytes += entry.payload().length;
-            List<Mutation.Put> puts = entry.type() == WalEntryType.DATA ? systemPuts(entry) : List.of();
+            List<Mutation.Put> puts = systemChanges(entry).stream()
+                    .filter(Mutation.Put.class::isInstance)
+                    .map(Mutation.Put.class::cast)
+                    .toList();
             puts.stream()
                     .filter(put -> MemberRecordCache.isMemberKey(put.key()))
                     .forEach(
@@ -112,12 +115,14 @@ public final class MatchIndexCache extends SingleRecordCache<MatchIndexes> {
         lastIndexAtStart = wal.lastIndex();
     }
 
-    private static List<Mutation.Put> systemPuts(WalEntry entry) {
+    /** @param entry {@code null} if the entry has been truncated */
+    static List<Mutation> systemChanges(WalEntry entry) {
+        if (entry == null || entry.type() != WalEntryType.DATA) {
+            return List.of();
+        }
         return CommandCodec.decode(entry.payload()).commands().stream()
                 .filter(command -> command instanceof Command.Write write && write.space() == KeyNamespace.SYSTEM)
                 .flatMap(command -> ((Command.Write) command).mutations().stream())
-                .filter(Mutation.Put.class::isInstance)
-                .map(Mutation.Put.class::cast)
                 .toList();
     }
 

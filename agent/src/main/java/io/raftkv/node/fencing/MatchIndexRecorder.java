@@ -112,8 +112,7 @@ public final class MatchIndexRecorder {
 
     /**
      * Collects the match indexes, capped at the commit index because uncommitted entries may be truncated. A member is
-     * updated only if it has acknowledged an entry in this term, which proves that the entry and all earlier entries
-     * are on its disk.
+     * updated only if it has fsynced an entry in this term, which proves that all earlier entries are on its disk too.
      */
     private MatchIndexes measure(EngineStatus status) {
         long committed = status.commitIndex();
@@ -124,7 +123,7 @@ public final class MatchIndexRecorder {
             MemberRecord member = known.value();
             boolean isSelf = member.nodeId().equals(self.nodeId());
             PeerProgress peer = progress.get(PeerAddress.parse(member.address()));
-            long onDisk = isSelf ? wal.lastIndex() : peer == null ? 0 : peer.matchIndex();
+            long onDisk = isSelf ? wal.lastIndex() : peer == null ? 0 : peer.fsyncedIndex();
             if (member.instanceId() != null && onDisk > firstApplied) {
                 members.add(new MemberMatchIndex(
                         member.address(), member.http(), member.instanceId(), Math.min(onDisk, committed)));

@@ -2,174 +2,123 @@ package io.raftkv.node.fencing;
 
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.cluster.PeerHello;
-import io.raftkv.api.cluster.RecordedPeerState;
-import io.raftkv.node.bootstrap.FenceReason;
-import io.raftkv.node.bootstrap.FenceRecord;
+import io.raftkv.node.bootstrap.FenceEvidence;
 import io.raftkv.node.bootstrap.FenceStore;
-import io.raftkv.node.bootstrap.HigherEpochMember;
-import io.raftkv.node.bootstrap.ReplaceRemedy;
-import io.raftkv.node.cluster.BootIdCodec;
-import io.raftkv.node.cluster.MemberRecords;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.NotServingReason;
 import io.raftkv.node.cluster.ServingGate;
-import io.raftkv.node.fencing.NodeFencer.FencingPolicy.Verdict;
-import io.raftkv.raft.EngineStatus;
-import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fences this node when it is no longer a valid member of the cluster. The serving gate closes immediately and the
- * engine is then stopped, so that the node neither votes nor campaigns. Fencing lasts for the life of the process and,
- * if the cause is permanent, of the data directory. It therefore requires proof: a response to this node's own hello,
- * from an address in the member records. A higher epoch counts only once it has a leader.
- *
- * <p>Until then the node is suspended. It serves no clients, even after a restart, until the member in the higher epoch
- * returns to this epoch or leaves the cluster. A suspended node still votes and replicates, so that an operator can
- * remove the faulty member.
+ * Stops this node on the first evidence that it is no longer a valid member, and persists that evidence. A fenced node
+ * closes its serving gate and stops its engine. A suspended node only closes its gate, so that it can still commit the
+ * removal of a faulty member. {@link FenceEvaluator} decides when evidence is confirmed or refuted. Thread-safe.
  */
 public final class NodeFencer {
     private static final Logger log = LoggerFactory.getLogger(NodeFencer.class);
+    private static final int FOREIGN_NODES_MAX = 100;
 
     private final NodeIdentity self;
     private final ServingGate gate;
-    private final BooleanSupplier hasAppliedOwnJoin;
-    private final FenceStore fenceStore;
+    private final FenceEvaluator evaluator;
+    private final FenceProblems problems;
+    private final FenceStore store;
     private final Consumer<Throwable> fatal;
     private final Executor stopExecutor;
-    private final Set<String> foreignNodes = ConcurrentHashMap.newKeySet();
-    /** Maps each member that is in a higher, leaderless epoch to that epoch. */
-    private final Map<String, Long> higherEpochMembers = new TreeMap<>();
+    private final Set<String> foreignNodes = new HashSet<>();
 
-    private volatile RaftEngine engine;
-    private volatile boolean fenced;
-    private volatile String dataDirProblem;
+    private volatile List<FenceEvidence> evidence = List.of();
+    private Optional<RaftEngine> engine = Optional.empty();
+    private boolean startupDecided;
+
+    /** Whether this process can no longer participate in Raft, because its engine was stopped or never started. */
+    private boolean engineStopped;
+
+    /** Whether a local fault has stopped the engine. No peer can refute such a fault. */
+    private boolean faulty;
 
     /**
-     * @param engine a placeholder until {@link #attachEngine} is called
-     * @param hasAppliedOwnJoin whether the applied state contains this data directory's member record
+     * @param fatal exits the process after a disk error or a {@link FenceLiftedException}
+     * @param stopExecutor stops the engine in the background, so that hello responses are not blocked
      */
     public NodeFencer(
             NodeIdentity self,
-            RaftEngine engine,
+            LocalMembership local,
             ServingGate gate,
-            BooleanSupplier hasAppliedOwnJoin,
-            FenceStore fenceStore,
-            Consumer<Throwable> fatal) {
-        this(
-                self,
-                engine,
-                gate,
-                hasAppliedOwnJoin,
-                fenceStore,
-                fatal,
-                task -> DaemonThreads.start("raftkv-fence", task));
-    }
-
-    /** @param stopExecutor stops the engine in the background, so that hello responses are not blocked */
-    public NodeFencer(
-            NodeIdentity self,
-            RaftEngine engine,
-            ServingGate gate,
-            BooleanSupplier hasAppliedOwnJoin,
-            FenceStore fenceStore,
+            FenceStore store,
             Consumer<Throwable> fatal,
             Executor stopExecutor) {
         this.self = self;
-        this.engine = engine;
         this.gate = gate;
-        this.hasAppliedOwnJoin = hasAppliedOwnJoin;
-        this.fenceStore = fenceStore;
+        this.evaluator = new FenceEvaluator(self, local);
+        this.problems = new FenceProblems(self);
+        this.store = store;
         this.fatal = fatal;
         this.stopExecutor = stopExecutor;
     }
 
+    /** Restores the evidence that an earlier process persisted. Must be called before any peer is contacted. */
+    public synchronized void restore(List<FenceEvidence> persisted) {
+        evidence = persisted;
+        problems.of(persisted).forEach(this::closeGate);
+    }
+
+    /** Returns a client whose responses this fencer evaluates. Unsolicited hellos prove nothing, and are not evaluated. */
+    public HelloClient evaluating(HelloClient client) {
+        return (url, hello) -> {
+            List<FenceEvidence> atRequest = evidence;
+            return client.hello(url, atRequest.isEmpty() ? hello : hello.requestingConfirmation())
+                    .thenApply(response -> onResponse(atRequest, url, response));
+        };
+    }
+
+    /** Returns whether the engine may start. If not, a later refutation of the evidence restarts the agent. */
+    synchronized boolean admitEngine() {
+        startupDecided = true;
+        engineStopped = isFenced();
+        return !engineStopped;
+    }
+
     /** Sets the engine to stop when the node is fenced. Stops it immediately if the node is already fenced. */
     public synchronized void attachEngine(RaftEngine started) {
-        engine = started;
-        if (fenced) {
-            stopEngine();
+        startupDecided = true;
+        engine = Optional.of(started);
+        if (isFenced()) {
+            engineStopped = true;
+            stopExecutor.execute(started::close);
         }
     }
 
-    /** Returns whether this node must no longer participate in Raft. */
-    public boolean isFenced() {
-        return fenced;
+    /** Returns whether this node must not participate in Raft. */
+    public synchronized boolean isFenced() {
+        return engineStopped || hasFence();
     }
 
-    /** Evaluates a response to this node's own hello. Thread-safe. */
-    public synchronized void onHelloResponse(PeerHello response) {
-        // Read the status second, so that its log contains the join if the join is applied.
-        boolean joined = hasAppliedOwnJoin.getAsBoolean();
-        applyVerdict(FencingPolicy.evaluate(self, engine.status(), joined, response), response);
+    boolean hasEvidence() {
+        return !evidence.isEmpty();
     }
 
-    private void applyVerdict(Verdict verdict, PeerHello peerHello) {
-        switch (verdict) {
-            case FINE -> resume(peerHello);
-            case FOREIGN -> warnOnce(peerHello);
-            case AHEAD -> suspend(peerHello);
-            case SUPERSEDED -> supersede(peerHello);
-            case REMOVED -> {
-                boolean first = fence(NotServingReason.REMOVED, peerHello.nodeId(), removed(self, peerHello.nodeId()));
-                persistFence(first, FenceReason.REMOVED, peerHello);
-            }
-            case OLD_COPY -> rejectDataDir(peerHello, FenceReason.OLD_COPY);
-            case OTHER_INSTANCE -> rejectDataDir(peerHello, FenceReason.OTHER_INSTANCE);
-        }
-    }
-
-    /** Returns the reason that this data directory must not be used, if a member reported one. */
+    /** Returns the confirmed reason that this data directory must not be used, if there is one. */
     Optional<String> dataDirProblem() {
-        return Optional.ofNullable(dataDirProblem);
+        return evidence.stream()
+                .filter(each -> each.confirmed() && each.fence().preventsStartup())
+                .findFirst()
+                .map(each -> problems.of(each).message());
     }
 
-    /**
-     * Fences the data directory and persists the decision. Restarts would otherwise destroy the evidence: each
-     * increments the boot counter, even in a stale directory, until it exceeds the value that members have seen. An
-     * automatically restarted service gets there within a minute.
-     */
-    private void rejectDataDir(PeerHello peerHello, FenceReason kind) {
-        HealthProblem problem = dataDirProblem(self, kind, peerHello.nodeId());
-        dataDirProblem = problem.message();
-        boolean first = fence(NotServingReason.DISOWNED, peerHello.nodeId(), problem);
-        persistFence(first, kind, peerHello);
-    }
-
-    /** Describes why this data directory must not be used, as reported to an earlier process. */
-    static HealthProblem dataDirProblem(NodeIdentity self, FenceReason kind, String reportedBy) {
-        return switch (kind) {
-            case OLD_COPY ->
-                new HealthProblem(
-                        HealthProblem.OLD_COPY,
-                        self.nodeId() + " runs on an old copy of its data directory: " + reportedBy
-                                + " has seen it in a later state. It may be missing votes and entries that it"
-                                + " acknowledged",
-                        ReplaceRemedy.of(self.nodeId())
-                                + ". If this host is a clone and the original is healthy, stop this agent instead");
-            case OTHER_INSTANCE ->
-                new HealthProblem(
-                        HealthProblem.REPLACED,
-                        "the member " + self.nodeId() + " has another data directory now, according to " + reportedBy
-                                + ": this one, instance " + self.instanceId() + ", was replaced",
-                        ReplaceRemedy.of(self.nodeId()));
-            case SUPERSEDED, REMOVED ->
-                throw new IllegalArgumentException("this kind of fencing does not prevent startup: " + kind);
-        };
+    /** Lifts the reports of former members, which would otherwise suspend this node permanently. */
+    public synchronized void dropFormerMembers() {
+        update(evaluator.withoutFormerMembers(evidence));
     }
 
     /**
@@ -177,7 +126,8 @@ public final class NodeFencer {
      * The fence is not persisted, because a restart rebuilds the state.
      */
     public synchronized void onDivergence(HealthProblem problem) {
-        fence(NotServingReason.DIVERGED, "state hashes", problem);
+        closeGate(NotServingReason.DIVERGED, problem);
+        stopParticipating();
     }
 
     /**
@@ -185,267 +135,86 @@ public final class NodeFencer {
      * to campaign as the engine stops.
      */
     public synchronized void onDataDirDeleted(HealthProblem problem) {
-        fence(NotServingReason.DELETED, "itself", problem);
+        closeGate(NotServingReason.DELETED, problem);
+        stopParticipating();
     }
 
-    private void suspend(PeerHello peerHello) {
-        Long before = higherEpochMembers.put(peerHello.nodeId(), peerHello.epoch());
-        if (fenced || before != null && before == peerHello.epoch()) {
-            return;
-        }
-        closeSuspended();
-        persistSuspension();
-        log.warn(
-                "node suspended told_by={} text=\"{}\"",
-                peerHello.nodeId(),
-                suspended().text());
+    /** Stops this node's participation in the Raft group because of a local fault, without changing the gate. */
+    public synchronized void stopParticipating() {
+        faulty = true;
+        stopEngine();
     }
 
-    /** Restores the suspension that an earlier process persisted, before any peer is contacted. */
-    public synchronized void restoreSuspension(List<HigherEpochMember> members) {
-        members.forEach(member -> higherEpochMembers.put(member.nodeId(), member.epoch()));
-        if (!higherEpochMembers.isEmpty()) {
-            closeSuspended();
+    private synchronized PeerHello onResponse(List<FenceEvidence> atRequest, String url, PeerHello response) {
+        if (response.nodeId() != null && self.clusterId().toString().equals(response.clusterId())) {
+            update(evaluator.evaluate(
+                    evidence,
+                    atRequest,
+                    url,
+                    response,
+                    engine.flatMap(running -> running.status().leader())));
+        } else if (foreignNodes.size() < FOREIGN_NODES_MAX && foreignNodes.add(url + response.clusterId())) {
             log.warn(
-                    "node still suspended after restart text=\"{}\"",
-                    suspended().text());
+                    "agent belongs to another cluster node_id={} address={} its_cluster={} ours={}",
+                    response.nodeId(),
+                    response.address(),
+                    response.clusterId(),
+                    self.clusterId());
         }
-    }
-
-    private void resume(PeerHello peerHello) {
-        if (higherEpochMembers.remove(peerHello.nodeId()) != null) {
-            updateSuspension("told_by=" + peerHello.nodeId());
-        }
+        return response;
     }
 
     /**
-     * Lifts suspensions caused by non-members, which are never contacted again and would otherwise suspend this node
-     * forever. These are removed members, and configured peers that were contacted before this node had member records.
-     * A missing record proves nothing until this node has applied its own join.
+     * Stops before the write and resumes after it. The evidence must survive a restart, because each start increments the
+     * boot counter, even in a stale directory, until it exceeds the value that members have seen.
      */
-    public synchronized void dropFormerMembers(MemberRecords records) {
-        if (higherEpochMembers.isEmpty()) {
+    private void update(List<FenceEvidence> next) {
+        List<FenceEvidence> before = evidence;
+        evidence = List.copyOf(next);
+        if (evidence.equals(before)) {
             return;
         }
-        boolean changed =
-                higherEpochMembers.keySet().removeAll(records.tombstones().keySet());
-        if (hasAppliedOwnJoin.getAsBoolean()) {
-            changed |= higherEpochMembers.keySet().retainAll(records.members().keySet());
-        }
-        if (changed) {
-            updateSuspension("members=" + records.members().keySet());
-        }
-    }
-
-    /** Persists the change before opening the gate, so that a crash cannot reinstate a lifted suspension. */
-    private void updateSuspension(String cause) {
-        persistSuspension();
-        if (higherEpochMembers.isEmpty()) {
-            gate.open(NotServingReason.SUSPENDED);
-            log.info("node no longer suspended {}", cause);
-        } else {
-            closeSuspended();
-        }
-    }
-
-    private void closeSuspended() {
-        gate.close(NotServingReason.SUSPENDED, suspended());
-    }
-
-    private HealthProblem suspended() {
-        String members = higherEpochMembers.entrySet().stream()
-                .map(entry -> entry.getKey() + " in epoch " + entry.getValue())
-                .collect(Collectors.joining(", "));
-        String ids = String.join(", then ", higherEpochMembers.keySet());
-        return new HealthProblem(
-                HealthProblem.SUSPENDED,
-                "seen of cluster " + self.clusterId() + ": " + members
-                        + ", which had no leader when it was last seen; this node is in epoch " + self.epoch()
-                        + " and serves no clients until that is clear",
-                "start the other members of that epoch; or, if " + String.join(", ", higherEpochMembers.keySet())
-                        + " should not be in the cluster, stop it and run raftkvctl remove " + ids);
-    }
-
-    private void persistSuspension() {
-        List<HigherEpochMember> members = higherEpochMembers.entrySet().stream()
-                .map(entry -> new HigherEpochMember(entry.getKey(), entry.getValue()))
-                .toList();
-        try {
-            fenceStore.saveSuspension(members);
-        } catch (IOException e) {
-            fatal.accept(e);
-        }
-    }
-
-    private void supersede(PeerHello peerHello) {
-        boolean first = fence(
-                NotServingReason.SUPERSEDED,
-                peerHello.nodeId(),
-                superseded(self, peerHello.epoch(), peerHello.nodeId()));
-        persistFence(first, FenceReason.SUPERSEDED, peerHello);
-    }
-
-    /** Restores the fence that an earlier process persisted in this data directory. */
-    static void restoreFence(NodeIdentity self, FenceRecord fence, ServingGate gate) {
-        switch (fence.kind()) {
-            case SUPERSEDED -> gate.close(NotServingReason.SUPERSEDED, superseded(self, fence.epoch(), fence.toldBy()));
-            case REMOVED -> gate.close(NotServingReason.REMOVED, removed(self, fence.toldBy()));
-            case OLD_COPY, OTHER_INSTANCE ->
-                gate.close(NotServingReason.DISOWNED, dataDirProblem(self, fence.kind(), fence.toldBy()));
-        }
-    }
-
-    private static HealthProblem superseded(NodeIdentity self, long byEpoch, String reportedBy) {
-        return new HealthProblem(
-                HealthProblem.SUPERSEDED,
-                "superseded: this node is in epoch " + self.epoch() + " of cluster " + self.clusterId()
-                        + ", which continues in epoch " + byEpoch + " (according to " + reportedBy + ")",
-                ReplaceRemedy.of(self.nodeId()));
-    }
-
-    private static HealthProblem removed(NodeIdentity self, String reportedBy) {
-        return new HealthProblem(
-                HealthProblem.REMOVED,
-                "removed: " + self.nodeId() + " was removed from the cluster (according to " + reportedBy + ")",
-                "to add it back, " + ReplaceRemedy.of(self.nodeId()));
-    }
-
-    private void persistFence(boolean first, FenceReason kind, PeerHello peerHello) {
-        if (!first) {
-            return;
-        }
-        try {
-            fenceStore.saveFence(kind, peerHello.epoch(), peerHello.nodeId());
-        } catch (IOException e) {
-            fatal.accept(e);
-        }
-    }
-
-    /** @return false if the node was already fenced for this reason */
-    private boolean fence(NotServingReason reason, String reportedBy, HealthProblem problem) {
-        if (gate.isClosed(reason)) {
-            return false;
-        }
-        gate.close(reason, problem);
-        log.error("node fenced reason={} told_by={} text=\"{}\"", reason, reportedBy, problem.text());
-        stopParticipating();
-        return true;
-    }
-
-    /** Stops this node's participation in the Raft group without changing the gate. */
-    public synchronized void stopParticipating() {
-        if (!fenced) {
-            fenced = true;
+        Map<NotServingReason, HealthProblem> current = problems.of(evidence);
+        current.forEach(this::closeGate);
+        if (hasFence() && startupDecided) {
             stopEngine();
+        }
+        try {
+            store.saveEvidence(evidence);
+        } catch (IOException e) {
+            fatal.accept(e);
+            return;
+        }
+        if (engineStopped && !faulty && !hasFence()) {
+            fatal.accept(new FenceLiftedException());
+            return;
+        }
+        for (NotServingReason reason : problems.of(before).keySet()) {
+            if (!current.containsKey(reason)) {
+                gate.open(reason);
+                log.info("node no longer {} reason={}", reason.fences() ? "fenced" : "suspended", reason);
+            }
+        }
+    }
+
+    private boolean hasFence() {
+        return evidence.stream().anyMatch(each -> each.fence() != null);
+    }
+
+    private void closeGate(NotServingReason reason, HealthProblem problem) {
+        boolean changed = !gate.problems(true).contains(problem);
+        gate.close(reason, problem);
+        if (changed && reason.fences()) {
+            log.error("node fenced reason={} text=\"{}\"", reason, problem.text());
+        } else if (changed) {
+            log.warn("node suspended text=\"{}\"", problem.text());
         }
     }
 
     private void stopEngine() {
-        stopExecutor.execute(engine::close);
-    }
-
-    private void warnOnce(PeerHello peerHello) {
-        if (foreignNodes.size() < 100 && foreignNodes.add(peerHello.nodeId() + peerHello.clusterId())) {
-            log.warn(
-                    "agent belongs to another cluster node_id={} address={} its_cluster={} ours={}",
-                    peerHello.nodeId(),
-                    peerHello.address(),
-                    peerHello.clusterId(),
-                    self.clusterId());
-        }
-    }
-
-    /**
-     * Decides whether another agent's hello requires fencing this node. Has no side effects; {@link NodeFencer} acts on
-     * the result.
-     */
-    static final class FencingPolicy {
-        private FencingPolicy() {}
-
-        /** The result of an evaluation. If several apply, the most permanent is chosen. */
-        enum Verdict {
-            /** No action is needed. */
-            FINE,
-            /** The peer belongs to another cluster. */
-            FOREIGN,
-            /** A member is in a higher epoch that has no leader. This is inconclusive but cannot be ignored. */
-            AHEAD,
-            /** The cluster has moved to a higher epoch that has a leader. */
-            SUPERSEDED,
-            /** The cluster removed this node. */
-            REMOVED,
-            /** This data directory is stale: members have seen it with a later boot ID or a longer log. */
-            OLD_COPY,
-            /** The member record for this node's ID refers to another data directory. */
-            OTHER_INSTANCE
-        }
-
-        private static Verdict evaluateEpoch(NodeIdentity self, PeerHello other) {
-            if (!self.clusterId().toString().equals(other.clusterId())) {
-                return Verdict.FOREIGN;
-            }
-            if (other.epoch() <= self.epoch()) {
-                return Verdict.FINE;
-            }
-            return "Leader".equals(other.state()) || other.leaderAddress() != null ? Verdict.SUPERSEDED : Verdict.AHEAD;
-        }
-
-        /**
-         * Evaluates a hello response, which contains the peer's record of this node. Only responses are evaluated,
-         * because they come from an address in this node's member records. An unsolicited hello proves nothing.
-         *
-         * @param hasAppliedOwnJoin whether this node's applied state contains this data directory's member record
-         */
-        static Verdict evaluate(
-                NodeIdentity self, EngineStatus localStatus, boolean hasAppliedOwnJoin, PeerHello response) {
-            Verdict byEpoch = evaluateEpoch(self, response);
-            RecordedPeerState recorded = response.you();
-            if (byEpoch != Verdict.FINE || recorded == null || response.epoch() < self.epoch()) {
-                return byEpoch;
-            }
-            boolean sameInstance = self.instanceId().equals(recorded.instanceId());
-            // A record can only lag and boot IDs only increase, so this is conclusive from any peer.
-            if (sameInstance
-                    && recorded.bootId() != null
-                    && BootIdCodec.indicatesStaleDataDir(recorded.bootId(), self.bootId())) {
-                return Verdict.OLD_COPY;
-            }
-            if (recorded.reached() != null
-                    && self.instanceId().equals(recorded.reached().instanceId())
-                    && recorded.reached().index() > localStatus.lastLogIndex()) {
-                return Verdict.OLD_COPY;
-            }
-            if (!isAuthoritative(localStatus, hasAppliedOwnJoin, response)) {
-                return Verdict.FINE;
-            }
-            if (recorded.removed()) {
-                return Verdict.REMOVED;
-            }
-            return recorded.instanceId() != null && !sameInstance ? Verdict.OTHER_INSTANCE : Verdict.FINE;
-        }
-
-        /**
-         * Returns whether the peer's records are certain to be newer than this node's membership. A leader is trusted
-         * unless this node follows a different one, since it may have been deposed without knowing.
-         *
-         * <p>A lagging member may not know of this node's join. A non-leader is therefore trusted only if this node has
-         * no leader, this node has applied its own join, and the peer has applied this node's entire log. This node's
-         * applied index is not a valid bound: after a simultaneous restart, all members are at their snapshots, whose
-         * records may predate this node's join or replacement. The log is not a valid bound until it contains the join,
-         * because a newly admitted node's log is empty.
-         */
-        private static boolean isAuthoritative(
-                EngineStatus localStatus, boolean hasAppliedOwnJoin, PeerHello response) {
-            if ("Leader".equals(response.state())) {
-                return localStatus
-                        .leader()
-                        .map(PeerAddress::toString)
-                        .map(response.address()::equals)
-                        .orElse(true);
-            }
-            return localStatus.leader().isEmpty()
-                    && hasAppliedOwnJoin
-                    && response.appliedIndex() >= localStatus.lastLogIndex();
+        if (!engineStopped) {
+            engineStopped = true;
+            engine.ifPresent(running -> stopExecutor.execute(running::close));
         }
     }
 }

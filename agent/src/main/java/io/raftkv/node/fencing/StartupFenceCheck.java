@@ -3,14 +3,11 @@ package io.raftkv.node.fencing;
 import io.raftkv.api.StopCause;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.command.StateHeader;
-import io.raftkv.node.bootstrap.FenceRecord;
 import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.bootstrap.ReplaceRemedy;
 import io.raftkv.node.bootstrap.StartRefusedException;
 import io.raftkv.node.cluster.NodeIdentity;
-import io.raftkv.node.cluster.ServingGate;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Set;
 
 /** Checks with the other members, before the engine starts, whether this node must be fenced. */
@@ -28,34 +25,25 @@ public final class StartupFenceCheck {
     /**
      * Contacts the members and waits up to {@code wait}. Unresponsive members are retried later, every five seconds.
      *
-     * @param persistedFence the fence that an earlier process persisted in this data directory
      * @return whether the engine may start; if not, the gate holds the reason
      * @throws StartRefusedException if a member reports, or previously reported, that this data directory must not be
      *     used
      */
-    public boolean mayParticipate(
-            Optional<FenceRecord> persistedFence,
-            Set<String> baseUrls,
-            Duration wait,
-            NodeFencer fence,
-            ServingGate gate)
-            throws StartRefusedException {
-        if (persistedFence.isPresent()) {
-            FenceRecord known = persistedFence.get();
-            if (known.kind().preventsStartup()) {
-                throw startupError(NodeFencer.dataDirProblem(self, known.kind(), known.toldBy())
-                        .message());
+    public boolean mayParticipate(Set<String> baseUrls, Duration wait, NodeFencer fence) throws StartRefusedException {
+        try (HelloSender exchange =
+                new HelloSender(fence.evaluating(client::hello), () -> baseUrls, this::localHello, response -> {})) {
+            if (!fence.hasEvidence()) {
+                exchange.sendAndWait(wait);
             }
-            NodeFencer.restoreFence(self, known, gate);
-            return false;
-        }
-        try (HelloSender exchange = new HelloSender(client, () -> baseUrls, this::localHello, fence::onHelloResponse)) {
-            exchange.sendAndWait(wait);
+            // The second round confirms or refutes the evidence.
+            if (fence.hasEvidence() && fence.dataDirProblem().isEmpty()) {
+                exchange.sendAndWait(wait);
+            }
         }
         if (fence.dataDirProblem().isPresent()) {
             throw startupError(fence.dataDirProblem().get());
         }
-        return !fence.isFenced();
+        return fence.admitEngine();
     }
 
     private StartRefusedException startupError(String reason) {

@@ -1,37 +1,37 @@
 package io.raftkv.node.member;
 
+import io.raftkv.api.cluster.LoggedMembers;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.cluster.PeerStorageStatus;
-import io.raftkv.api.cluster.RecordedMatchIndex;
 import io.raftkv.api.cluster.RecordedPeerState;
-import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.MemberRecords;
-import io.raftkv.node.cluster.MemberTombstone;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.NotServingReason;
 import io.raftkv.node.cluster.ServingGate;
-import io.raftkv.node.cluster.VersionedRecord;
 import io.raftkv.node.fencing.DivergenceDetector;
 import io.raftkv.node.fencing.HelloVerifier;
 import io.raftkv.node.fencing.MatchIndexCache;
-import io.raftkv.node.fencing.NodeFencer;
 import io.raftkv.node.fencing.PeerHelloCache;
 import io.raftkv.node.fencing.StateHashSample;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.RaftEngine;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Builds this node's hellos and handles other agents' hellos and responses. Never blocks.
+ * Builds this node's hellos and handles other agents' hellos and responses.
  *
  * <p>An unsolicited hello gets a response but is not trusted, because any client may reach the port. It only triggers a
  * verification request ({@link HelloVerifier}). Only a response from the address in the member records is trusted.
  */
 public final class HelloHandler {
+    /** Half of the requester's timeout, so that a node without a quorum still responds. */
+    private static final long READ_INDEX_TIMEOUT_MILLIS = 1_000;
+
     private final NodeIdentity self;
     private final RaftEngine engine;
     private final MemberRecordCache directory;
@@ -40,7 +40,7 @@ public final class HelloHandler {
     private final DivergenceDetector divergenceDetector;
     private final MatchIndexCache matchIndexes;
     private final PeerHelloCache peers;
-    private final NodeFencer fence;
+    private final Supplier<Optional<LoggedMembers>> loggedMembers;
     private final MembershipReconciler reconciler;
     private final Supplier<PeerStorageStatus> storage;
     private final long startedNanos = System.nanoTime();
@@ -55,7 +55,7 @@ public final class HelloHandler {
             DivergenceDetector divergenceDetector,
             MatchIndexCache matchIndexes,
             PeerHelloCache peers,
-            NodeFencer fence,
+            Supplier<Optional<LoggedMembers>> loggedMembers,
             MembershipReconciler reconciler,
             Supplier<PeerStorageStatus> storage) {
         this.self = self;
@@ -66,13 +66,13 @@ public final class HelloHandler {
         this.divergenceDetector = divergenceDetector;
         this.matchIndexes = matchIndexes;
         this.peers = peers;
-        this.fence = fence;
+        this.loggedMembers = loggedMembers;
         this.reconciler = reconciler;
         this.storage = storage;
     }
 
     public PeerHello localHello() {
-        return hello(engine.status(), appliedIndex.getAsLong(), null, null, divergenceDetector.latest());
+        return hello(engine.status(), appliedIndex.getAsLong(), null, null, null, null, divergenceDetector.latest());
     }
 
     /**
@@ -84,6 +84,8 @@ public final class HelloHandler {
             return localHello();
         }
         peers.onIncomingHello(from);
+        boolean suspected = Boolean.TRUE.equals(from.confirm());
+        Boolean confirmed = suspected ? awaitReadIndex() : null;
         // The peer decides from the role and the applied index whether to trust the records, and may fence itself.
         // Read the records last, so that they are at least as new as the response claims.
         EngineStatus status = engine.status();
@@ -91,27 +93,22 @@ public final class HelloHandler {
         boolean shareRecords = mayShareRecords(status.role());
         boolean hasAppliedOwnJoin = directory.hasRecordOf(self);
         MemberRecords memberRecords = directory.contents();
-        VersionedRecord<MemberRecord> member = memberRecords.members().get(from.nodeId());
-        VersionedRecord<MemberTombstone> tombstone = memberRecords.tombstones().get(from.nodeId());
-        // A leaving member votes until the configuration changes. If notified too early, it would stop, and the change
-        // would lack its vote.
-        boolean isMember = member != null;
-        RecordedMatchIndex recordedMatchIndex = matchIndexes.forHello(from.address());
-        RecordedPeerState recorded;
-        if (member != null) {
-            recorded = new RecordedPeerState(
-                    member.value().instanceId(), member.value().bootId(), false, recordedMatchIndex);
-        } else if (tombstone != null) {
-            recorded = new RecordedPeerState(tombstone.value().instanceId(), null, true, recordedMatchIndex);
-        } else {
-            recorded = new RecordedPeerState(null, null, false, recordedMatchIndex);
-        }
         return hello(
                 status,
                 applied,
-                hasAppliedOwnJoin ? isMember : null,
-                shareRecords ? recorded : null,
+                hasAppliedOwnJoin ? memberRecords.members().containsKey(from.nodeId()) : null,
+                shareRecords ? memberRecords.stateOf(from.nodeId(), matchIndexes.forHello(from.address())) : null,
+                confirmed,
+                suspected ? loggedMembers.get().orElse(null) : null,
                 divergenceDetector.sampleFor(from.hashIndex()));
+    }
+
+    /** Returns whether a quorum has confirmed that this node's records are current, which a deposed leader's are not. */
+    private boolean awaitReadIndex() {
+        return engine.readIndex()
+                .handle((index, failure) -> failure == null)
+                .completeOnTimeout(false, READ_INDEX_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     /**
@@ -127,7 +124,6 @@ public final class HelloHandler {
         if (reply.nodeId() == null || reply.clusterId() == null) {
             return;
         }
-        fence.onHelloResponse(reply);
         boolean sameGroup = reply.clusterId().equals(self.clusterId().toString()) && reply.epoch() == self.epoch();
         if (sameGroup && !PeerHello.STARTING.equals(reply.state())) {
             peers.update(reply);
@@ -137,7 +133,13 @@ public final class HelloHandler {
     }
 
     private PeerHello hello(
-            EngineStatus status, long applied, Boolean knowsYou, RecordedPeerState you, StateHashSample sample) {
+            EngineStatus status,
+            long applied,
+            Boolean knowsYou,
+            RecordedPeerState you,
+            Boolean confirmed,
+            LoggedMembers members,
+            StateHashSample sample) {
         return new PeerHello(
                 self.description(),
                 self.clusterId().toString(),
@@ -152,6 +154,8 @@ public final class HelloHandler {
                 you,
                 status.leader().map(Object::toString).orElse(null),
                 storage.get(),
-                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos));
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos),
+                confirmed,
+                members);
     }
 }

@@ -109,9 +109,9 @@ public final class PromoteProcedure {
      * @param progress the member's progress, or {@code null} if unknown
      */
     static long lag(PeerProgress progress, long lastLogIndex) {
-        if (progress == null || progress.lastContactMillis() < 0 || progress.matchIndex() == 0) {
+        if (progress == null || progress.lastContactMillis() < 0 || progress.fsyncedIndex() == 0) {
             return Long.MAX_VALUE;
         }
-        return Math.max(0, lastLogIndex - progress.matchIndex());
+        return Math.max(0, lastLogIndex - progress.fsyncedIndex());
     }
 }

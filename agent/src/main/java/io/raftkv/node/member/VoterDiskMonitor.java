@@ -138,14 +138,15 @@ public final class VoterDiskMonitor {
     }
 
     /**
-     * Returns whether a quorum of voters has intact files without this node. A responsive voter that reports no storage
-     * status is assumed to be intact.
+     * Returns whether a quorum of voters has intact files without this node. A voter that reports no storage status is
+     * assumed to be intact. A voter without a leader does not count, because it may be fenced.
      */
     public boolean isSafeWithoutThisNode() {
         List<PeerAddress> voters = engine.status().membership().voters();
         long others = voters.stream()
                 .filter(voter -> !isSelf(voter))
                 .flatMap(voter -> view.recentHello(voter).stream())
+                .filter(hello -> hello.leaderAddress() != null)
                 .filter(hello -> hello.storage() == null || !hello.storage().filesDeleted())
                 .count();
         return new Quorum(voters.size()).isReachedBy(others);

@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.NodeRequestProcessor;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
+import io.raftkv.wal.Wal;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -27,6 +28,7 @@ import java.util.function.BooleanSupplier;
 final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
     private final DiskOperationTracker diskOperationTracker;
     private final BooleanSupplier hasWatchers;
+    private final Wal wal;
     private LogManager log;
 
     /**
@@ -34,10 +36,12 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
      *
      * @param executor must be sequential, because requests must be handled in the order sent
      */
-    AppendEntriesProcessor(Executor executor, DiskOperationTracker diskOperationTracker, BooleanSupplier hasWatchers) {
+    AppendEntriesProcessor(
+            Executor executor, DiskOperationTracker diskOperationTracker, BooleanSupplier hasWatchers, Wal wal) {
         super(executor, AppendEntriesResponse.getDefaultInstance());
         this.diskOperationTracker = diskOperationTracker;
         this.hasWatchers = hasWatchers;
+        this.wal = wal;
     }
 
     @Override
@@ -51,23 +55,25 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
             log = EngineInternals.field(node, "logManager", LogManager.class);
         }
         return service.handleAppendEntriesRequest(
-                log == null ? request : skipCompacted(request), reportingWatchers(done));
+                log == null ? request : skipCompacted(request), withExtensionFields(request, done));
     }
 
     /**
      * Returns a closure whose acknowledgment requests a {@linkplain CommitNotifier commit notification} if one is
-     * needed.
+     * needed, and reports an index that is only in memory. The engine acknowledges a probe without waiting for the disk.
      */
-    private RpcRequestClosure reportingWatchers(RpcRequestClosure done) {
+    private RpcRequestClosure withExtensionFields(AppendEntriesRequest request, RpcRequestClosure done) {
+        int entries = request.getEntriesCount();
+        long index = request.getPrevLogIndex() + entries;
+        long term = entries == 0
+                ? request.getPrevLogTerm()
+                : request.getEntries(entries - 1).getTerm();
         return new RpcRequestClosure(done.getRpcCtx(), defaultResp()) {
             @Override
             public void sendResponse(Message response) {
-                done.sendResponse(
-                        hasWatchers.getAsBoolean()
-                                ? response.toBuilder()
-                                        .setUnknownFields(ExtensionField.HAS_WATCHERS.of(1))
-                                        .build()
-                                : response);
+                boolean fsynced = index < wal.firstIndex() || wal.termAt(index) == term;
+                Message marked = fsynced ? response : ExtensionField.NOT_FSYNCED.setIn(response);
+                done.sendResponse(hasWatchers.getAsBoolean() ? ExtensionField.HAS_WATCHERS.setIn(marked) : marked);
             }
         };
     }

@@ -1,5 +1,6 @@
 package io.raftkv.raft.jraft;
 
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
@@ -10,6 +11,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.impl.BoltRpcClient;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.Message;
 import io.raftkv.util.DaemonThreads;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -42,6 +44,9 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
      */
     private final Map<Endpoint, Integer> pendingDials = new ConcurrentHashMap<>();
 
+    /** The index of each peer's last acknowledgment, or 0 if the peer had not fsynced that index. */
+    private final Map<String, Long> fsyncedIndexes = new ConcurrentHashMap<>();
+
     private final PeerTrafficRecorder traffic = new PeerTrafficRecorder();
     private final WrongPeerDetector wrongPeers;
     private final ExecutorService dialExecutor = Executors.newCachedThreadPool(DaemonThreads.factory("raft-dial"));
@@ -55,6 +60,10 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
 
     void reportReplicationTo(CommitNotifier notifier) {
         commitNotifier = notifier;
+    }
+
+    long fsyncedIndex(PeerId peer) {
+        return fsyncedIndexes.getOrDefault(peer.toString(), 0L);
     }
 
     PeerTrafficRecorder traffic() {
@@ -120,6 +129,7 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
         // The next entries for a lagging member are read from the disk.
         boolean upToDate = lastIndex >= append.getCommittedIndex();
         return new InlineResponseCallback(callback, upToDate, response -> {
+            fsyncedIndexes.put(peerId, ExtensionField.NOT_FSYNCED.read((Message) response) == 0 ? lastIndex : 0);
             if (entries > 0) {
                 commitNotifier.onAcknowledged(peerId, lastIndex, (AppendEntriesResponse) response);
             }

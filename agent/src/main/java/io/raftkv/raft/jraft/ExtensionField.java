@@ -17,7 +17,10 @@ enum ExtensionField {
     READER_TERM(1_001),
 
     /** In a response to entries, 1 if the follower has watchers. See {@link CommitNotifier}. */
-    HAS_WATCHERS(1_002);
+    HAS_WATCHERS(1_002),
+
+    /** In a successful response to entries or a probe, 1 if the acknowledged index is not on the follower's disk yet. */
+    NOT_FSYNCED(1_003);
 
     private final int number;
 
@@ -29,6 +32,11 @@ enum ExtensionField {
         return UnknownFieldSet.newBuilder()
                 .addField(number, Field.newBuilder().addVarint(value).build())
                 .build();
+    }
+
+    /** Returns a copy of the message in which this field is 1. */
+    Message setIn(Message message) {
+        return message.toBuilder().mergeUnknownFields(of(1)).build();
     }
 
     /** Returns this field's value, or 0 if the sender did not set it. */

@@ -214,9 +214,9 @@ public final class JraftEngine implements RaftEngine {
                 node,
                 () -> new Membership(
                         PeerConverter.fromEngine(node.listPeers()), PeerConverter.fromEngine(node.listLearners())));
-        progress = new ReplicationProgressReader(node, groupId);
         AsyncConnectRpcClient client =
                 (AsyncConnectRpcClient) ((AbstractClientService) node.getRpcService()).getRpcClient();
+        progress = new ReplicationProgressReader(node, groupId, client::fsyncedIndex);
         client.reportReplicationTo(commitNotifier);
         traffic = client.traffic(); // saved here because the engine releases its client on close
         if (port != null) {
@@ -249,7 +249,11 @@ public final class JraftEngine implements RaftEngine {
     private List<RpcProcessor<?>> consensusProcessors() {
         Executor inline = peerRequests::executeInlineIfIdle;
         return List.of(
-                new AppendEntriesProcessor(inline, diskOperationTracker, options.listener()::hasWatchers),
+                new AppendEntriesProcessor(
+                        inline,
+                        diskOperationTracker,
+                        options.listener()::hasWatchers,
+                        options.wal().wal()),
                 new VoteRequestProcessor(peerRequests, this::lastEntry, voteGrantedNanos),
                 new ReadIndexProcessor(inline, commitNotifier, term::term, () -> lock));
     }
@@ -371,7 +375,8 @@ public final class JraftEngine implements RaftEngine {
                 term.term(),
                 commit,
                 applied,
-                Math.max(commit, now.lastLogIndex()),
+                Math.max(
+                        commit, Math.max(now.lastLogIndex(), options.wal().wal().lastIndex())),
                 history.membershipAt(commit));
     }
 

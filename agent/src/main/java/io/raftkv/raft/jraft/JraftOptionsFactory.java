@@ -40,6 +40,10 @@ final class JraftOptionsFactory {
     private static final int IN_FLIGHT_MESSAGES_MIN = 2;
 
     private static final int HEARTBEATS_PER_ELECTION_TIMEOUT = 10;
+
+    /** A reinstalled host must see three calls during its bootstrap check, which lasts three default election timeouts. */
+    private static final int HEARTBEAT_MILLIS_MAX = 500;
+
     private static final int CONNECTS_PER_ELECTION_TIMEOUT = 5;
     private static final int INSTALL_SNAPSHOT_MILLIS_MAX =
             (int) Duration.ofDays(1).toMillis();
@@ -135,7 +139,8 @@ final class JraftOptionsFactory {
         raft.setMaxLogsInMemoryBytes(Runtime.getRuntime().maxMemory() / UNAPPLIED_HEAP_DIVISOR);
         raft.setMaxByteCountPerRpc(SNAPSHOT_CHUNK_BYTES);
         raft.setMaxElectionDelayMs(Math.max(1, electionTimeoutMillis / 2));
-        raft.setElectionHeartbeatFactor(HEARTBEATS_PER_ELECTION_TIMEOUT);
+        raft.setElectionHeartbeatFactor(
+                Math.max(HEARTBEATS_PER_ELECTION_TIMEOUT, electionTimeoutMillis / HEARTBEAT_MILLIS_MAX));
         raft.setOpenStatistics(false);
     }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 
 /**
  * Reads each member's replication progress from the engine's replicator gauges. The engine reports only whether a
@@ -28,11 +29,13 @@ final class ReplicationProgressReader {
 
     private final Node node;
     private final String groupId;
+    private final ToLongFunction<PeerId> fsyncedIndex;
     private final Map<PeerId, Long> lastAliveNanos = new ConcurrentHashMap<>();
 
-    ReplicationProgressReader(Node node, String groupId) {
+    ReplicationProgressReader(Node node, String groupId, ToLongFunction<PeerId> fsyncedIndex) {
         this.node = node;
         this.groupId = groupId;
+        this.fsyncedIndex = fsyncedIndex;
     }
 
     /** Returns each peer's progress, or an empty map unless this node is the leader. */
@@ -45,10 +48,12 @@ final class ReplicationProgressReader {
             for (List<PeerId> peers : List.of(node.listPeers(), node.listLearners())) {
                 for (PeerId peer : peers) {
                     if (!peer.equals(node.getNodeId().getPeerId())) {
+                        long matchIndex = matchIndex(registry, peer);
                         result.put(
                                 PeerConverter.fromEngine(peer),
                                 new PeerProgress(
-                                        matchIndex(registry, peer),
+                                        matchIndex,
+                                        Math.min(matchIndex, fsyncedIndex.applyAsLong(peer)),
                                         sinceContactMillis(peer, alive.contains(peer) && hasResponded(registry, peer)),
                                         isInstalling(registry, peer)));
                     }

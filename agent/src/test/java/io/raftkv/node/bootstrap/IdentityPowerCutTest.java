@@ -105,7 +105,14 @@ class IdentityPowerCutTest {
         private void act(PreparedNode prepared) throws IOException {
             if (fence.isEmpty() && random.nextInt(40) == 0) {
                 FenceReason kind = FenceReason.values()[random.nextInt(FenceReason.values().length)];
-                prepared.identityFile().saveFence(kind, prepared.identity().epoch() + 1, "node2");
+                prepared.identityFile()
+                        .saveEvidence(List.of(new FenceEvidence(
+                                kind,
+                                "node2",
+                                "http://node2",
+                                prepared.identity().epoch() + 1,
+                                0,
+                                true)));
                 fence = Optional.of(new FenceRecord(kind, prepared.identity().epoch() + 1, "node2"));
                 return;
             }

@@ -340,12 +340,14 @@ class NodeStartupTest {
         try (PreparedNode prepared = node.start()) {
             Path file = node.data.resolve("raft/identity");
             String before = Files.readString(file);
-            prepared.identityFile().saveSuspension(List.of(new HigherEpochMember("node2", future)));
-            prepared.identityFile().saveSuspension(List.of());
+            prepared.identityFile()
+                    .saveEvidence(List.of(new FenceEvidence(null, "node2", "http://node2", future, 0, false)));
+            prepared.identityFile().saveEvidence(List.of());
             assertThat(Files.readString(file))
                     .as("nothing new while nobody is ahead")
                     .isEqualTo(before);
-            prepared.identityFile().saveSuspension(List.of(new HigherEpochMember("node2", future)));
+            prepared.identityFile()
+                    .saveEvidence(List.of(new FenceEvidence(null, "node2", "http://node2", future, 0, false)));
         }
         try (PreparedNode prepared = node.start()) {
             assertThat(prepared.identity().ahead()).containsExactly(new HigherEpochMember("node2", future));
@@ -358,9 +360,43 @@ class NodeStartupTest {
     }
 
     @Test
+    void shouldNotOpenAnEpochOnACloneOfARunningSoleVoter() throws Exception {
+        String cluster;
+        try (PreparedNode prepared = node.start()) {
+            cluster = prepared.identity().clusterId().toString();
+        }
+        node.with("raft.node_id", "clone")
+                .with("raft.advertise_addr", "clone:7000")
+                .with("raft.join_addr", "node1:8080");
+
+        node.answers("http://node1:8080", "node1", cluster, false, "Leader");
+        assertRefused(node::start, "node1 is the leader of that cluster", "if this host is a clone");
+
+        node.answers("http://node1:8080", "nonvoter", cluster, true, "Learner");
+        try (PreparedNode moved = node.start()) {
+            assertThat(moved.identity().epoch()).isGreaterThan(1);
+        }
+    }
+
+    @Test
+    void shouldRefuseAnIdentityWhoseEvidenceWasEdited() throws Exception {
+        try (PreparedNode prepared = node.start()) {
+            prepared.identityFile()
+                    .saveEvidence(List.of(new FenceEvidence(FenceReason.REMOVED, "node2", "http://node2", 1, 7, true)));
+        }
+        Path identity = node.data.resolve("raft/identity");
+        Files.writeString(
+                identity, Files.readString(identity).replace("\"confirmed\" : true", "\"confirmed\" : false"));
+
+        assertRefused(node::start, "raft/ is corrupt", "checksum");
+    }
+
+    @Test
     void shouldStayFencedAcrossRestartsOnceSuperseded() throws Exception {
         try (PreparedNode prepared = node.start()) {
-            prepared.identityFile().saveFence(FenceReason.SUPERSEDED, 9, "node2");
+            prepared.identityFile()
+                    .saveEvidence(
+                            List.of(new FenceEvidence(FenceReason.SUPERSEDED, "node2", "http://node2", 9, 0, true)));
         }
         try (PreparedNode prepared =
                 node.with("raft.advertise_addr", "elsewhere:7000").start()) {

@@ -82,15 +82,19 @@ public final class StartingNode {
         }
     }
 
-    /** What the agent at {@code url} says when it is asked. */
+    /** Sets the response of the follower at {@code url}. */
     void answers(String url, String nodeId, String clusterId, Boolean knowsYou) {
+        answers(url, nodeId, clusterId, knowsYou, "Follower");
+    }
+
+    void answers(String url, String nodeId, String clusterId, Boolean knowsYou, String state) {
         hellos.put(
                 url,
                 new PeerHello(
                         TestNodeDescriptions.at(nodeId, nodeId + ":7000", url),
                         clusterId,
                         1,
-                        "Follower",
+                        state,
                         1,
                         null,
                         null,
@@ -98,6 +102,8 @@ public final class StartingNode {
                         false,
                         false,
                         new RecordedPeerState(null, null, false, null),
+                        null,
+                        null,
                         null,
                         null,
                         null));

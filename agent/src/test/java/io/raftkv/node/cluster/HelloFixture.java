@@ -1,22 +1,27 @@
 package io.raftkv.node.cluster;
 
 import io.raftkv.api.cluster.JoinRequest;
+import io.raftkv.api.cluster.LoggedMembers;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.cluster.RecordedMatchIndex;
 import io.raftkv.api.cluster.RecordedPeerState;
 import io.raftkv.api.node.NodeDescription;
+import io.raftkv.command.Command;
+import io.raftkv.command.CommandCodec;
+import io.raftkv.command.CommandGroup;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
-import io.raftkv.node.bootstrap.FenceReason;
-import io.raftkv.node.bootstrap.FenceStore;
-import io.raftkv.node.bootstrap.HigherEpochMember;
+import io.raftkv.disk.SimulatedDisk;
+import io.raftkv.node.bootstrap.FenceEvidence;
 import io.raftkv.node.bootstrap.JoinOutcome;
 import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.fencing.DivergenceDetector;
 import io.raftkv.node.fencing.HelloVerifier;
+import io.raftkv.node.fencing.LocalMembership;
 import io.raftkv.node.fencing.MatchIndexCache;
 import io.raftkv.node.fencing.NodeFencer;
 import io.raftkv.node.fencing.PeerHelloCache;
-import io.raftkv.node.fencing.StoppedEngine;
 import io.raftkv.node.member.HelloHandler;
 import io.raftkv.node.member.MembershipReconciler;
 import io.raftkv.node.member.MembershipService;
@@ -26,7 +31,15 @@ import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.RaftEngineStub;
 import io.raftkv.statemachine.StoredValue;
+import io.raftkv.wal.Wal;
+import io.raftkv.wal.WalEntry;
+import io.raftkv.wal.WalEntryType;
+import io.raftkv.wal.WalListener;
+import io.raftkv.wal.WalOptions;
+import io.raftkv.wal.WalRecovery;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,8 +50,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** {@code node1} of three members in epoch 1, with the parts that hear other agents, and a world that answers it. */
+/** Wires the hello handling of {@code node1}, one of three members in epoch 1, to peers whose responses a test sets. */
 public final class HelloFixture {
     static final UUID CLUSTER = UUID.fromString("00000000-0000-0000-0000-00000000c1a5");
     public static final NodeIdentity SELF = new NodeIdentity(
@@ -53,8 +68,7 @@ public final class HelloFixture {
 
     public final ServingGate gate = new ServingGate();
     public final MemberRecordCache directory = new MemberRecordCache();
-    public final Remembered memory = new Remembered();
-    public final List<FenceReason> remembered = memory.fences;
+    public final List<Throwable> exits = new ArrayList<>();
     public final AtomicBoolean engineStopped = new AtomicBoolean();
     public final Map<String, PeerHello> world = new HashMap<>();
     public final List<String> asked = new ArrayList<>();
@@ -62,75 +76,129 @@ public final class HelloFixture {
     public final AtomicLong clockNanos = new AtomicLong();
     public final NodeFencer fence;
     public final MembershipService service;
-    public final HelloHandler introductions;
-    EngineStatus status = status(EngineRole.FOLLOWER, Optional.empty(), 10);
+    public final HelloHandler handler;
+    public final MatchIndexCache matchIndexes = new MatchIndexCache();
+    public final Wal wal;
+
+    /** The evidence on disk. */
+    public List<FenceEvidence> stored = List.of();
+
+    public boolean diskFails;
+    public long appliedIndex;
 
     public HelloFixture() {
         this(false);
     }
 
-    public HelloFixture(boolean takesPlain) {
+    public HelloFixture(boolean acceptsPlaintext) {
         for (int i = 1; i <= 3; i++) {
             record("node" + i, "http://node" + i + ":8080", MemberIntent.VOTER);
         }
-        StoppedEngine none = new StoppedEngine(10, 10);
-        fence = new NodeFencer(SELF, none, gate, () -> true, memory, failure -> {
-            throw new AssertionError(failure);
-        });
-        fence.attachEngine(new RunningEngine());
-        introductions = new HelloHandler(
+        wal = openWal();
+        LocalMembership local =
+                new LocalMembership(SELF, directory, matchIndexes, wal, () -> new LogPosition(1, appliedIndex));
+        fence = new NodeFencer(SELF, local, gate, this::save, exits::add, Runnable::run);
+        handler = new HelloHandler(
                 SELF,
                 new RunningEngine(),
                 directory,
-                () -> status.appliedIndex(),
+                () -> appliedIndex,
                 gate,
                 new DivergenceDetector("node1", Set::of, text -> {}, raised -> {}),
-                new MatchIndexCache(),
+                matchIndexes,
                 peers,
-                fence,
+                local::members,
                 new MembershipReconciler(SELF, directory, null, null, null, null, () -> false),
                 () -> null);
-        HelloVerifier askingBack = new HelloVerifier(
+        HelloVerifier verifier = new HelloVerifier(
                 SELF,
-                takesPlain,
+                acceptsPlaintext,
                 directory,
-                new World(),
-                introductions::localHello,
-                introductions::onResponse,
+                fence.evaluating(client()::hello),
+                handler::localHello,
+                handler::onResponse,
                 clockNanos::get);
-        service = new MembershipService(
-                null, gate, null, null, null, null, null, null, introductions, askingBack, null, null);
+        service = new MembershipService(null, gate, null, null, null, null, null, null, handler, verifier, null, null);
     }
 
-    /** What outlives the process. */
-    public static class Remembered implements FenceStore {
-        final List<FenceReason> fences = new ArrayList<>();
-        public List<HigherEpochMember> ahead = List.of();
-
-        @Override
-        public void saveFence(FenceReason kind, long byEpoch, String toldBy) {
-            fences.add(kind);
+    public static Wal openWal() {
+        try {
+            SimulatedDisk disk = new SimulatedDisk(1);
+            Path data = Path.of("/data");
+            disk.createDirectories(data);
+            return WalRecovery.open(disk, data, new WalOptions(1 << 16, CLUSTER, 1), WalListener.NONE, Runnable::run)
+                    .wal();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
+    }
 
-        @Override
-        public void saveSuspension(List<HigherEpochMember> members) throws IOException {
-            ahead = members;
+    private void save(List<FenceEvidence> evidence) throws IOException {
+        if (diskFails) {
+            throw new IOException("Input/output error");
         }
+        stored = evidence;
+    }
+
+    public HelloFixture withRunningEngine() {
+        fence.attachEngine(new RunningEngine());
+        return this;
+    }
+
+    public PeerClient client() {
+        return new World();
+    }
+
+    /** Sends a hello, and returns the future with which the test responds later. */
+    public CompletableFuture<PeerHello> sendHello(String host) {
+        CompletableFuture<PeerHello> response = new CompletableFuture<>();
+        fence.evaluating((url, request) -> response)
+                .hello("http://" + host + ":8080", handler.localHello())
+                .exceptionally(failure -> {
+                    exits.add(failure);
+                    return null;
+                });
+        return response;
+    }
+
+    /** Exchanges a hello with the agent at the responder's own address. */
+    public void hear(Greeting response) {
+        sendHello(response.id).complete(response.hello());
+    }
+
+    /** Appends system changes to the WAL without applying them. */
+    public void log(Mutation... changes) throws IOException {
+        Command write = new Command.Write(KeyNamespace.SYSTEM, List.of(), List.of(changes));
+        wal.append(List.of(new WalEntry(
+                1,
+                wal.lastIndex() + 1,
+                WalEntryType.DATA,
+                5,
+                CommandCodec.encode(new CommandGroup(5, List.of(write))))));
+    }
+
+    public static Mutation[] removal(String id) {
+        return new Mutation[] {
+            MemberRecordCache.put(new MemberTombstone(id, id + ":7000", "http://" + id + ":8080", "i-" + id, 0)),
+            MemberRecordCache.delete(id)
+        };
     }
 
     public void record(String id, String http, MemberIntent intent) {
-        MemberRecord record = new MemberRecord(
-                new NodeDescription(id, id + ":7000", http, "i-" + id, BootIdCodec.of(1, 0), "test", null), intent);
-        Mutation.Put put = (Mutation.Put) MemberRecordCache.put(record);
-        directory.onApplied(put.key(), new StoredValue(1, put.value()));
+        apply(member(id, http, intent));
     }
 
-    /** As the cluster records that a member was removed. */
-    public void remove(String id) {
-        directory.onApplied(MemberRecordCache.memberKey(id), null);
-        Mutation.Put put =
-                (Mutation.Put) MemberRecordCache.put(new MemberTombstone(id, id + ":7000", null, "i-" + id, 0));
-        directory.onApplied(put.key(), new StoredValue(2, put.value()));
+    public static Mutation member(String id, String http, MemberIntent intent) {
+        String instance = id.equals(SELF.nodeId()) ? SELF.instanceId() : "i-" + id;
+        return MemberRecordCache.put(new MemberRecord(
+                new NodeDescription(id, id + ":7000", http, instance, BootIdCodec.of(1, 0), "test", null), intent));
+    }
+
+    public void apply(Mutation... changes) {
+        for (Mutation change : changes) {
+            directory.onApplied(
+                    change.key(), change instanceof Mutation.Put put ? new StoredValue(1, put.value()) : null);
+        }
     }
 
     public static EngineStatus status(EngineRole role, Optional<PeerAddress> leader, long applied) {
@@ -141,7 +209,7 @@ public final class HelloFixture {
         return new Greeting(id);
     }
 
-    /** A hello that is built by saying only what matters. */
+    /** Builds a hello with defaults for the fields that a test does not set. */
     public static final class Greeting {
         private final String id;
         private String cluster = CLUSTER.toString();
@@ -155,6 +223,8 @@ public final class HelloFixture {
         private String hash;
         private Long hashIndex;
         private RecordedPeerState you;
+        private Boolean confirmed;
+        private LoggedMembers members;
 
         private Greeting(String id) {
             this.id = id;
@@ -220,6 +290,20 @@ public final class HelloFixture {
             return this;
         }
 
+        /** Marks the record as read after a ReadIndex round. */
+        public Greeting confirmed() {
+            confirmed = true;
+            return this;
+        }
+
+        public Greeting members(long lastIndex, String... ids) {
+            members = new LoggedMembers(
+                    1,
+                    lastIndex,
+                    Stream.of(ids).collect(Collectors.toMap(each -> "http://" + each + ":8080", each -> each)));
+            return this;
+        }
+
         public PeerHello hello() {
             return new PeerHello(
                     new NodeDescription(id, id + ":7000", http, instance, bootId, "test", null),
@@ -235,14 +319,16 @@ public final class HelloFixture {
                     you,
                     leader,
                     null,
-                    null);
+                    null,
+                    confirmed,
+                    members);
         }
     }
 
     private final class RunningEngine extends RaftEngineStub {
         @Override
         public EngineStatus status() {
-            return status;
+            return HelloFixture.status(EngineRole.FOLLOWER, Optional.empty(), appliedIndex);
         }
 
         @Override

@@ -1,275 +1,280 @@
 package io.raftkv.node.fencing;
 
 import static io.raftkv.node.cluster.HelloFixture.from;
+import static io.raftkv.node.cluster.HelloFixture.member;
+import static io.raftkv.node.cluster.HelloFixture.removal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
+import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.command.StateHeader;
+import io.raftkv.node.bootstrap.FenceEvidence;
 import io.raftkv.node.bootstrap.FenceReason;
-import io.raftkv.node.bootstrap.FenceRecord;
-import io.raftkv.node.bootstrap.FenceStore;
-import io.raftkv.node.bootstrap.HigherEpochMember;
 import io.raftkv.node.bootstrap.StartRefusedException;
-import io.raftkv.node.cluster.BootIdCodec;
 import io.raftkv.node.cluster.HelloFixture;
+import io.raftkv.node.cluster.HelloFixture.Greeting;
 import io.raftkv.node.cluster.MemberIntent;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.NotServingReason;
-import io.raftkv.node.cluster.ServingGate;
-import io.raftkv.raft.Await;
-import io.raftkv.raft.RaftEngineStub;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What silences a node, and what only claims to. */
+/** Tests when a node stops, when its fence is confirmed, and when it serves again. */
 final class NodeFencerTest {
-    private final HelloFixture node = new HelloFixture();
+    private final HelloFixture node = new HelloFixture().withRunningEngine();
 
-    @Test
-    void shouldNotTrustUnsolicitedHello() {
-        node.world.put("http://node2:8080", from("node2").hello());
-
-        node.service.hello(from("node2").epoch(7).leads().hello(), true);
-        node.service.hello(from("stranger").epoch(7).leads().hello(), true);
-
-        assertThat(node.asked).containsExactly("http://node2:8080");
+    private void assertServes() {
         assertThat(node.gate.rejection()).isEmpty();
-        assertThat(node.remembered).isEmpty();
-        assertThat(node.fence.isFenced()).isFalse();
+        assertThat(node.stored).isEmpty();
+        assertThat(node.engineStopped).isFalse();
+        assertThat(node.exits).isEmpty();
     }
 
-    @Test
-    void shouldBeSupersededOnceMemberConfirmsEpochAtRecordedAddress() {
-        node.world.put(
-                "http://node2:8080",
-                from("node2").epoch(7).follows("node2:7000").hello());
+    private void assertSuspended() {
+        assertThat(node.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
+        assertThat(node.gate.fenceRejection())
+                .as("the node can still remove a member")
+                .isEmpty();
+        assertThat(node.stored).isNotEmpty();
+        assertThat(node.engineStopped).isFalse();
+    }
 
-        node.service.hello(from("node2").epoch(7).hello(), true);
-
-        assertThat(node.gate.isClosed(NotServingReason.SUPERSEDED)).isTrue();
+    private void assertFenced(FenceReason reason, boolean confirmed) {
         assertThat(node.gate.isFenced()).isTrue();
-        assertThat(node.remembered).containsExactly(FenceReason.SUPERSEDED);
-        Await.until("the engine stops", node.engineStopped::get);
+        assertThat(node.engineStopped).isTrue();
+        assertThat(node.stored)
+                .extracting(FenceEvidence::fence, FenceEvidence::confirmed)
+                .containsExactly(tuple(reason, confirmed));
+        assertThat(node.exits).isEmpty();
+    }
+
+    private void assertRestartsToServe() {
+        assertThat(node.stored).isEmpty();
+        assertThat(node.exits).singleElement().isInstanceOf(FenceLiftedException.class);
+        assertThat(node.gate.rejection()).as("without an engine").isPresent();
     }
 
     @Test
-    void shouldSuspendOnLeaderlessHigherEpochAndResumeWhenMemberReturns() {
-        node.introductions.onResponse(from("node2").epoch(7).hello());
+    void shouldSuspendOnALeaderlessHigherEpochUntilThatMemberReturns() {
+        node.hear(from("node2").epoch(7));
+        node.hear(from("node3").leads());
+        assertSuspended();
+
+        node.hear(from("node2"));
+        assertServes();
+    }
+
+    @Test
+    void shouldResumeOnlyAfterEveryWitnessIsRemovedOrHasReturned() {
+        node.hear(from("node2").epoch(7));
+        node.hear(from("node3").epoch(8));
+
+        node.hear(from("node2"));
+        node.fence.dropFormerMembers();
+        assertSuspended();
+        assertThat(node.gate.rejection().orElseThrow()).hasMessageContaining("raftkvctl remove node3");
+
+        node.apply(removal("node3"));
+        node.appliedIndex++;
+        node.fence.dropFormerMembers();
+        assertServes();
+    }
+
+    @Test
+    void shouldNotResumeOnAResponseToAnEarlierHello() {
+        node.hear(from("node2").epoch(7));
+        CompletableFuture<PeerHello> delayed = node.sendHello("node2");
+        node.hear(from("node2").epoch(7));
+
+        delayed.complete(from("node2").hello());
+
+        assertSuspended();
+    }
+
+    @Test
+    void shouldStaySuspendedByAMemberWhoseJoinIsOnlyInTheWal() throws IOException {
+        node.log(member("node4", "http://node4:8080", MemberIntent.VOTER));
+        node.fence.restore(List.of(new FenceEvidence(null, "node4", null, 7, 0, false)));
+
+        node.fence.dropFormerMembers();
+
         assertThat(node.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
-        assertThat(node.gate.isFenced()).as("it votes all the same").isFalse();
-        assertThat(node.remembered).isEmpty();
-        assertThat(node.engineStopped).isFalse();
-
-        node.introductions.onResponse(from("node3").hello());
-        assertThat(node.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
-
-        node.introductions.onResponse(from("node2").hello());
-        assertThat(node.gate.rejection()).isEmpty();
     }
 
     @Test
-    void shouldResumeAfterOperatorRemovesMemberWithHigherEpoch() {
-        node.introductions.onResponse(from("node2").epoch(7).hello());
-
-        assertThat(node.gate.rejection()).isPresent();
-        assertThat(node.gate.rejection().get().getMessage()).contains("raftkvctl remove node2");
-        assertThat(node.gate.fenceRejection()).isEmpty();
-        assertThat(node.gate.faultRejection()).isPresent();
-
-        node.remove("node3");
-        node.fence.dropFormerMembers(node.directory.contents());
-        assertThat(node.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
-        node.remove("node2");
-        node.fence.dropFormerMembers(node.directory.contents());
-        assertThat(node.gate.rejection()).isEmpty();
-    }
-
-    @Test
-    void shouldPersistLeaderlessHigherEpochUntilMemberReturnsOrIsRemoved() {
-        node.introductions.onResponse(from("node2").epoch(7).hello());
-        node.introductions.onResponse(from("node3").epoch(8).hello());
-        assertThat(node.memory.ahead)
-                .containsExactly(new HigherEpochMember("node2", 7), new HigherEpochMember("node3", 8));
-
-        node.introductions.onResponse(from("node3").epoch(9).hello());
-        assertThat(node.memory.ahead)
-                .containsExactly(new HigherEpochMember("node2", 7), new HigherEpochMember("node3", 9));
-        assertThat(node.gate.problems(true).get(0).text()).contains("node3 in epoch 9");
-
-        node.introductions.onResponse(from("node2").hello());
-        assertThat(node.memory.ahead).containsExactly(new HigherEpochMember("node3", 9));
-        assertThat(node.gate.problems(true).get(0).text()).doesNotContain("node2");
-
-        node.remove("node3");
-        node.fence.dropFormerMembers(node.directory.contents());
-        assertThat(node.memory.ahead).isEmpty();
-        assertThat(node.gate.rejection()).isEmpty();
-    }
-
-    @Test
-    void shouldStaySuspendedAfterRestartUntilHigherEpochIsResolved() {
-        node.fence.restoreSuspension(List.of(new HigherEpochMember("node2", 7)));
-        assertThat(node.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
-        assertThat(node.gate.fenceRejection()).isEmpty();
-        assertThat(node.engineStopped).isFalse();
-
-        node.introductions.onResponse(from("node3").leads().hello());
-        assertThat(node.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
-
-        node.remove("node2");
-        node.fence.dropFormerMembers(node.directory.contents());
-        assertThat(node.gate.rejection()).isEmpty();
-        assertThat(node.memory.ahead).isEmpty();
-    }
-
-    @Test
-    void shouldNotBeSuspendedByNonMemberOnceOwnJoinIsApplied() {
-        Map<Boolean, Boolean> suspended = new HashMap<>();
-        for (boolean knowsOwnJoin : new boolean[] {false, true}) {
-            ServingGate gate = new ServingGate();
-            NodeFencer fence = new NodeFencer(
-                    HelloFixture.SELF,
-                    new StoppedEngine(0, 0),
-                    gate,
-                    () -> knowsOwnJoin,
-                    new HelloFixture.Remembered(),
-                    failure -> {});
-            fence.restoreSuspension(List.of(new HigherEpochMember("configured", 7)));
-            fence.dropFormerMembers(node.directory.contents());
-            suspended.put(knowsOwnJoin, gate.isClosed(NotServingReason.SUSPENDED));
-        }
-        assertThat(suspended).containsEntry(false, true).containsEntry(true, false);
-    }
-
-    @Test
-    void shouldNotResumeUntilSuspensionIsClearedOnDisk() {
-        ServingGate gate = new ServingGate();
-        List<Throwable> fatal = new ArrayList<>();
-        FenceStore broken = new HelloFixture.Remembered() {
-            @Override
-            public void saveSuspension(List<HigherEpochMember> members) throws IOException {
-                throw new IOException("Input/output error");
-            }
-        };
-        NodeFencer fence =
-                new NodeFencer(HelloFixture.SELF, new StoppedEngine(0, 0), gate, () -> true, broken, failure -> {
-                    assertThat(gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
-                    fatal.add(failure);
-                });
-        fence.restoreSuspension(List.of(new HigherEpochMember("node2", 7)));
-
-        node.remove("node2");
-        fence.dropFormerMembers(node.directory.contents());
-
-        assertThat(fatal).hasSize(1);
-    }
-
-    @Test
-    void shouldMarkDataDirectoryStaleAndRefuseToRestart() {
-        node.introductions.onResponse(
-                from("node2").recorded("i1", BootIdCodec.of(9, 1), false).hello());
-        assertThat(node.gate.isClosed(NotServingReason.DISOWNED)).isTrue();
-        assertThat(node.remembered).containsExactly(FenceReason.OLD_COPY);
-
-        HelloFixture next = new HelloFixture();
-        StartupFenceCheck inquiry = new StartupFenceCheck(HelloFixture.SELF, StateHeader.EMPTY, null);
-        for (FenceReason kind : List.of(FenceReason.OLD_COPY, FenceReason.OTHER_INSTANCE)) {
-            assertThatThrownBy(() -> inquiry.mayParticipate(
-                            Optional.of(new FenceRecord(kind, 1, "node2")),
-                            Set.of("http://node2:8080"),
-                            Duration.ZERO,
-                            next.fence,
-                            next.gate))
-                    .isInstanceOf(StartRefusedException.class)
-                    .hasMessageContaining("node2")
-                    .hasMessageContaining("raftkvctl replace node1");
-        }
-    }
-
-    @Test
-    void shouldNotContactAddressFromUnverifiedHello() {
-        node.service.hello(from("node2").epoch(7).http("http://evil:8080").hello(), true);
-        node.clockNanos.addAndGet(HelloVerifier.MIN_INTERVAL.toNanos());
-        node.service.hello(from("node2").epoch(7).http("http://node2:8080/x?y=").hello(), true);
-        node.clockNanos.addAndGet(HelloVerifier.MIN_INTERVAL.toNanos());
-        node.service.hello(from("node2").epoch(7).http("http://evil@node2:9090").hello(), true);
-
-        assertThat(node.asked).containsOnly("http://node2:8080");
-    }
-
-    @Test
-    void shouldFindMemberOnNewPortWithoutDowngradingTls() {
-        node.service.hello(from("node2").http("https://node2:8443").hello(), true);
-        assertThat(node.asked).containsExactly("https://node2:8443");
-
-        node.record("node3", "https://node3:8443", MemberIntent.VOTER);
-        node.service.hello(from("node3").http("http://node3:8080").hello(), true);
-        assertThat(node.asked).containsExactly("https://node2:8443", "https://node3:8443");
-    }
-
-    @Test
-    void shouldAllowTlsDowngradeOnlyForAuthenticatedMemberWhenPlaintextIsAccepted() {
-        HelloFixture opening = new HelloFixture(true);
-        for (String id : List.of("node2", "node3")) {
-            opening.record(id, "https://" + id + ":8080", MemberIntent.VOTER);
-            opening.service.hello(from(id).http("http://" + id + ":8080").hello(), id.equals("node2"));
+    void shouldOnlySuspendIfAnotherNodeLeadsAHigherEpochAtAMembersAddress() {
+        for (int round = 0; round < 3; round++) {
+            node.sendHello("node2").complete(from("copy").epoch(7).leads().hello());
+            node.fence.dropFormerMembers();
+            assertSuspended();
         }
 
-        assertThat(opening.asked).containsExactly("http://node2:8080", "https://node3:8080");
+        node.hear(from("node2"));
+        assertServes();
     }
 
     @Test
-    void shouldVerifyEachMemberAtMostOncePerSecond() {
-        for (int i = 0; i < 1000; i++) {
-            node.service.hello(from("node2").epoch(7).hello(), true);
-            node.service.hello(from("stranger" + i).epoch(7).hello(), true);
-        }
-        assertThat(node.asked).hasSize(1);
+    void shouldNotResumeUntilTheSuspensionIsClearedOnDisk() {
+        node.hear(from("node2").epoch(7));
+        node.diskFails = true;
 
-        node.clockNanos.addAndGet(Duration.ofSeconds(1).toNanos());
-        node.service.hello(from("node2").epoch(7).hello(), true);
-        assertThat(node.asked).hasSize(2);
+        node.hear(from("node2"));
+
+        assertThat(node.exits).singleElement().isInstanceOf(IOException.class);
+        assertSuspended();
     }
 
     @Test
-    void shouldIgnoreStateHashAndAddressInUnsolicitedHello() {
-        node.service.hello(
-                from("node2")
-                        .http("http://evil:8080")
-                        .hash(100_000, "aa")
-                        .bootId(BootIdCodec.of(99, 0))
-                        .hello(),
-                true);
+    void shouldLiftAnUnconfirmedSupersessionWhenTheMemberReturns() {
+        CompletableFuture<PeerHello> concurrent = node.sendHello("node2");
+        node.hear(from("node2").epoch(7).leads());
+        concurrent.complete(from("node2").epoch(7).leads().hello());
+        assertFenced(FenceReason.SUPERSEDED, false);
 
-        assertThat(node.peers.recent("node2", Duration.ofHours(1))).isEmpty();
+        node.hear(from("node2"));
+
+        assertRestartsToServe();
     }
 
     @Test
-    void shouldStopEngineStartedAfterFencing() {
-        HelloFixture other = new HelloFixture();
-        NodeFencer fence = new NodeFencer(
-                HelloFixture.SELF,
-                new StoppedEngine(0, 0),
-                other.gate,
-                () -> true,
-                new HelloFixture.Remembered(),
-                failure -> {});
-        fence.onHelloResponse(from("node2").epoch(7).leads().hello());
-        assertThat(fence.isFenced()).isTrue();
+    void shouldKeepAConfirmedSupersessionWhenTheMemberReturns() {
+        node.hear(from("node2").epoch(7).leads());
+        node.hear(from("node2").epoch(7).leads());
 
-        java.util.concurrent.atomic.AtomicBoolean closed = new java.util.concurrent.atomic.AtomicBoolean();
-        fence.attachEngine(new RaftEngineStub() {
-            @Override
-            public void close() {
-                closed.set(true);
-            }
-        });
-        Await.until("the late engine is stopped", closed::get);
+        node.hear(from("node2").members(5, "node1", "node2", "node3"));
+
+        assertFenced(FenceReason.SUPERSEDED, true);
+    }
+
+    @Test
+    void shouldIgnoreACopyAtAnAddressWhoseRemovalIsOnlyInTheWal() throws IOException {
+        node.log(removal("node3"));
+        node.hear(from("node3").epoch(7).leads());
+        assertServes();
+
+        node.log(member("node3", "http://elsewhere:8080", MemberIntent.VOTER), MemberRecordCache.delete("node2"));
+        node.hear(from("node3").epoch(7).leads());
+        node.hear(from("node2").epoch(7).leads());
+        assertServes();
+    }
+
+    @Test
+    void shouldAcceptAConfiguredAddressOnlyAsTheSoleMember() {
+        node.hear(from("configured").epoch(7).leads());
+        assertServes();
+
+        node.apply(removal("node2"));
+        node.apply(removal("node3"));
+        node.appliedIndex++;
+        node.hear(from("node3").epoch(7).leads());
+        assertServes();
+
+        node.hear(from("configured").epoch(7).leads());
+        assertFenced(FenceReason.SUPERSEDED, false);
+    }
+
+    @Test
+    void shouldLiftASupersessionOnceANewerLogShowsThatTheWitnessWasRemoved() {
+        node.appliedIndex = 10;
+        node.hear(from("node3").epoch(7).leads());
+        node.hear(from("node3").epoch(7).leads());
+        node.hear(from("node2").members(9, "node1", "node2"));
+        assertFenced(FenceReason.SUPERSEDED, true);
+
+        node.hear(from("node2").members(11, "node1", "node2"));
+        node.hear(from("node3").epoch(7).leads());
+
+        assertRestartsToServe();
+    }
+
+    @Test
+    void shouldConfirmARemovalOnlyWithRecordsThatAQuorumHasConfirmed() {
+        node.hear(from("node2").leads().applied(20).recorded("i1", null, true));
+        node.hear(from("node2").leads().applied(20).recorded("i1", null, true));
+        assertFenced(FenceReason.REMOVED, false);
+
+        node.hear(from("node3").applied(20).recorded("i1", null, true).confirmed());
+        node.hear(from("node3").applied(30).recorded("i1", null, false));
+
+        assertFenced(FenceReason.REMOVED, true);
+    }
+
+    @Test
+    void shouldLiftADeposedLeadersReportOnlyForANewerRecord() {
+        node.hear(from("node2").leads().applied(20).recorded("predecessor", null, false));
+        node.hear(from("node3").applied(19).recorded("i1", null, false));
+        assertFenced(FenceReason.OTHER_INSTANCE, false);
+
+        node.hear(from("node3").applied(21).recorded("i1", null, false));
+
+        assertRestartsToServe();
+    }
+
+    @Test
+    void shouldIgnoreARemovalThatItsOwnRecordsHaveOutlived() {
+        node.appliedIndex = 21;
+
+        node.hear(from("node2").leads().applied(20).recorded("predecessor", null, true));
+
+        assertServes();
+    }
+
+    @Test
+    void shouldCompareTheRecordedIndexWithTheWalAndNotWithTheEnginesStatus() throws IOException {
+        node.log(MemberRecordCache.delete("unrelated"));
+        node.hear(from("node2").reached("i1", 1));
+        assertServes();
+
+        node.hear(from("node2").reached("i1", 2));
+        node.hear(from("node3").applied(99).recorded("i1", null, false).confirmed());
+        assertFenced(FenceReason.OLD_COPY, true);
+    }
+
+    @Test
+    void shouldRefuseToStartOnlyOnAConfirmedReplacement() throws StartRefusedException {
+        Greeting leader = from("node2").leads().recorded("i9", null, false);
+        HelloFixture unconfirmed = new HelloFixture();
+        unconfirmed.world.put("http://node2:8080", leader.hello());
+        assertThat(mayStart(unconfirmed)).isFalse();
+
+        HelloFixture confirmed = new HelloFixture();
+        confirmed.world.put("http://node2:8080", leader.confirmed().hello());
+        assertThatThrownBy(() -> mayStart(confirmed)).hasMessageContaining("raftkvctl replace node1");
+
+        HelloFixture alone = new HelloFixture();
+        alone.fence.restore(confirmed.stored);
+        assertThatThrownBy(() -> mayStart(alone)).hasMessageContaining("according to node2");
+    }
+
+    @Test
+    void shouldStartItsEngineWithoutARestartIfTheStartupHelloRefutesTheEvidence() throws StartRefusedException {
+        HelloFixture starting = new HelloFixture();
+        starting.fence.restore(
+                List.of(new FenceEvidence(FenceReason.REMOVED, "node3", "http://node3:8080", 1, 5, false)));
+        starting.world.put(
+                "http://node2:8080",
+                from("node2").applied(6).recorded("i1", null, false).hello());
+
+        assertThat(mayStart(starting)).isTrue();
+        assertThat(starting.gate.rejection()).isEmpty();
+        assertThat(starting.exits).isEmpty();
+    }
+
+    @Test
+    void shouldStopAnEngineThatStartsAfterTheFence() {
+        HelloFixture starting = new HelloFixture();
+        starting.hear(from("node2").epoch(7).leads());
+
+        assertThat(starting.withRunningEngine().engineStopped).isTrue();
+    }
+
+    private static boolean mayStart(HelloFixture starting) throws StartRefusedException {
+        return new StartupFenceCheck(HelloFixture.SELF, StateHeader.EMPTY, starting.client())
+                .mayParticipate(Set.of("http://node2:8080"), Duration.ZERO, starting.fence);
     }
 }

@@ -7,15 +7,13 @@ import io.raftkv.api.Json;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.node.NodeDescription;
 import io.raftkv.command.Mutation;
+import io.raftkv.node.bootstrap.FenceReason;
 import io.raftkv.node.cluster.BootIdCodec;
-import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.ServingGate;
-import io.raftkv.node.fencing.NodeFencer.FencingPolicy;
-import io.raftkv.node.fencing.NodeFencer.FencingPolicy.Verdict;
 import io.raftkv.node.member.HelloHandler;
 import io.raftkv.node.member.MembershipReconciler;
 import io.raftkv.raft.EngineRole;
@@ -50,14 +48,12 @@ class StaleRecordsTest {
             "new",
             BootIdCodec.of(2, 0),
             "test");
+    private static final FencingPolicy RESTARTED = new FencingPolicy(SELF, Optional.empty(), true, 60);
 
     @ParameterizedTest
-    @CsvSource({"54, FINE", "59, FINE", "60, OTHER_INSTANCE"})
-    void shouldNotTrustRecordsThatMayPredateLocalLog(long appliedThere, Verdict expected) {
-        EngineStatus own = new StoppedEngine(54, 60).status();
-
-        assertThat(FencingPolicy.evaluate(SELF, own, true, answer(appliedThere)))
-                .isEqualTo(expected);
+    @CsvSource({"54,", "59,", "60, OTHER_INSTANCE"})
+    void shouldNotTrustRecordsThatMayPredateLocalLog(long appliedThere, FenceReason expected) {
+        assertThat(RESTARTED.evaluate(answer(appliedThere))).isEqualTo(Optional.ofNullable(expected));
     }
 
     @ParameterizedTest
@@ -92,9 +88,7 @@ class StaleRecordsTest {
             for (int i = 0; i < 12; i++) {
                 PeerHello response = handler.reply(hello("node1", 54, "null"));
 
-                assertThat(FencingPolicy.evaluate(SELF, new StoppedEngine(54, 60).status(), true, response))
-                        .as("%s", response)
-                        .isEqualTo(Verdict.FINE);
+                assertThat(RESTARTED.evaluate(response)).as("%s", response).isEmpty();
             }
             assertThat(handler.reply(hello("node1", 54, "null")).you().instanceId())
                     .isEqualTo(SELF.instanceId());
@@ -177,8 +171,7 @@ class StaleRecordsTest {
                 new DivergenceDetector("node1", Set::of, text -> {}, raised -> {}),
                 new MatchIndexCache(),
                 new PeerHelloCache(() -> 0),
-                new NodeFencer(
-                        SELF, new StoppedEngine(0, 0), gate, () -> true, new HelloFixture.Remembered(), failure -> {}),
+                Optional::empty,
                 new MembershipReconciler(SELF, directory, null, null, null, null, leads),
                 () -> null);
     }

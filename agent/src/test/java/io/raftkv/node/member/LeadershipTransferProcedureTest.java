@@ -167,7 +167,22 @@ final class LeadershipTransferProcedureTest {
     private static PeerHello hello(String id, long bootId, boolean drained, Long uptimeMillis) {
         NodeDescription node = new NodeDescription(id, id + ":7000", null, null, bootId, null, null);
         return new PeerHello(
-                node, "c", 1, "Follower", 1, null, null, true, false, drained, null, null, null, uptimeMillis);
+                node,
+                "c",
+                1,
+                "Follower",
+                1,
+                null,
+                null,
+                true,
+                false,
+                drained,
+                null,
+                null,
+                null,
+                uptimeMillis,
+                null,
+                null);
     }
 
     private String chosen() {

@@ -49,6 +49,10 @@ final class VoterDiskMonitorTest {
     }
 
     private void says(String node, PeerStorageStatus storage) {
+        says(node, storage, NODE1.toString());
+    }
+
+    private void says(String node, PeerStorageStatus storage, String leader) {
         peers.update(new PeerHello(
                 TestNodeDescriptions.called(node),
                 "c",
@@ -61,8 +65,10 @@ final class VoterDiskMonitorTest {
                 false,
                 false,
                 null,
-                null,
+                leader,
                 storage,
+                null,
+                null,
                 null));
     }
 
@@ -145,6 +151,8 @@ final class VoterDiskMonitorTest {
         assertThat(voters.isSafeWithoutThisNode()).isTrue();
         says("node3", DELETED);
         assertThat(voters.isSafeWithoutThisNode()).isFalse();
+        says("node3", FULL, null);
+        assertThat(voters.isSafeWithoutThisNode()).as("with a fenced voter").isFalse();
     }
 
     /** Hands leadership over as soon as it is asked. */

@@ -9,6 +9,11 @@ import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.google.protobuf.ByteString;
+import io.raftkv.node.cluster.HelloFixture;
+import io.raftkv.wal.Wal;
+import io.raftkv.wal.WalEntry;
+import io.raftkv.wal.WalEntryType;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,12 +22,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** An answer that comes late, or never, holds no other one back. */
+/** A late or lost response delays no other response, and a response reveals entries that are only in memory. */
 final class AppendEntriesProcessorTest {
     private final List<Long> answered = new ArrayList<>();
     private final Map<Long, RpcRequestClosure> waiting = new HashMap<>();
+    private final List<Long> notFsynced = new ArrayList<>();
+    private final Wal wal = HelloFixture.openWal();
     private final AppendEntriesProcessor processor =
-            new AppendEntriesProcessor(Runnable::run, new DiskOperationTracker(Duration.ZERO), () -> false);
+            new AppendEntriesProcessor(Runnable::run, new DiskOperationTracker(Duration.ZERO), () -> true, wal);
 
     /** Answers when its disk has forced, which the test decides. */
     private final RaftServerService node = (RaftServerService) Proxy.newProxyInstance(
@@ -63,6 +70,20 @@ final class AppendEntriesProcessorTest {
         assertThat(answered).containsExactly(1L, 2L, 2L, 3L);
     }
 
+    @Test
+    void shouldMarkAProbeWhoseEntryIsMissingFromTheWalOrHasAnotherTermThere() throws IOException {
+        wal.append(List.of(
+                new WalEntry(1, 1, WalEntryType.NO_OP, 0, new byte[0]),
+                new WalEntry(2, 2, WalEntryType.NO_OP, 0, new byte[0])));
+
+        for (long index = 1; index <= 3; index++) {
+            send(index);
+            force(index);
+        }
+
+        assertThat(notFsynced).containsExactly(2L, 3L);
+    }
+
     private void send(long index) {
         AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
                 .setGroupId("group")
@@ -78,6 +99,11 @@ final class AppendEntriesProcessorTest {
             @Override
             public void sendResponse(Object response) {
                 answered.add(((AppendEntriesResponse) response).getLastLogIndex());
+                assertThat(ExtensionField.HAS_WATCHERS.read((AppendEntriesResponse) response))
+                        .isOne();
+                if (ExtensionField.NOT_FSYNCED.read((AppendEntriesResponse) response) == 1) {
+                    notFsynced.add(index);
+                }
             }
 
             @Override

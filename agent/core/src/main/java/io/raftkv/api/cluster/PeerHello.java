@@ -17,6 +17,9 @@ import io.raftkv.api.node.NodeDescription;
  *     responder knows its members
  * @param storage the sender's storage status; {@code null} from versions 1.0.0 and 1.1.0
  * @param uptimeMillis how long the sender has participated since it started; {@code null} from versions 1.0.0 and 1.1.0
+ * @param confirm in a request, whether the sender is fenced or suspended and needs evidence that confirms or refutes
+ *     that; in a response, whether {@code you} was read after a successful ReadIndex round
+ * @param members in a response to such a request, the responder's members
  */
 public record PeerHello(
         @JsonUnwrapped NodeDescription node,
@@ -32,7 +35,9 @@ public record PeerHello(
         RecordedPeerState you,
         String leaderAddress,
         PeerStorageStatus storage,
-        Long uptimeMillis)
+        Long uptimeMillis,
+        Boolean confirm,
+        LoggedMembers members)
         implements HasNodeDescription {
     /** The state of a node that is not yet participating. Peers respond to its hello but do not record it. */
     public static final String STARTING = "Starting";
@@ -40,6 +45,42 @@ public record PeerHello(
     /** Creates the hello of a node that is not yet participating. */
     public static PeerHello probe(NodeDescription node, String clusterId, long epoch, long appliedIndex) {
         return new PeerHello(
-                node, clusterId, epoch, STARTING, appliedIndex, null, null, null, false, false, null, null, null, null);
+                node,
+                clusterId,
+                epoch,
+                STARTING,
+                appliedIndex,
+                null,
+                null,
+                null,
+                false,
+                false,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null);
+    }
+
+    /** Returns a copy that sets {@code confirm}. Versions before 1.6 ignore the request. */
+    public PeerHello requestingConfirmation() {
+        return new PeerHello(
+                node,
+                clusterId,
+                epoch,
+                state,
+                appliedIndex,
+                stateHash,
+                hashIndex,
+                knowsYou,
+                removed,
+                drained,
+                you,
+                leaderAddress,
+                storage,
+                uptimeMillis,
+                true,
+                members);
     }
 }

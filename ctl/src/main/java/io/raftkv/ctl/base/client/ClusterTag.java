@@ -6,7 +6,7 @@ import java.util.Optional;
 public record ClusterTag(String clusterId, long epoch) {
     static final String HEADER = "x-raftkv-cluster";
 
-    static Optional<ClusterTag> parse(String header) {
+    public static Optional<ClusterTag> parse(String header) {
         int slash = header.lastIndexOf('/');
         if (slash <= 0) {
             return Optional.empty();

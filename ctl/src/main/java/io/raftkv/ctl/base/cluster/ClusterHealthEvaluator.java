@@ -62,6 +62,7 @@ final class ClusterHealthEvaluator {
     }
 
     private void check(boolean anyResponded) {
+        EpochConflict.of(status).ifPresent(findings::add);
         if (anyResponded && status.hasOnlyFormerMembers()) {
             fail(
                     FindingCode.NO_LEADER,

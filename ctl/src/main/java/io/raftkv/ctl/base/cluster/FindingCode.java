@@ -5,6 +5,7 @@ public enum FindingCode {
     STANDALONE_NODE(Rank.SPLIT_BRAIN, "ServiceDown"),
     FORMER_HOST_RUNNING(Rank.SPLIT_BRAIN, "total-loss"),
     FORMER_MEMBER(Rank.SPLIT_BRAIN, "quorum-loss"),
+    EPOCH_CONFLICT(Rank.SPLIT_BRAIN, "quorum-loss"),
     CERTIFICATE(Rank.HOST, "CertificateExpiresSoon"),
     DISK_STALLED(Rank.HOST, "DiskStalled"),
     DISK_RESERVE(Rank.HOST, "DataDiskFillsIn4Hours"),

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
+import io.raftkv.ctl.base.client.ClusterTag;
 import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.client.RequestSender;
 import io.raftkv.ctl.base.output.CtlException;
@@ -13,6 +14,7 @@ import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -110,6 +112,14 @@ public record NodeStatus(
                 && !lacksLeader()
                 && !isOut()
                 && !reports(HealthProblem.DISK_STALLED);
+    }
+
+    /** Returns the node's epoch, or 0 if it has reported none. */
+    public long epoch() {
+        return Optional.ofNullable(cluster)
+                .flatMap(ClusterTag::parse)
+                .map(ClusterTag::epoch)
+                .orElse(0L);
     }
 
     /** Returns whether the node reports that it no longer belongs to this cluster. */

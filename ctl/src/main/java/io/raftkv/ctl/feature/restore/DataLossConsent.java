@@ -1,10 +1,12 @@
 package io.raftkv.ctl.feature.restore;
 
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * The data loss that the operator has accepted.
  *
  * @param clusterId {@code null} if the operator has not confirmed the loss
+ * @param keptEpoch the epoch that the operator has declared the real one, which abandons all higher epochs
  */
-record DataLossConsent(Set<String> lost, String clusterId) {}
+record DataLossConsent(Set<String> lost, String clusterId, Optional<Long> keptEpoch) {}

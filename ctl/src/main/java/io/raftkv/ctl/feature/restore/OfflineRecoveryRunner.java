@@ -36,10 +36,11 @@ final class OfflineRecoveryRunner {
     /**
      * Reads and verifies all data that the member needs, which can be slow.
      *
+     * @param acceptsSuperseded whether a member that only a higher epoch has fenced is usable
      * @return empty if there is no member data
      * @throws CtlException {@link ExitCode#LOCKED} if an agent is using the directory
      */
-    public Optional<Survivor> read() {
+    public Optional<Survivor> read(boolean acceptsSuperseded) {
         Optional<JsonNode> inspection = inspect();
         if (inspection.isEmpty()) {
             return Optional.empty();
@@ -50,7 +51,7 @@ final class OfflineRecoveryRunner {
         if (!start.equals("ok")) {
             return Optional.of(survivor(report, SurvivorHealth.UNUSABLE, "its agent would fail to start: " + start));
         }
-        if (!fenced.isEmpty()) {
+        if (!fenced.isEmpty() && !(acceptsSuperseded && report.hasNonNull("superseded_by"))) {
             return Optional.of(survivor(report, SurvivorHealth.UNUSABLE, "it is " + fenced));
         }
         CommandOutput check = run("check");
@@ -111,7 +112,9 @@ final class OfflineRecoveryRunner {
                 report.path("epoch").asLong(),
                 extent(report),
                 health,
-                report.path("superseded_by").asLong(),
+                Math.max(
+                        report.path("superseded_by").asLong(),
+                        report.path("higher_epoch").asLong()),
                 problem,
                 members);
     }
@@ -154,9 +157,13 @@ final class OfflineRecoveryRunner {
     /**
      * Makes the member the only voter of a new epoch, unless it already is. The agent command exits with this process,
      * even after a kill. Otherwise, an abort could find nothing to roll back, and the epoch would be opened afterward.
+     *
+     * @param abandonedEpoch a higher epoch that the new one must exceed, or {@code null}
      */
-    public void recover(String clusterId) {
-        run(agent.exitWithParent(), "recover", "--accept-data-loss=" + clusterId);
+    public void recover(String clusterId, Long abandonedEpoch) {
+        List<String> command = new ArrayList<>(List.of("recover", "--accept-data-loss=" + clusterId));
+        Optional.ofNullable(abandonedEpoch).ifPresent(epoch -> command.add("--abandon-epoch=" + epoch));
+        run(agent.exitWithParent(), command.toArray(String[]::new));
     }
 
     /** Undoes {@link #recover}, provided that the agent has not been started since. */

@@ -47,7 +47,7 @@ final class PreparedQuorumRecovery {
             RecoveryParameters parameters)
             throws IOException {
         this.invocation = invocation;
-        this.probe = new SurvivorProbe(invocation);
+        this.probe = new SurvivorProbe(invocation, consent.keptEpoch());
         this.planner = planner;
         this.consent = consent;
         this.kind = new RecoverOperation(invocation);
@@ -72,7 +72,7 @@ final class PreparedQuorumRecovery {
                 invocation.context().nodes().stream()
                         .filter(node -> !consent.lost().contains(node.id()))
                         .toList());
-        SurvivorProbeResult observed = new SurvivorProbe(invocation).probe();
+        SurvivorProbeResult observed = new SurvivorProbe(invocation, consent.keptEpoch()).probe();
         RecoveryPlanner planner = new RecoveryPlanner(invocation, use, repository);
         planner.requireQuorumLost(observed);
         observed.loss().requireLost(consent.lost());
@@ -112,7 +112,8 @@ final class PreparedQuorumRecovery {
         String cluster = parameters.clusterId() == null ? "CLUSTER_ID" : parameters.clusterId();
         String lost = parameters.lost().isEmpty() ? "" : " --lost " + String.join(",", parameters.lost());
         String use = planner.use().map(node -> " --use " + node).orElse("");
-        return "raftkvctl recover quorum --context " + parameters.cluster() + lost + use + " --accept-data-loss="
+        String keep = consent.keptEpoch().map(epoch -> " --keep-epoch " + epoch).orElse("");
+        return "raftkvctl recover quorum --context " + parameters.cluster() + keep + lost + use + " --accept-data-loss="
                 + cluster;
     }
 

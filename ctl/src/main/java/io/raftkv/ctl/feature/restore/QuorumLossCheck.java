@@ -16,8 +16,9 @@ import java.util.stream.Collectors;
  * @param survivors the members with data on a reachable host
  * @param down the survivors whose service is not running
  * @param members the members known to the survivors
+ * @param isEpochChosen whether the operator has declared the survivors' epoch the real one
  */
-record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMember> members) {
+record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMember> members, boolean isEpochChosen) {
     /** The epoch of a running survivor that does not report its statistics. */
     private static final long UNKNOWN_EPOCH = 0;
 
@@ -39,12 +40,16 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
                     ExitCode.REFUSED, "no surviving member has data to recover from", "restore a backup: " + restore);
         }
         requireOneCluster();
-        requireNoNewerEpoch(restore);
+        requireNoNewerEpoch();
         requireNoMajority();
     }
 
     private long highestEpoch() {
-        return survivors.stream().mapToLong(Survivor::epoch).max().orElse(UNKNOWN_EPOCH);
+        return survivors.stream()
+                .filter(Survivor::isUsable)
+                .mapToLong(Survivor::epoch)
+                .max()
+                .orElse(UNKNOWN_EPOCH);
     }
 
     private void requireOneCluster() {
@@ -63,19 +68,28 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
         }
     }
 
-    /**
-     * Rejects recovery if a survivor has seen a higher epoch than any survivor's own, because another node then has
-     * newer data.
-     */
-    private void requireNoNewerEpoch(String restore) {
+    /** Rejects an epoch that no survivor belongs to, for which a restore would otherwise be advised. */
+    void requireSurvivorOf(long keptEpoch) {
+        Set<Long> epochs = survivors.stream().map(Survivor::epoch).collect(Collectors.toCollection(TreeSet::new));
+        if (!epochs.contains(keptEpoch) && !epochs.contains(UNKNOWN_EPOCH)) {
+            throw new CtlException(
+                    ExitCode.NOT_FOUND,
+                    "--keep-epoch: no survivor belongs to epoch " + keptEpoch + "; their epochs are " + epochs,
+                    "raftkvctl doctor");
+        }
+    }
+
+    /** Rejects recovery if a survivor is fenced by an epoch that no usable survivor has, which may have newer data. */
+    private void requireNoNewerEpoch() {
         long highest = highestEpoch();
         for (Survivor each : survivors) {
-            if (each.supersededBy() > highest) {
+            if (!each.isUsable() && each.higherEpoch() > highest && !isEpochChosen) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        each.node() + " is outdated: " + each.problem()
-                                + ". The nodes in that epoch have newer data than any survivor",
-                        "start a node from that epoch; if those nodes are also lost, restore a backup: " + restore);
+                        each.node() + " may be outdated: " + each.problem()
+                                + ". If that epoch is the real one, its nodes have newer data than any survivor",
+                        "start a node from that epoch; if it is a stray copy or is permanently lost:"
+                                + " raftkvctl recover quorum --keep-epoch " + each.epoch() + " --dry-run");
             }
         }
     }
@@ -92,6 +106,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
                 .collect(Collectors.toCollection(TreeSet::new));
         List<String> remaining = survivors.stream()
                 .filter(each -> each.isUsable() && (each.epoch() == highest || each.epoch() == UNKNOWN_EPOCH))
+                .filter(each -> !isEpochChosen || each.higherEpoch() == 0)
                 .map(Survivor::node)
                 .filter(voters::contains)
                 .toList();

@@ -59,6 +59,13 @@ public final class RecoverCommand extends GroupCommand {
         private String use;
 
         @Option(
+                names = "--keep-epoch",
+                paramLabel = "EPOCH",
+                description = "Recover this epoch although a higher one has fenced or suspended its members."
+                        + " The higher epoch must be stopped, and its writes are lost.")
+        private Long keptEpoch;
+
+        @Option(
                 names = "--accept-data-loss",
                 paramLabel = "CLUSTER_ID",
                 description = "Confirm the data loss with the full cluster ID; --dry-run shows it.")
@@ -73,7 +80,10 @@ public final class RecoverCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             PreparedQuorumRecovery recovery = PreparedQuorumRecovery.prepare(
-                    invocation, new DataLossConsent(lost, accepted), Optional.ofNullable(use), repository);
+                    invocation,
+                    new DataLossConsent(lost, accepted, Optional.ofNullable(keptEpoch)),
+                    Optional.ofNullable(use),
+                    repository);
             if (!change.dryRun()) {
                 recovery.requireConsent();
             }

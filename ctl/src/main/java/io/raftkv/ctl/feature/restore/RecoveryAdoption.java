@@ -16,6 +16,7 @@ record RecoveryAdoption(Context context) implements Adoption {
                 context.name(),
                 check.word(recovery.clusterId()),
                 recovery.epoch(),
+                recovery.abandonedEpoch(),
                 recovery.point(),
                 RestoreDestination.adopt(recovery.places(), check),
                 recovery.lost().stream().map(check::word).toList(),

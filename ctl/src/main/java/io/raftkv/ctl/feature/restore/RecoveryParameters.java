@@ -8,6 +8,7 @@ import java.util.List;
  * @param cluster the context name
  * @param clusterId {@code null} in an estimate for which no agent responded
  * @param epoch the selected member's epoch before the recovery
+ * @param abandonedEpoch the highest epoch that the operator has given up, or {@code null}
  * @param places the selected member, which keeps its data, followed by the others in join order
  * @param lost the members declared lost
  * @param remarks the consequences of the selection
@@ -17,6 +18,7 @@ record RecoveryParameters(
         String cluster,
         String clusterId,
         long epoch,
+        Long abandonedEpoch,
         SurvivorPosition point,
         List<RestoreDestination> places,
         List<String> lost,

@@ -38,6 +38,11 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                 observed.survivors(), use, restoreCommands(observed, repository, Repository.LATEST));
         Survivor chosen = choice.chosen();
         List<String> remarks = new ArrayList<>(choice.remarks());
+        observed.abandonedEpoch()
+                .ifPresent(epoch -> remarks.add(
+                        0,
+                        "ABANDONED: every epoch above " + chosen.epoch()
+                                + ", with all of its writes; their number is unknown. Its nodes must stay stopped"));
         observed.survivors().stream()
                 .map(Survivor::node)
                 .filter(node -> !node.equals(chosen.node()) && !observed.isMember(node))
@@ -62,6 +67,7 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                 invocation.context().name(),
                 clusterId(observed),
                 chosen.epoch(),
+                observed.abandonedEpoch().orElse(null),
                 survivorPosition,
                 places,
                 observed.loss().missing(),
@@ -71,6 +77,7 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
 
     /** @throws CtlException if recovery is unnecessary or impossible */
     void requireQuorumLost(SurvivorProbeResult observed) {
+        observed.keptEpoch().ifPresent(observed.loss()::requireSurvivorOf);
         observed.loss().require(restoreCommands(observed, repository, Repository.LATEST));
     }
 
@@ -146,6 +153,7 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                 .toList();
         Optional<CatalogEntry> newest = present.stream()
                 .filter(entry -> entry.clusterId().equals(chosen.clusterId()))
+                .filter(entry -> entry.epoch() <= observed.keptEpoch().orElse(Long.MAX_VALUE))
                 .filter(entry -> continuations.stream().anyMatch(history -> history.contains(entry)))
                 .filter(entry -> chains.chain(entry.id()).isPresent())
                 .max(Comparator.comparingLong(CatalogEntry::epoch).thenComparing(CatalogEntry::last));

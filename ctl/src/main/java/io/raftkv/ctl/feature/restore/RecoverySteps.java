@@ -51,6 +51,7 @@ final class RecoverySteps {
                 first.id() + ": open a new epoch on its data, with it as the only voter",
                 parameters.clusterId(),
                 parameters.epoch(),
+                parameters.abandonedEpoch(),
                 first,
                 chosen,
                 nodes.cluster().timeouts());
@@ -107,6 +108,7 @@ final class RecoverySteps {
             String name,
             String clusterId,
             long epochBefore,
+            Long abandonedEpoch,
             ManagedNode node,
             OfflineRecoveryRunner member,
             Timeouts timeouts)
@@ -133,7 +135,7 @@ final class RecoverySteps {
 
         @Override
         public void execute(ProgressListener listener) {
-            member.recover(clusterId);
+            member.recover(clusterId, abandonedEpoch);
         }
 
         /**

@@ -356,6 +356,13 @@ public final class RestoreOperation implements OperationKind {
                     + ", which can run alongside the original; its first backup will be a full backup, even with"
                     + " --incremental");
         }
+        if (parameters.cluster() == null && parameters.newClusterId() == null) {
+            consequences.add(
+                    afterLoss,
+                    "WARNING: this copy keeps the ID of cluster " + point.clusterId()
+                            + ". If that cluster is running and reaches the copy at a member's address, its members stop"
+                            + " serving. For a test or a second cluster, add --new-cluster-id");
+        }
         if (parameters.cluster() == null) {
             consequences.add("no lease is acquired: a stopped node's data directory is protected by its own lock");
             consequences.add("when you start the agent, it bootstraps a new epoch from this data; in a cluster,"

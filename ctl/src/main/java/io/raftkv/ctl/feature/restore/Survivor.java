@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A member whose data still exists, with its log position and health.
  *
- * @param supersededBy a later epoch that the member knows the cluster entered without it, or 0
+ * @param higherEpoch a higher epoch that has superseded or suspended the member, or 0
  * @param problem a description of its problem, or {@code null} if it is intact
  * @param members the membership known to this member
  */
@@ -17,7 +17,7 @@ record Survivor(
         long epoch,
         SurvivorLogExtent extent,
         SurvivorHealth health,
-        long supersededBy,
+        long higherEpoch,
         String problem,
         List<KnownMember> members) {
     /**
@@ -32,6 +32,21 @@ record Survivor(
 
     boolean isUsable() {
         return health != SurvivorHealth.UNUSABLE;
+    }
+
+    /** Returns the survivor as it counts once the operator has declared an epoch the real one. */
+    Survivor keeping(long keptEpoch) {
+        return epoch == keptEpoch || epoch == 0
+                ? this
+                : new Survivor(
+                        node,
+                        clusterId,
+                        epoch,
+                        extent,
+                        SurvivorHealth.UNUSABLE,
+                        higherEpoch,
+                        "it belongs to epoch " + epoch,
+                        List.of());
     }
 
     boolean hasNewerDataThan(Survivor other) {

@@ -9,6 +9,7 @@ import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.EpochConflict;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.Context;
@@ -43,8 +44,11 @@ final class SurvivorProbe {
 
     private final Invocation invocation;
     private final Context context;
+    private final Optional<Long> keptEpoch;
 
-    SurvivorProbe(Invocation invocation) {
+    /** @param keptEpoch the epoch that the operator has declared the real one */
+    SurvivorProbe(Invocation invocation, Optional<Long> keptEpoch) {
+        this.keptEpoch = keptEpoch;
         this.invocation = invocation;
         this.context = invocation.context();
     }
@@ -124,14 +128,16 @@ final class SurvivorProbe {
                             + " for each node");
         }
         ClusterStatus clusterStatus = invocation.clusterProbe().collect();
-        if (clusterStatus.hasLeader()) {
+        keptEpoch.ifPresent(kept -> requireHigherEpochsStopped(clusterStatus, kept));
+        boolean suspended = isKeptAgainstHigherEpoch(clusterStatus, clusterStatus.leader());
+        if (clusterStatus.hasLeader() && !suspended) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     clusterStatus.leader() + " is the leader of " + context.name()
                             + ": the cluster has quorum and does not need recovery",
                     "raftkvctl status; to remove a failed node: raftkvctl remove ID");
         }
-        if (!clusterStatus.leader().isEmpty()) {
+        if (!clusterStatus.leader().isEmpty() && !suspended) {
             throw leaderFollowed("the agents of " + context.name() + " follow", clusterStatus.leader());
         }
         clusterStatus
@@ -161,11 +167,32 @@ final class SurvivorProbe {
             survivors.remove(impostor);
             gone.put(impostor.node(), "its data belongs to a store of its own, as after a reinstallation");
         }
+        keptEpoch.ifPresent(kept -> survivors.replaceAll(each -> each.keeping(kept)));
         if (!running.isEmpty()) {
             // Agents do not report their last entry's term, so terms that were read from files cannot be compared.
             survivors.replaceAll(SurvivorProbe::withoutTerm);
         }
-        return new SurvivorProbeResult(survivors, running, gone, unreachable, members(survivors, clusterStatus));
+        return new SurvivorProbeResult(
+                survivors, running, gone, unreachable, members(survivors, clusterStatus), keptEpoch);
+    }
+
+    /** The operator must stop these agents, because they may be serving the real cluster's clients. */
+    private static void requireHigherEpochsStopped(ClusterStatus status, long keptEpoch) {
+        for (NodeStatus node : status.nodes()) {
+            if (node.isUp() && node.epoch() > keptEpoch) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        "an agent of epoch " + node.epoch() + " is still running at " + node.http(),
+                        "if epoch " + keptEpoch + " is the real one, stop that agent and run this command again");
+            }
+        }
+    }
+
+    private boolean isKeptAgainstHigherEpoch(ClusterStatus status, String node) {
+        return keptEpoch.isPresent()
+                && status.node(node)
+                        .flatMap(each -> EpochConflict.reportIn(each.problems()))
+                        .isPresent();
     }
 
     /** Returns the membership known to the survivor with the newest data, or else to the responding agents. */
@@ -214,7 +241,7 @@ final class SurvivorProbe {
             starting = status.state() == ServiceState.STARTING;
             if (status.isDown() || status.isAwaitingRestart()) {
                 return new OfflineRecoveryRunner(invocation, node)
-                        .read()
+                        .read(keptEpoch.isPresent())
                         .map(survivor -> ProbeResult.of(survivor, !status.isDown()))
                         .orElseGet(() -> ProbeResult.gone("there is no data in " + node.dataDirectory()));
             }
@@ -261,6 +288,7 @@ final class SurvivorProbe {
         List<KnownMember> members = withInventory(membersOf(clusterStatus));
         String leader = "";
         Optional<String> fenceReason = Optional.empty();
+        long higherEpoch = 0;
         try {
             AgentClient agent = invocation.client().at(node.http()).withTimeout(RESPONSE_TIMEOUT);
             StatsResponse stats = agent.stats();
@@ -279,15 +307,22 @@ final class SurvivorProbe {
                         .filter(member -> !removed.contains(member.name()))
                         .toList();
             }
-            fenceReason = fenceReason(agent.health(), stats);
+            HealthResponse reportedHealth = agent.health();
+            // An agent before 1.6 does not report the epoch, which is then read from its files.
+            long lowerBound = epoch + 1;
+            higherEpoch = EpochConflict.reportIn(LegacyMessageParser.problems(reportedHealth))
+                    .map(report -> Long.parseLong(report.details().getOrDefault("epoch", Long.toString(lowerBound))))
+                    .orElse(0L);
+            fenceReason =
+                    keptEpoch.isPresent() && higherEpoch > 0 ? Optional.empty() : fenceReason(reportedHealth, stats);
         } catch (CtlException noStats) {
             // The node counts as empty until its files are read.
         }
-        if (leader != null && !leader.isEmpty()) {
+        if (leader != null && !leader.isEmpty() && !isKeptAgainstHigherEpoch(clusterStatus, node.id())) {
             throw leaderFollowed(node.id() + " follows", leader);
         }
         SurvivorHealth health = fenceReason.isEmpty() ? SurvivorHealth.WHOLE : SurvivorHealth.UNUSABLE;
-        return new Survivor(node.id(), cluster, epoch, extent, health, 0, fenceReason.orElse(null), members);
+        return new Survivor(node.id(), cluster, epoch, extent, health, higherEpoch, fenceReason.orElse(null), members);
     }
 
     /**
@@ -313,7 +348,7 @@ final class SurvivorProbe {
                 survivor.epoch(),
                 reported,
                 survivor.health(),
-                survivor.supersededBy(),
+                survivor.higherEpoch(),
                 survivor.problem(),
                 survivor.members());
     }

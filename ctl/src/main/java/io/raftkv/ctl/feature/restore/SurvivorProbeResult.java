@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.restore;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -10,15 +11,26 @@ import java.util.Set;
  * @param running the survivors whose service is running; if there are any, log positions are estimates from the agents
  * @param gone the reason why each other inventory node is not a survivor, by ID
  * @param unreachable the nodes in {@code gone} whose hosts are unreachable
+ * @param keptEpoch the epoch that the operator has declared the real one
  */
 record SurvivorProbeResult(
         List<Survivor> survivors,
         List<String> running,
         Map<String, String> gone,
         List<String> unreachable,
-        List<KnownMember> members) {
+        List<KnownMember> members,
+        Optional<Long> keptEpoch) {
     boolean isExact() {
         return running.isEmpty();
+    }
+
+    /** Returns the highest epoch that a survivor belongs to or has seen, if the operator has chosen a lower one. */
+    Optional<Long> abandonedEpoch() {
+        long highest = survivors.stream()
+                .mapToLong(each -> Math.max(each.epoch(), each.higherEpoch()))
+                .max()
+                .orElse(0);
+        return keptEpoch.filter(kept -> kept < highest).map(kept -> highest);
     }
 
     QuorumLossCheck loss() {
@@ -26,7 +38,7 @@ record SurvivorProbeResult(
                 .map(Survivor::node)
                 .filter(node -> !running.contains(node))
                 .toList();
-        return new QuorumLossCheck(survivors, Set.copyOf(down), members);
+        return new QuorumLossCheck(survivors, Set.copyOf(down), members, keptEpoch.isPresent());
     }
 
     boolean isMember(String node) {

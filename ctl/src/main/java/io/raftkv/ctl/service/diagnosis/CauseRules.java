@@ -50,7 +50,7 @@ final class CauseRules {
 
     /** The cluster-wide findings that are expected until an operation has finished. */
     private static final Set<FindingCode> CLUSTER_EFFECTS =
-            Set.of(NO_LEADER, ALL_DRAINED, MIXED_CLUSTERS, MIXED_VERSIONS, SETTINGS_DIFFER);
+            Set.of(NO_LEADER, ALL_DRAINED, FindingCode.EPOCH_CONFLICT, MIXED_CLUSTERS, MIXED_VERSIONS, SETTINGS_DIFFER);
 
     private CauseRules() {}
 

@@ -30,6 +30,7 @@ record RemedySelector(Situation situation, DataLoss loss) {
                         || kind.needs(Prerequisite.NO_OPERATION))
                 .findFirst()
                 .map(UnfinishedOperation::deferral)
+                .or(() -> pendingChoiceOfEpoch(finding, kind))
                 .or(() -> missingPrerequisite(kind))
                 .map(deferral -> new DiagnosedFinding(finding, FindingRole.DEFERRED, deferral))
                 .orElseGet(() -> new DiagnosedFinding(
@@ -72,6 +73,16 @@ record RemedySelector(Situation situation, DataLoss loss) {
     boolean isUnreachableHost(ClusterFinding finding) {
         return finding.kind() == FindingCode.NODE_DOWN
                 && situation.isHostUnreachable(situation.status().require(finding.node()));
+    }
+
+    /** Defers every remedy that could start the wrong epoch, or discard the right one. */
+    private Optional<Remedy> pendingChoiceOfEpoch(ClusterFinding finding, ActionKind kind) {
+        boolean conflict =
+                situation.status().findings().stream().anyMatch(each -> each.kind() == FindingCode.EPOCH_CONFLICT);
+        boolean chooses = kind == ActionKind.START
+                || kind.needs(Prerequisite.NO_OPERATION)
+                || finding.kind() == FindingCode.NO_LEADER;
+        return Optional.of(WAIT.instruct("choose the real epoch first")).filter(wait -> conflict && chooses);
     }
 
     private Optional<Remedy> missingPrerequisite(ActionKind kind) {

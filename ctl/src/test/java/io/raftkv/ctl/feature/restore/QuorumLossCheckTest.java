@@ -48,7 +48,7 @@ final class QuorumLossCheckTest {
                 survivors.add(SurvivorSelectionTest.survivor("node" + number, 1, 1, health));
             }
         }
-        return new QuorumLossCheck(survivors, Set.of(), members);
+        return new QuorumLossCheck(survivors, Set.of(), members, false);
     }
 
     private static CtlException refusal(QuorumLossCheck loss) {
@@ -67,7 +67,7 @@ final class QuorumLossCheckTest {
         Survivor voter = SurvivorSelectionTest.survivor("node1", 1, 1, SurvivorHealth.WHOLE);
         Survivor learner = SurvivorSelectionTest.survivor("node3", 1, 1, SurvivorHealth.WHOLE);
 
-        assertThatCode(() -> new QuorumLossCheck(List.of(voter, learner), Set.of(), members).require("restore"))
+        assertThatCode(() -> new QuorumLossCheck(List.of(voter, learner), Set.of(), members, false).require("restore"))
                 .doesNotThrowAnyException();
     }
 
@@ -79,7 +79,7 @@ final class QuorumLossCheckTest {
                 SurvivorSelectionTest.survivor("node1", 1, 1, SurvivorHealth.WHOLE),
                 SurvivorSelectionTest.survivor("node2", 1, 1, SurvivorHealth.WHOLE));
 
-        assertThat(refusal(new QuorumLossCheck(survivors, Set.of("node2"), members))
+        assertThat(refusal(new QuorumLossCheck(survivors, Set.of("node2"), members, false))
                         .remedy())
                 .hasValue("start the stopped nodes to regain quorum without data loss: raftkvctl node start node2");
     }
@@ -90,7 +90,8 @@ final class QuorumLossCheckTest {
         Survivor other = new Survivor(
                 "node2", "d", 1, SurvivorLogExtent.reported(1, 1), SurvivorHealth.WHOLE, 0, null, List.of());
 
-        assertThatThrownBy(() -> new QuorumLossCheck(List.of(one, other), Set.of(), List.of()).require("restore"))
+        assertThatThrownBy(
+                        () -> new QuorumLossCheck(List.of(one, other), Set.of(), List.of(), false).require("restore"))
                 .hasMessageContaining("node1 belongs to cluster c, node2 belongs to cluster d");
     }
 
@@ -104,7 +105,7 @@ final class QuorumLossCheckTest {
         Survivor old =
                 new Survivor("node3", "c", 1, SurvivorLogExtent.reported(9, 9), SurvivorHealth.WHOLE, 0, null, members);
 
-        assertThatCode(() -> new QuorumLossCheck(List.of(member, old), Set.of(), members).require("restore"))
+        assertThatCode(() -> new QuorumLossCheck(List.of(member, old), Set.of(), members, false).require("restore"))
                 .doesNotThrowAnyException();
     }
 
@@ -116,9 +117,10 @@ final class QuorumLossCheckTest {
         Survivor ahead = new Survivor(
                 "node1", "c", 7, SurvivorLogExtent.reported(1, 1), SurvivorHealth.WHOLE, 0, null, List.of());
 
-        assertThatThrownBy(() -> new QuorumLossCheck(List.of(old, fenced), Set.of(), List.of()).require("restore"))
-                .hasMessageContaining("node2 is outdated");
-        assertThatCode(() -> new QuorumLossCheck(List.of(ahead, fenced), Set.of(), List.of()).require("restore"))
+        assertThatThrownBy(
+                        () -> new QuorumLossCheck(List.of(old, fenced), Set.of(), List.of(), false).require("restore"))
+                .hasMessageContaining("node2 may be outdated");
+        assertThatCode(() -> new QuorumLossCheck(List.of(ahead, fenced), Set.of(), List.of(), false).require("restore"))
                 .as("the one that is ahead survives")
                 .doesNotThrowAnyException();
     }

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the way: behind a sample of the records of its journal in the default build, behind each under torture.
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
-@Tag("weekly-processes")
+@Tag("release-processes")
 @Tag("seeded")
 final class QuorumRecoveryIT {
     private static final Duration SOON = Duration.ofMinutes(2);

@@ -120,6 +120,28 @@ final class RecoverCommandTest {
     }
 
     @Test
+    void shouldRecoverSupersededSurvivorsOnlyOnRequestAndNeverAdviseARestoreInstead() throws Exception {
+        String superseded = "\"fenced\":\"superseded by epoch 9\",\"superseded_by\":9,\"higher_epoch\":9,";
+        survives(1, 4, 120, superseded);
+        survives(2, 4, 125, superseded);
+        survives(3, 4, 130, "\"fenced\":\"an old copy\",\"higher_epoch\":12,");
+
+        CtlRun refused = run("recover", "quorum", "--dry-run");
+        assertThat(refused.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(refused.err()).contains("--keep-epoch 1").doesNotContain("restore");
+
+        CtlRun mistyped = run("recover", "quorum", "--dry-run", "--keep-epoch", "9");
+        assertThat(mistyped.code()).isEqualTo(ExitCode.NOT_FOUND);
+        assertThat(mistyped.err()).doesNotContain("restore");
+
+        assertThat(run("recover", "quorum", "--dry-run", "--keep-epoch", "1").out())
+                .contains("Recover prod from node2", "ABANDONED: every epoch above 1", "node3 is not used")
+                .contains("--keep-epoch 1 --accept-data-loss=" + CLUSTER);
+        run("recover", "quorum", "--yes", "--keep-epoch", "1", "--accept-data-loss=" + CLUSTER);
+        assertThat(hosts.calls()).contains("--abandon-epoch=12");
+    }
+
+    @Test
     void shouldRequireLostNodesAndClusterIdAsConfirmation() throws Exception {
         survives(1, 4, 120, "");
         isGone(2);

@@ -41,7 +41,7 @@ public final class RecoveryRules {
         List<Survivor> survivors = found.stream()
                 .filter(each -> !SurvivorProbe.isImpostor(each, found))
                 .toList();
-        new QuorumLossCheck(survivors, Set.of(), members).require("");
+        new QuorumLossCheck(survivors, Set.of(), members, false).require("");
         return SurvivorSelection.select(survivors, Optional.empty(), "")
                 .chosen()
                 .node();

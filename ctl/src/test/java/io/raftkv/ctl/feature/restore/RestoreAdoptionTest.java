@@ -270,6 +270,7 @@ final class RestoreAdoptionTest {
                                 FIRST,
                                 point.clusterId(),
                                 1,
+                                null,
                                 new SurvivorPosition(true, 10, "index 10", 9L, null),
                                 places,
                                 List.of(),

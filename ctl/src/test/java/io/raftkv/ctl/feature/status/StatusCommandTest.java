@@ -169,6 +169,31 @@ final class StatusCommandTest {
     }
 
     @Test
+    void shouldAskForTheRealEpochBeforeAdvisingToDiscardSupersededVoters() throws Exception {
+        try (FakeCluster cluster = FakeCluster.of(3)) {
+            cluster.leader("");
+            for (int node = 1; node <= 2; node++) {
+                cluster.node(node).vote().refuse();
+                cluster.node(node).degrade("superseded: for the test");
+            }
+            cluster.node(3).stop();
+
+            JsonNode findings = Json.mapper()
+                    .readTree(CtlRun.with(home)
+                            .endpoints(cluster.endpoints())
+                            .run("status", "-o", "json")
+                            .outBytes())
+                    .path("findings");
+
+            assertThat(findings.get(0).path("code").asText()).isEqualTo("EPOCH_CONFLICT");
+            assertThat(findings.get(0).path("evidence").asText()).contains("loses", "unknown");
+            assertThat(findings.get(0).path("remedy").asText()).contains("--keep-epoch 1", "raftkvctl replace node1");
+            assertThat(findings.findValuesAsText("kind"))
+                    .doesNotContain("rebuild", "restore", "recover_quorum", "start");
+        }
+    }
+
+    @Test
     void shouldUseLeaderViewWhenAgentOmitsVotingStatus() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             for (int node = 1; node <= 3; node++) {

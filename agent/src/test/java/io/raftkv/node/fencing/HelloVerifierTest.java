@@ -1,0 +1,120 @@
+package io.raftkv.node.fencing;
+
+import static io.raftkv.node.cluster.HelloFixture.from;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.cluster.PeerHello;
+import io.raftkv.node.cluster.BootIdCodec;
+import io.raftkv.node.cluster.HelloFixture;
+import io.raftkv.node.cluster.MemberIntent;
+import io.raftkv.node.cluster.NotServingReason;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** An incoming hello proves nothing, and only makes the node call the member back. */
+final class HelloVerifierTest {
+    private final HelloFixture node = new HelloFixture().withRunningEngine();
+
+    @Test
+    void shouldNotTrustUnsolicitedHello() {
+        node.world.put("http://node2:8080", from("node2").hello());
+
+        node.service.hello(from("node2").epoch(7).leads().hello(), true);
+        node.service.hello(from("stranger").epoch(7).leads().hello(), true);
+
+        assertThat(node.asked).containsExactly("http://node2:8080");
+        assertThat(node.gate.rejection()).isEmpty();
+        assertThat(node.stored).isEmpty();
+        assertThat(node.fence.isFenced()).isFalse();
+    }
+
+    @Test
+    void shouldBeSupersededOnceMemberConfirmsEpochAtRecordedAddress() {
+        node.world.put(
+                "http://node2:8080",
+                from("node2").epoch(7).follows("node2:7000").hello());
+
+        node.service.hello(from("node2").epoch(7).hello(), true);
+
+        assertThat(node.gate.isClosed(NotServingReason.SUPERSEDED)).isTrue();
+        assertThat(node.gate.isFenced()).isTrue();
+        assertThat(node.engineStopped).isTrue();
+    }
+
+    @Test
+    void shouldIgnoreACopyOnAnotherPortWhileTheMemberRespondsAtItsRecordedAddress() {
+        PeerHello copy =
+                from("node2").http("http://node2:9090").epoch(7).leads().hello();
+        node.world.put("http://node2:9090", copy);
+        node.world.put("http://node2:8080", from("node2").hello());
+
+        node.service.hello(copy, true);
+        assertThat(node.gate.rejection()).isEmpty();
+
+        node.world.remove("http://node2:8080");
+        node.clockNanos.addAndGet(HelloVerifier.MIN_INTERVAL.toNanos());
+        node.service.hello(copy, true);
+        assertThat(node.gate.isClosed(NotServingReason.SUPERSEDED))
+                .as("the member may have been restored with another port")
+                .isTrue();
+    }
+
+    @Test
+    void shouldNotContactAddressFromUnverifiedHello() {
+        node.service.hello(from("node2").epoch(7).http("http://evil:8080").hello(), true);
+        node.clockNanos.addAndGet(HelloVerifier.MIN_INTERVAL.toNanos());
+        node.service.hello(from("node2").epoch(7).http("http://node2:8080/x?y=").hello(), true);
+        node.clockNanos.addAndGet(HelloVerifier.MIN_INTERVAL.toNanos());
+        node.service.hello(from("node2").epoch(7).http("http://evil@node2:9090").hello(), true);
+
+        assertThat(node.asked).containsOnly("http://node2:8080");
+    }
+
+    @Test
+    void shouldFindMemberOnNewPortWithoutDowngradingTls() {
+        node.service.hello(from("node2").http("https://node2:8443").hello(), true);
+        assertThat(node.asked).containsExactly("https://node2:8443");
+
+        node.record("node3", "https://node3:8443", MemberIntent.VOTER);
+        node.service.hello(from("node3").http("http://node3:8080").hello(), true);
+        assertThat(node.asked).containsExactly("https://node2:8443", "https://node3:8443");
+    }
+
+    @Test
+    void shouldAllowTlsDowngradeOnlyForAuthenticatedMemberWhenPlaintextIsAccepted() {
+        HelloFixture opening = new HelloFixture(true);
+        for (String id : List.of("node2", "node3")) {
+            opening.record(id, "https://" + id + ":8080", MemberIntent.VOTER);
+            opening.service.hello(from(id).http("http://" + id + ":8080").hello(), id.equals("node2"));
+        }
+
+        assertThat(opening.asked).containsExactly("http://node2:8080", "https://node3:8080");
+    }
+
+    @Test
+    void shouldVerifyEachMemberAtMostOncePerSecond() {
+        for (int i = 0; i < 1000; i++) {
+            node.service.hello(from("node2").epoch(7).hello(), true);
+            node.service.hello(from("stranger" + i).epoch(7).hello(), true);
+        }
+        assertThat(node.asked).hasSize(1);
+
+        node.clockNanos.addAndGet(Duration.ofSeconds(1).toNanos());
+        node.service.hello(from("node2").epoch(7).hello(), true);
+        assertThat(node.asked).hasSize(2);
+    }
+
+    @Test
+    void shouldIgnoreStateHashAndAddressInUnsolicitedHello() {
+        node.service.hello(
+                from("node2")
+                        .http("http://evil:8080")
+                        .hash(100_000, "aa")
+                        .bootId(BootIdCodec.of(99, 0))
+                        .hello(),
+                true);
+
+        assertThat(node.peers.recent("node2", Duration.ofHours(1))).isEmpty();
+    }
+}
