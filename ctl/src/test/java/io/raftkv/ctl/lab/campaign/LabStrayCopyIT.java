@@ -58,7 +58,9 @@ final class LabStrayCopyIT {
             workstation.require(plan.advice().orElseThrow() + " --yes");
 
             workstation.require("raftkvctl wait --for=healthy --timeout 3m");
-            model.verify(nothing);
+            // The writer has also reached the copy. Only the writes that the copy has acknowledged may be missing.
+            model.verify(
+                    AnnouncedLoss.ofUndoneRestore(realEpoch, deployment.view().epoch()));
             assertThat(deployment.view().members()).containsExactly("node1", "node2", "node3", "node4");
             new BackupCheck(workstation, model).verify(new Random(1));
         }
