@@ -2859,19 +2859,43 @@ components:
       properties:
         zones: {type: object, additionalProperties: {type: string}}
         spares: {type: array, items: {type: string}}
+        absent_spares: {type: array, items: {type: string}, description: The nodes that will join as spares.}
         swap_after_ms: {type: integer, format: int64}
         leader_zone: {type: string}
         swap: {$ref: '#/components/schemas/VoterSwap'}
         waiting: {$ref: '#/components/schemas/SwapWait'}
+        next: {$ref: '#/components/schemas/PlacementStep'}
+
+    PlacementStep:
+      type: object
+      description: The leader's next automatic step. Only the leader reports it.
+      required: [action, from, remaining_ms, members]
+      properties:
+        action:
+          type: string
+          enum: [REPLACE_VOTER, RESTORE_SPREAD, MOVE_LEADER, PROMOTE_SPARE, TAKE_OUT_VOTER, FINISH_SWAP, CANCEL_SWAP]
+        from: {type: string, description: The member that gives up its vote or leadership.}
+        to: {type: string, description: The member that gains it. Absent if there is no candidate.}
+        reason: {$ref: '#/components/schemas/PlacementReason'}
+        remaining_ms: {type: integer, format: int64}
+        members: {type: array, items: {type: string}, description: The members that cause the reason.}
+
+    PlacementReason:
+      type: string
+      description: The reason to wait, or to cancel a swap.
+      enum: [WAITING_PERIOD, LEASE, OPERATION, OLD_VERSION, NO_READY_SPARE, NO_READY_VOTER, BROKEN_LINK, MANUAL_TRANSFER,
+        MEMBERSHIP_CHANGE, MEMBER_FAILED, VOTER_RETURNED]
 
     VoterSwap:
       type: object
-      description: The latest swap of a failed voter with a spare.
+      description: The latest swap of a voter with a spare.
       required: [voter, spare]
       properties:
         voter: {type: string}
         spare: {type: string}
         finished_ms: {type: integer, format: int64}
+        returned: {type: boolean, description: Whether the former voter has responded since.}
+        cause: {type: string, enum: [FAILURE, SPREAD, OPERATOR]}
 
     SwapWait:
       type: object
@@ -2879,7 +2903,7 @@ components:
       required: [voter, reason, remaining_ms, members]
       properties:
         voter: {type: string}
-        reason: {type: string, enum: [WAITING_PERIOD, LEASE, OPERATION, OLD_VERSION, NO_READY_SPARE]}
+        reason: {$ref: '#/components/schemas/PlacementReason'}
         remaining_ms: {type: integer, format: int64}
         members: {type: array, items: {type: string}}
 
@@ -3013,6 +3037,9 @@ components:
       required: [node_id]
       properties:
         node_id: {type: string}
+        instead_of:
+          type: string
+          description: A voter to swap with this spare. The response is `promoting`, and `GET /cluster/nodes` shows the swap.
 
     PromoteResponse:
       type: object

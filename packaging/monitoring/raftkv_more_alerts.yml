@@ -129,6 +129,16 @@ groups:
           description: "The cluster has {{ $value }} members, but Prometheus is scraping fewer. Check its targets."
           runbook: "RaftMembersDown"
 
+      - alert: VotersNotSpread
+        expr: max by (cluster, job) (raftkv_raft_voters_not_spread) == 1
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "One zone of {{ $labels.cluster }} has too many voters"
+          description: "The loss of that zone would stop the cluster. A spare could restore the spread, but has not."
+          runbook: "VotersNotSpread"
+
       - alert: FrequentLeaderChanges
         expr: max by (cluster, job) (increase(raftkv_raft_leader_changes_total[15m])) > 3
         for: 1m

@@ -209,6 +209,23 @@ tests:
       - expr: count(ALERTS{alertname="RaftMembersDown",alertstate="firing"}) or vector(0)
         eval_time: 45m
         exp_samples: [{labels: '{}', value: 0}]
+  - name: VotersNotSpread
+    interval: 1m
+    input_series:
+      - series: 'raftkv_raft_voters_not_spread{cluster="prod",job="raftkv",instance="node1"}'
+        values: '1x19 0x29'
+      - series: 'raftkv_raft_voters_not_spread{cluster="prod",job="raftkv",instance="node2"}'
+        values: '0x19 1x19 0x9'
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VotersNotSpread",alertstate="firing"}) or vector(0)
+        eval_time: 25m
+        exp_samples: [{labels: '{}', value: 0}]
+      - expr: count(ALERTS{alertname="VotersNotSpread",alertstate="firing"}) or vector(0)
+        eval_time: 35m
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: count(ALERTS{alertname="VotersNotSpread",alertstate="firing"}) or vector(0)
+        eval_time: 45m
+        exp_samples: [{labels: '{}', value: 0}]
   - name: FrequentLeaderChanges
     interval: 1m
     input_series:

@@ -1,5 +1,6 @@
 package io.raftkv.main;
 
+import io.raftkv.api.cluster.PlacementStep;
 import io.raftkv.api.cluster.VoterSwap;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.node.VersionResponse;
@@ -351,7 +352,20 @@ final class Agent {
         @Override
         public void voterSwapped(VoterSwap swap) {
             metrics.raft().voterSwapped();
-            historyRecorder.recordEvent(HistoryEvent.VOTER_SWAPPED, "member", swap.voter(), "spare", swap.spare());
+            historyRecorder.recordEvent(
+                    HistoryEvent.VOTER_SWAPPED, "member", swap.voter(), "spare", swap.spare(), "cause", swap.cause());
+        }
+
+        @Override
+        public void swapCanceled(PlacementStep step) {
+            historyRecorder.recordEvent(
+                    HistoryEvent.SWAP_CANCELED, "member", step.from(), "spare", step.to(), "cause", step.reason());
+        }
+
+        @Override
+        public void leadershipReturned(String member, String zone) {
+            metrics.raft().leadershipReturned();
+            historyRecorder.recordEvent(HistoryEvent.LEADERSHIP_RETURNED, "member", member, "zone", zone);
         }
 
         @Override

@@ -70,7 +70,7 @@ record BuildInfo(String version, String revision) {
     AgentBinaryInfo formats() {
         Map<String, Integer> writable = new HashMap<>(FORMATS);
         writable.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
-        writable.putAll(AgentFormats.WITH_SWAP);
+        writable.put(PlacementRecords.FORMAT, PlacementRecords.FORMAT_VERSION);
         return new AgentBinaryInfo(version, revision, writable, OLDEST_READABLE_FORMATS, AgentFormats.WITH_NESTING);
     }
 }

@@ -218,7 +218,15 @@ public enum MetricsCatalog {
     RAFT_VOTER_SWAPS(
             "raftkv_raft_voter_swaps_total",
             COUNTER,
-            "Failed voters that this node, as the leader, has swapped with a spare."),
+            "Voters that this node, as the leader, has swapped with a spare."),
+    RAFT_VOTERS_NOT_SPREAD(
+            "raftkv_raft_voters_not_spread",
+            GAUGE,
+            "1 on the leader while a swap with a spare would let the cluster survive the loss of more zones."),
+    RAFT_RECENT_LEADERSHIP_RETURNS(
+            "raftkv_raft_recent_leadership_returns",
+            GAUGE,
+            "Leadership transfers from this node to the preferred zone within the last 15 minutes."),
     RAFT_FOLLOWER_LAG(
             "raftkv_raft_follower_lag_entries",
             GAUGE,

@@ -17,6 +17,7 @@ public final class RaftMetrics {
     /** The {@link System#nanoTime} of each recent leader change. */
     private final Deque<Long> recentLeaderChanges = new ArrayDeque<>();
 
+    private final Deque<Long> recentLeadershipReturns = new ArrayDeque<>();
     private final LongAdder electionsWon;
     private final LongAdder voterSwaps;
     private final LongAdder pending = new LongAdder();
@@ -42,7 +43,8 @@ public final class RaftMetrics {
         commit = metrics.histogram(MetricsCatalog.RAFT_COMMIT_DURATION, HistogramBuckets.LATENCY);
         apply = metrics.histogram(MetricsCatalog.RAFT_APPLY_DURATION, HistogramBuckets.LATENCY);
         readIndex = metrics.histogram(MetricsCatalog.RAFT_READ_INDEX_DURATION, HistogramBuckets.LATENCY);
-        metrics.gauge(MetricsCatalog.RAFT_RECENT_LEADER_CHANGES, this::countRecentLeaderChanges);
+        metrics.gauge(MetricsCatalog.RAFT_RECENT_LEADER_CHANGES, () -> countRecent(recentLeaderChanges));
+        metrics.gauge(MetricsCatalog.RAFT_RECENT_LEADERSHIP_RETURNS, () -> countRecent(recentLeadershipReturns));
         metrics.gauge(MetricsCatalog.RAFT_PROPOSALS_PENDING, pending::sum);
         metrics.gauge(MetricsCatalog.REPLICA_DIVERGENCE, () -> diverged ? 1 : 0);
         metrics.gauge(MetricsCatalog.HANG, () -> lastHangSeconds);
@@ -55,11 +57,17 @@ public final class RaftMetrics {
 
     public void leaderChanged() {
         leaderChanges.increment();
-        synchronized (recentLeaderChanges) {
-            recentLeaderChanges.add(System.nanoTime());
-            if (recentLeaderChanges.size() > RECENT_MAX) {
-                recentLeaderChanges.remove();
-            }
+        addRecent(recentLeaderChanges);
+    }
+
+    public void leadershipReturned() {
+        addRecent(recentLeadershipReturns);
+    }
+
+    private synchronized void addRecent(Deque<Long> times) {
+        times.add(System.nanoTime());
+        if (times.size() > RECENT_MAX) {
+            times.remove();
         }
     }
 
@@ -67,12 +75,10 @@ public final class RaftMetrics {
         return leaderChanges.sum();
     }
 
-    private int countRecentLeaderChanges() {
+    private synchronized int countRecent(Deque<Long> times) {
         long now = System.nanoTime();
-        synchronized (recentLeaderChanges) {
-            recentLeaderChanges.removeIf(then -> now - then > RECENT_NANOS);
-            return recentLeaderChanges.size();
-        }
+        times.removeIf(then -> now - then > RECENT_NANOS);
+        return times.size();
     }
 
     /** Records that this node won an election. */

@@ -1,14 +1,14 @@
 package io.raftkv.node;
 
-import io.raftkv.api.cluster.VoterSwap;
 import io.raftkv.node.member.EpochOrigin;
+import io.raftkv.node.member.PlacementListener;
 import io.raftkv.node.revision.HistoryLoss;
 import io.raftkv.raft.ProposerListener;
 
 /**
  * Receives a node's background events for metrics. Callbacks run on the originating thread and must not block or throw.
  */
-public interface NodeListener extends ProposerListener {
+public interface NodeListener extends ProposerListener, PlacementListener {
     NodeListener NONE = new NodeListener() {};
 
     /** Called when this node gains or loses leadership in a term. */
@@ -43,7 +43,4 @@ public interface NodeListener extends ProposerListener {
 
     /** Called on the leader when the revision history is erased outside routine compaction. */
     default void historyLost(HistoryLoss loss) {}
-
-    /** Called on the leader when it has finished swapping a failed voter with a spare. */
-    default void voterSwapped(VoterSwap swap) {}
 }

@@ -6,6 +6,7 @@ import io.raftkv.api.Quorum;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.cluster.PeerStorageStatus;
 import io.raftkv.api.cluster.Placement;
+import io.raftkv.api.cluster.PlacementRecords;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.auth.TokenLookup;
 import io.raftkv.command.Command;
@@ -327,7 +328,7 @@ public final class RunningNode implements AutoCloseable {
                 transfer,
                 () -> upToDate.getAsBoolean() && epoch.isOpen(),
                 () -> leases.activeOperation().isPresent(),
-                listener::voterSwapped,
+                listener,
                 System::nanoTime);
         leaderExecutor.addPeriodicTask(placement);
         leaderExecutor.addPeriodicTask(reconciler::reconcile);
@@ -690,7 +691,8 @@ public final class RunningNode implements AutoCloseable {
         placementStore
                 .read()
                 .flatMap(Placement::unfinishedSwap)
-                .ifPresent(swap -> raised.putAll(AgentFormats.WITH_SWAP));
+                .ifPresent(
+                        swap -> raised.put(PlacementRecords.FORMAT, swap.cause().format()));
         return raised;
     }
 

@@ -85,6 +85,7 @@ final class FakeCluster implements ClusterService {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -5,6 +5,10 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
 import io.raftkv.api.cluster.PeerHello;
+import io.raftkv.api.cluster.Placement;
+import io.raftkv.api.cluster.PlacementStep;
+import io.raftkv.api.cluster.PromoteRequest;
+import io.raftkv.api.cluster.PromoteResponse;
 import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.command.ClockReading;
@@ -16,12 +20,14 @@ import io.raftkv.node.bootstrap.PreparedNode;
 import io.raftkv.node.bootstrap.StartRefusedException;
 import io.raftkv.node.bootstrap.StoredIdentity;
 import io.raftkv.node.cluster.BootIdCodec;
+import io.raftkv.node.cluster.ClusterRecordCache;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.NotServingReason;
 import io.raftkv.node.cluster.OperationLeaseCache;
+import io.raftkv.node.cluster.PlacementStore;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.fencing.DivergenceDetector;
 import io.raftkv.node.fencing.FencingPeerUrlSupplier;
@@ -44,6 +50,7 @@ import io.raftkv.node.member.JoinProcedure;
 import io.raftkv.node.member.LeadershipTransferProcedure;
 import io.raftkv.node.member.MembershipReconciler;
 import io.raftkv.node.member.MembershipService;
+import io.raftkv.node.member.PlacementTask;
 import io.raftkv.node.member.PromoteProcedure;
 import io.raftkv.node.member.RemoveProcedure;
 import io.raftkv.node.write.CommandSubmitter;
@@ -70,6 +77,8 @@ import java.util.function.LongSupplier;
 public final class SteppedNode {
     private static final Duration NO_TIME = Duration.ZERO;
     private static final Duration LONG = Duration.ofHours(1);
+    /** A simulated transfer has ended when the engine returns, so waiting longer cannot help. */
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofMillis(1);
     /** Replicas are compared often. */
     private static final long HASH_INTERVAL_ENTRIES = 8;
 
@@ -79,6 +88,9 @@ public final class SteppedNode {
     private final CheckpointableKeySpace keySpace;
     private final ServingGate gate = new ServingGate();
     private final MemberRecordCache directory = new MemberRecordCache();
+    private final ClusterRecordCache records = new ClusterRecordCache();
+    private final MembershipWriter changes;
+    private final PlacementTask placement;
     private final DivergenceDetector hashes;
     private final NodeFencer fence;
     private final EngineEventDispatcher events;
@@ -127,6 +139,7 @@ public final class SteppedNode {
         LongSupplier clockNanos = () -> clockMillis.getAsLong() * 1_000_000;
         gate.close(NotServingReason.STARTING, new HealthProblem(HealthProblem.STARTING, "this node is starting"));
         directory.load(keySpace);
+        records.load(keySpace);
         MatchIndexCache matchIndexStore = new MatchIndexCache();
         matchIndexStore.load(keySpace);
         matchIndexStore.scanWal(
@@ -149,7 +162,12 @@ public final class SteppedNode {
                 HASH_INTERVAL_ENTRIES);
         ReadCache cache = new ReadCache(false, 0, 0, NO_TIME);
         events = new EngineEventDispatcher(
-                keySpace, cache, List.of(directory, matchIndexStore), Optional.empty(), NodeListener.NONE, fatal);
+                keySpace,
+                cache,
+                List.of(directory, records, matchIndexStore),
+                Optional.empty(),
+                NodeListener.NONE,
+                fatal);
         PeerUrlSupplier urls = new PeerUrlSupplier(
                 self, directory, matchIndexStore, config.raft().joinAddr());
         StartupFenceCheck inquiry = new StartupFenceCheck(self, keySpace.header(), contacts);
@@ -171,15 +189,25 @@ public final class SteppedNode {
         PeerHelloCache peers = new PeerHelloCache(clockNanos);
         ClusterView view = new ClusterView(self, engine, directory, peers, new MatchIndexCache(), NO_TIME);
         LeadershipTransferProcedure transfer =
-                new LeadershipTransferProcedure(engine, view, leaderTracker, NO_TIME, LONG);
+                new LeadershipTransferProcedure(engine, view, leaderTracker, NO_TIME, TRANSFER_TIMEOUT);
         BooleanSupplier upToDate = () -> events.leadsIn(engine.status().term());
-        MembershipWriter changes = new MembershipWriter(engine, writer, leaderTracker, upToDate, LONG);
+        changes = new MembershipWriter(engine, writer, leaderTracker, upToDate, LONG);
         epoch = new EpochInitializer(
                 self, engine, keySpace, directory, new OperationLeaseCache(), List::of, origin -> {}, LONG);
         joining = new JoinProcedure(self, true, directory, changes, new FakeAgents(Optional.empty(), false), Map::of);
         removal = new RemoveProcedure(self, directory, changes, transfer);
         PromoteProcedure promotion = new PromoteProcedure(directory, changes);
         intents = new MembershipReconciler(self, directory, changes, epoch, promotion, removal, upToDate);
+        placement = new PlacementTask(
+                self,
+                new PlacementStore(records, directory),
+                view,
+                changes,
+                transfer,
+                upToDate,
+                () -> false,
+                NodeListener.NONE,
+                clockNanos);
         reach = new MatchIndexRecorder(
                 self,
                 engine,
@@ -208,7 +236,7 @@ public final class SteppedNode {
         HelloVerifier askingBack = new HelloVerifier(
                 self, true, directory, hellos, helloHandler::localHello, helloHandler::onResponse, clockNanos);
         service = new MembershipService(
-                null, gate, null, null, null, null, null, null, helloHandler, askingBack, null, null);
+                null, gate, null, null, null, null, null, null, helloHandler, askingBack, null, placement);
         keyValues = new ReplicatedKvService(
                 engine,
                 writer,
@@ -284,6 +312,34 @@ public final class SteppedNode {
         return waiting(() -> {
             intents.reconcile();
             reach.recordIfDue();
+            return true;
+        });
+    }
+
+    /** Runs the leader's placement task, and returns the step that it has chosen, if any. */
+    public Optional<PlacementStep> place() {
+        try {
+            waiting(() -> {
+                placement.run();
+                return true;
+            });
+        } catch (ApiException retried) {
+            // The leader's executor also continues after a failed step.
+        }
+        return placement().map(Placement::next);
+    }
+
+    public Optional<Placement> placement() {
+        return Optional.ofNullable(service.nodes().placement());
+    }
+
+    public PromoteResponse swap(String voter, String spare) {
+        return asLeader(gate.faultRejection(), () -> placement.swapNow(new PromoteRequest(spare, voter)));
+    }
+
+    public boolean putRecord(String name, Object value) {
+        return asLeader(gate.faultRejection(), () -> {
+            changes.write(List.of(), PlacementStore.put(name, value));
             return true;
         });
     }

@@ -56,6 +56,7 @@ final class HelloNetwork {
                         null,
                         null,
                         null,
+                        null,
                         null));
         world.say("a copy serves as " + nodeId + " at " + host.url() + (leads ? ", and leads" : ""));
     }

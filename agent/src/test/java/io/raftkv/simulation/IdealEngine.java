@@ -261,8 +261,12 @@ final class IdealEngine extends RaftEngineStub {
 
     @Override
     public CompletableFuture<Void> transferLeadership(PeerAddress to) {
-        return CompletableFuture.failedFuture(
-                new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, "not offered"));
+        if (!isAlive() || group.leader() != this) {
+            return CompletableFuture.failedFuture(
+                    new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, "not the leader"));
+        }
+        group.transferTo(to);
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override

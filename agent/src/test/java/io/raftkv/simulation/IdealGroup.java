@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The members of one cluster and epoch, and the log between them as Raft promises it: a leader is elected by a majority
@@ -144,6 +145,21 @@ final class IdealGroup {
 
     /** Raft paper, sections 5.2 and 5.4.1. */
     void elect() {
+        elect(voter -> true);
+    }
+
+    /** The leader steps down, and the target wins unless it or a majority has failed. */
+    void transferTo(PeerAddress target) {
+        settle();
+        if (leader() != null) {
+            leader.deposed();
+            leader = null;
+            elect(voter -> voter.self().equals(target));
+            settle();
+        }
+    }
+
+    private void elect(Predicate<IdealEngine> mayStand) {
         if (leader() != null) {
             return;
         }
@@ -155,10 +171,11 @@ final class IdealGroup {
         List<IdealEngine> voters = alive().stream()
                 .filter(engine -> votes(engine.self()) && !engine.isDiskStalled())
                 .toList();
-        if (voters.isEmpty()) {
+        List<IdealEngine> candidates = voters.stream().filter(mayStand).toList();
+        if (candidates.isEmpty()) {
             return;
         }
-        IdealEngine candidate = voters.get(random.nextInt(voters.size()));
+        IdealEngine candidate = candidates.get(random.nextInt(candidates.size()));
         Set<PeerAddress> granting = new HashSet<>();
         long next = 0;
         List<IdealEngine> voting = new ArrayList<>();

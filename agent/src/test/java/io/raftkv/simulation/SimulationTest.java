@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.raftkv.api.cluster.PlacementAction;
 import io.raftkv.campaign.Campaign;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,6 +50,15 @@ final class SimulationTest {
                 + " old copies came back");
         assertThat(acknowledged).hasPositiveValue();
         assertThat(comebacks).hasPositiveValue();
+    }
+
+    @Test
+    void shouldReturnToTheBestLayoutAfterALeaderCrashesAtAnyPlacementStep() {
+        Set<PlacementAction> interrupted = ConcurrentHashMap.newKeySet();
+
+        Campaign.of("placement", 60, 5_000).forEachSeed(seed -> new PlacementSimulation(seed, interrupted::add).run());
+
+        assertThat(interrupted).containsExactlyInAnyOrder(PlacementAction.values());
     }
 
     @Test

@@ -41,9 +41,14 @@ final class World implements SteppedStart.World {
     record Backup(DirectoryImage files, UUID clusterId, long index) {}
 
     World(long seed) {
+        this(seed, List.of(1, 2, 3, 3, 4, 4, 5));
+    }
+
+    /** @param sizes the numbers of machines from which one is drawn */
+    World(long seed, List<Integer> sizes) {
         Violation.forget();
         random = new java.util.Random(seed);
-        int count = List.of(1, 2, 3, 3, 4, 4, 5).get(random.nextInt(7));
+        int count = sizes.get(random.nextInt(sizes.size()));
         for (int i = 1; i <= count; i++) {
             machines.add(new Machine("n" + i, this, random.nextLong()));
         }

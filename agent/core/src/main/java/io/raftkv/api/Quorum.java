@@ -1,5 +1,7 @@
 package io.raftkv.api;
 
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -30,6 +32,19 @@ public record Quorum(int voters) {
     /** Returns whether the available voters form a quorum. */
     public boolean isReachedBy(long available) {
         return spare(available) >= 0;
+    }
+
+    /**
+     * Returns the zones whose loss would end the quorum, in alphabetical order.
+     *
+     * @param zones the zone of each available voter, or {@code null} for a voter without a zone
+     */
+    public List<String> criticalZones(List<String> zones) {
+        return zones.stream()
+                .filter(zone -> zone != null && !isReachedBy((long) zones.size() - Collections.frequency(zones, zone)))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Returns a warning with a remedy if the number of voters is even, and empty otherwise. */

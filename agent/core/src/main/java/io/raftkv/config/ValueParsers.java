@@ -231,7 +231,7 @@ public final class ValueParsers {
         };
     }
 
-    static String nodeId(String text) {
+    public static String nodeId(String text) {
         if (!NODE_ID.matcher(text).matches()) {
             throw new IllegalArgumentException(
                     "'" + text + "' is not a node ID: use at most 63 letters, digits, '.', '_' and '-'");

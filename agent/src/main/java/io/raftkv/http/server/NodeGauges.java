@@ -1,6 +1,8 @@
 package io.raftkv.http.server;
 
 import io.raftkv.api.cluster.BackupPositionStatus;
+import io.raftkv.api.cluster.Placement;
+import io.raftkv.api.cluster.PlacementAction;
 import io.raftkv.api.node.StatsResponse;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.metrics.Metrics;
@@ -12,6 +14,7 @@ import io.raftkv.node.member.PeerStats;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -37,6 +40,13 @@ final class NodeGauges {
         gauges.registerStorageGauges(cacheExpires);
         gauges.registerLogGauges();
         gauges.registerRaftGauges();
+        metrics.gauge(
+                MetricsCatalog.RAFT_VOTERS_NOT_SPREAD,
+                () -> Optional.ofNullable(cluster.nodes().placement())
+                        .map(Placement::next)
+                        .filter(step -> step.action() == PlacementAction.RESTORE_SPREAD)
+                        .stream()
+                        .count());
         metrics.gauge(MetricsCatalog.DISK_STALL, () -> node.diskStall().toSeconds());
         VersionResponse version = node.version();
         metrics.gauge(

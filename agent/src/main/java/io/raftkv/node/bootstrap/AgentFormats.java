@@ -47,9 +47,5 @@ public final class AgentFormats {
     public static final Map<String, Integer> WITH_NESTING =
             Map.of("command", FormatVersions.NESTING, "snapshot", FormatVersions.NESTING);
 
-    /** The version that a cluster writes while it swaps a voter with a spare. */
-    public static final Map<String, Integer> WITH_SWAP =
-            Map.of(PlacementRecords.FORMAT, PlacementRecords.FORMAT_VERSION);
-
     private AgentFormats() {}
 }

@@ -39,12 +39,23 @@ public record PlacementStore(ClusterRecordCache records, MemberRecordCache direc
         return Optional.of(new Placement(
                 zones,
                 spares,
+                records.list(PlacementRecords.SPARE).keySet().stream()
+                        .map(name -> name.substring(PlacementRecords.SPARE.length()))
+                        .filter(id -> !directory.contents().members().containsKey(id))
+                        .toList(),
                 swapAfter,
                 value(PlacementRecords.LEADER_ZONE, Zone.class).map(Zone::zone).orElse(null),
                 value(PlacementRecords.SWAP, VoterSwap.class)
                         .filter(swap -> swap.voter() != null && swap.spare() != null)
                         .orElse(null),
+                null,
                 null));
+    }
+
+    public Map<String, PlacementRecords.Failures> failures() {
+        return value(PlacementRecords.FAILURES, PlacementRecords.FailureCounts.class)
+                .map(PlacementRecords.FailureCounts::members)
+                .orElse(Map.of());
     }
 
     public boolean isManuallyChosen(long term) {
@@ -73,7 +84,8 @@ public record PlacementStore(ClusterRecordCache records, MemberRecordCache direc
      */
     public List<Mutation> forNewEpoch(String bootstrapNode) {
         List<Mutation> changes = new ArrayList<>();
-        for (String name : List.of(PlacementRecords.SWAP, PlacementRecords.MANUAL_TRANSFER)) {
+        for (String name :
+                List.of(PlacementRecords.SWAP, PlacementRecords.MANUAL_TRANSFER, PlacementRecords.FAILURES)) {
             records.get(name).ifPresent(outdated -> changes.add(delete(name)));
         }
         Placement before = read().orElse(Placement.NONE);

@@ -30,9 +30,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -68,11 +65,11 @@ public final class ClusterView {
     }
 
     public NodesResponse nodes() {
-        return nodes(Optional.empty());
+        return nodes(List.of());
     }
 
-    /** @param swapped a member to list even if it is not in the configuration */
-    NodesResponse nodes(Optional<String> swapped) {
+    /** @param swapped the members to list even if they are not in the configuration */
+    NodesResponse nodes(List<String> swapped) {
         EngineStatus status = engine.status();
         Map<PeerAddress, PeerProgress> progress = engine.progress();
         List<NodeView> nodes = new ArrayList<>();
@@ -82,7 +79,7 @@ public final class ClusterView {
                 directory.contents().members().values()) {
             PeerAddress peer = PeerAddress.parse(member.value().address());
             boolean changing = member.value().intent() == MemberIntent.PROMOTING
-                    || swapped.equals(Optional.of(member.value().nodeId()));
+                    || swapped.contains(member.value().nodeId());
             if (changing && !contains(status, peer)) {
                 nodes.add(view(peer, NONVOTER, status, progress));
             }
@@ -234,33 +231,15 @@ public final class ClusterView {
                 && status.lastLogIndex() - progress.matchIndex() > Quorum.LAG_MAX;
     }
 
-    /** Returns the IDs of the members that do not respond to this leader, or whose disks are stalled. */
-    Set<String> failedMembers() {
-        Map<PeerAddress, PeerProgress> progress = engine.progress();
-        return members(peer -> !isAlive(peer, progress) || isStalled(peer));
-    }
-
-    /** Returns the IDs of the members that respond to this leader, serve clients and have disk space. */
-    Set<String> stableMembers() {
-        Set<String> failed = failedMembers();
-        return members(peer -> !failed.contains(idOf(peer)) && !isDrained(peer) && !isLowOnDisk(peer));
-    }
-
-    /** Returns the IDs of the stable members that have caught up with this leader. */
-    Set<String> readyMembers() {
-        Set<String> stable = stableMembers();
-        long lastIndex = engine.status().lastLogIndex();
-        Map<PeerAddress, PeerProgress> progress = engine.progress();
-        return members(peer ->
-                stable.contains(idOf(peer)) && PromoteProcedure.lag(progress.get(peer), lastIndex) <= Quorum.LAG_MAX);
-    }
-
-    private Set<String> members(Predicate<PeerAddress> filter) {
-        return directory.contents().members().values().stream()
-                .map(VersionedRecord::value)
-                .filter(member -> filter.test(PeerAddress.parse(member.address())))
-                .map(MemberRecord::nodeId)
-                .collect(Collectors.toSet());
+    /** Returns a member's health. Only the leader has the necessary Raft contact. */
+    MemberHealth health(PeerAddress peer, Map<PeerAddress, PeerProgress> progress) {
+        if (!isAlive(peer, progress) || isStalled(peer)) {
+            return MemberHealth.FAILED;
+        }
+        if (!peer.equals(self.address()) && recentHello(peer).isEmpty()) {
+            return MemberHealth.UNKNOWN;
+        }
+        return isDrained(peer) || isLowOnDisk(peer) ? MemberHealth.RESTRICTED : MemberHealth.STABLE;
     }
 
     /** Returns the voters and their last contact times for the leader's quorum check. */

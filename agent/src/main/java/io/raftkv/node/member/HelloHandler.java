@@ -10,6 +10,7 @@ import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.NotServingReason;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.fencing.DivergenceDetector;
+import io.raftkv.node.fencing.HelloSender;
 import io.raftkv.node.fencing.HelloVerifier;
 import io.raftkv.node.fencing.MatchIndexCache;
 import io.raftkv.node.fencing.PeerHelloCache;
@@ -156,6 +157,10 @@ public final class HelloHandler {
                 storage.get(),
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos),
                 confirmed,
-                members);
+                members,
+                directory.contents().members().keySet().stream()
+                        .filter(id -> !id.equals(self.nodeId())
+                                && peers.recent(id, HelloSender.MAX_HELLO_AGE).isEmpty())
+                        .toList());
     }
 }

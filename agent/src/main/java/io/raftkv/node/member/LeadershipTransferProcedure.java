@@ -173,13 +173,14 @@ public final class LeadershipTransferProcedure {
 
     /**
      * Selects the reachable voter with the longest uptime, because a JVM is slow until it has warmed up. A voter that
-     * is drained, low on disk space or far behind is selected only as a last resort.
+     * does not respond to hellos, or is drained, low on disk space or far behind, is selected only as a last resort.
      */
     private Optional<PeerAddress> successor(EngineStatus status, Predicate<PeerAddress> eligible) {
         Map<PeerAddress, PeerProgress> progress = engine.progress();
         return status.membership().voters().stream()
                 .filter(peer -> isReachable(progress.get(peer)) && !view.isStalled(peer) && eligible.test(peer))
                 .max(Comparator.<PeerAddress, Boolean>comparing(peer -> !view.isDrained(peer))
+                        .thenComparing(peer -> view.recentHello(peer).isPresent())
                         .thenComparing(peer -> !view.isLowOnDisk(peer))
                         .thenComparingLong(peer -> catchUpScore(progress.get(peer), status))
                         .thenComparing(view::uptime)

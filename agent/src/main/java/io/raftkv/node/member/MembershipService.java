@@ -109,7 +109,8 @@ public final class MembershipService implements ClusterService {
 
     @Override
     public CompletableFuture<PromoteResponse> promote(PromoteRequest request, OptionalLong lease) {
-        return onLeader(lease, () -> promotion.promote(request));
+        return onLeader(
+                lease, () -> request.insteadOf() == null ? promotion.promote(request) : placement.swapNow(request));
     }
 
     @Override

@@ -1,25 +1,36 @@
 package io.raftkv.node.member;
 
+import io.raftkv.api.Quorum;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.NodesResponse;
+import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.cluster.Placement;
+import io.raftkv.api.cluster.PlacementReason;
 import io.raftkv.api.cluster.PlacementRecords;
-import io.raftkv.api.cluster.SwapWait;
+import io.raftkv.api.cluster.PlacementRecords.Failures;
+import io.raftkv.api.cluster.PlacementStep;
+import io.raftkv.api.cluster.PromoteRequest;
+import io.raftkv.api.cluster.PromoteResponse;
+import io.raftkv.api.cluster.SwapCause;
 import io.raftkv.api.cluster.VoterSwap;
+import io.raftkv.command.Mutation;
+import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.PlacementStore;
+import io.raftkv.raft.EngineStatus;
+import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.PeerProgress;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The periodic leader task that swaps failed voters with spares, and returns leadership to the preferred zone. */
+/** The periodic leader task that observes the members, and executes the step that {@link PlacementPolicy} chooses. */
 public final class PlacementTask implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(PlacementTask.class);
 
@@ -31,7 +42,10 @@ public final class PlacementTask implements Runnable {
     private final BooleanSupplier leads;
     private final BooleanSupplier leaseActive;
     private final VoterSwapProcedure swaps;
-    private final MemberStability readiness;
+    private final PlacementListener listener;
+    private final MemberStability stability;
+
+    private volatile Optional<PlacementStep> next = Optional.empty();
 
     /** @param leads whether this node is the leader of an open epoch, and has applied all entries from earlier terms */
     public PlacementTask(
@@ -42,7 +56,7 @@ public final class PlacementTask implements Runnable {
             LeadershipTransferProcedure transfer,
             BooleanSupplier leads,
             BooleanSupplier leaseActive,
-            Consumer<VoterSwap> swapListener,
+            PlacementListener listener,
             LongSupplier nanoClock) {
         this.self = self;
         this.store = store;
@@ -51,31 +65,43 @@ public final class PlacementTask implements Runnable {
         this.transfer = transfer;
         this.leads = leads;
         this.leaseActive = leaseActive;
-        this.swaps =
-                new VoterSwapProcedure(store, view, changes, transfer, this::operatorActivity, swapListener, nanoClock);
-        this.readiness = new MemberStability(nanoClock);
+        this.listener = listener;
+        this.swaps = new VoterSwapProcedure(store, changes, transfer, listener);
+        this.stability = new MemberStability(nanoClock);
     }
 
     @Override
     public void run() {
-        store.read().filter(any -> leads.getAsBoolean()).ifPresent(placement -> {
-            swaps.advance(placement);
-            returnLeadership(store.read().orElse(placement));
+        Optional<PlacementState> state =
+                store.read().filter(any -> leads.getAsBoolean()).map(this::observe);
+        next = state.map(PlacementPolicy::new).flatMap(PlacementPolicy::next);
+        state.ifPresent(observed -> {
+            updateRecords(observed);
+            next.filter(step -> !step.waits()).ifPresent(step -> execute(step, observed.placement()));
         });
     }
 
-    /** Returns the member list with the placement. The list includes a voter that a swap has briefly taken out. */
+    /** Begins a swap that an operator has requested. The periodic task finishes it. */
+    public PromoteResponse swapNow(PromoteRequest request) {
+        PlacementState state = observe(store.read().orElse(Placement.NONE));
+        SwapCause cause = RequestedSwap.check(state, request.insteadOf(), request.nodeId());
+        swaps.begin(request.insteadOf(), request.nodeId(), cause);
+        return new PromoteResponse(request.nodeId(), ClusterView.NONVOTER, "promoting");
+    }
+
+    /** Returns the member list with the placement. The list includes a member that a swap has briefly taken out. */
     NodesResponse nodes() {
         Optional<Placement> placement = store.read();
-        NodesResponse members =
-                view.nodes(placement.flatMap(Placement::unfinishedSwap).map(VoterSwap::voter));
+        NodesResponse members = view.nodes(placement
+                .flatMap(Placement::unfinishedSwap)
+                .map(swap -> List.of(swap.voter(), swap.spare()))
+                .orElse(List.of()));
+        Optional<PlacementStep> step = next.filter(any -> changes.isLeader());
         return new NodesResponse(
                 members.nodes(),
                 members.count(),
                 members.removed(),
-                placement
-                        .map(each -> changes.isLeader() ? each.withWaiting(swaps.waiting()) : each)
-                        .orElse(null));
+                placement.map(each -> step.map(each::withNext).orElse(each)).orElse(null));
     }
 
     JoinRequest withRole(JoinRequest request) {
@@ -92,33 +118,83 @@ public final class PlacementTask implements Runnable {
         }
     }
 
-    private Optional<SwapWait.Reason> operatorActivity() {
-        if (leaseActive.getAsBoolean()) {
-            return Optional.of(SwapWait.Reason.LEASE);
-        }
-        return store.records().hasUnfinishedOperation(self) ? Optional.of(SwapWait.Reason.OPERATION) : Optional.empty();
+    private PlacementState observe(Placement placement) {
+        Optional<PlacementReason> activity = operatorActivity();
+        activity.ifPresent(any -> stability.restartStable());
+        EngineStatus status = changes.engine().status();
+        Map<PeerAddress, PeerProgress> progress = changes.engine().progress();
+        Map<String, Failures> failures = store.failures();
+        List<MemberState> members = new ArrayList<>();
+        store.directory().contents().members().forEach((id, stored) -> {
+            MemberRecord member = stored.value();
+            PeerAddress peer = PeerAddress.parse(member.address());
+            MemberHealth health = view.health(peer, progress);
+            members.add(new MemberState(
+                    id,
+                    member.intent(),
+                    status.membership().voters().contains(peer),
+                    ClusterView.contains(status, peer),
+                    health,
+                    stability.observe(status.term(), id, health),
+                    PromoteProcedure.lag(progress.get(peer), status.lastLogIndex()) <= Quorum.LAG_MAX,
+                    view.recentHello(peer).map(PeerHello::unreachable).orElse(List.of()),
+                    failures.containsKey(id) ? failures.get(id).count() : 0,
+                    // A node that has not asked to join yet is checked when it does.
+                    member.instanceId() == null
+                            ? Integer.MAX_VALUE
+                            : member.node().reads().newest(PlacementRecords.FORMAT)));
+        });
+        return new PlacementState(placement, self.nodeId(), members, activity, store.isManuallyChosen(status.term()));
     }
 
-    private void returnLeadership(Placement placement) {
-        String zone = placement.leaderZone();
-        long term = changes.engine().status().term();
-        boolean mayReturn = zone != null
-                && !zone.equals(placement.zones().get(self.nodeId()))
-                && placement.unfinishedSwap().isEmpty()
-                && !store.isManuallyChosen(term)
-                && operatorActivity().isEmpty();
-        readiness.observe(term, mayReturn ? view.stableMembers() : Set.of());
-        Set<String> candidates = placement.zones().keySet().stream()
-                .filter(id ->
-                        placement.zones().get(id).equals(zone) && readiness.millisOf(id) >= placement.swapAfterMs())
-                .filter(id -> view.readyMembers().contains(id)
-                        && view.voters().stream().anyMatch(voter -> voter.id().equals(id)))
-                .collect(Collectors.toSet());
-        if (!candidates.isEmpty()) {
-            readiness.observe(term, Set.of()); // a transfer that fails is repeated only after another waiting period
-            if (transfer.transferToAny(voter -> candidates.contains(view.idOf(voter)))) {
-                log.info("leadership returned to the preferred zone zone={}", zone);
-            }
+    private Optional<PlacementReason> operatorActivity() {
+        if (leaseActive.getAsBoolean()) {
+            return Optional.of(PlacementReason.LEASE);
+        }
+        return store.records().hasUnfinishedOperation(self) ? Optional.of(PlacementReason.OPERATION) : Optional.empty();
+    }
+
+    private void updateRecords(PlacementState state) {
+        List<Mutation> mutations = new ArrayList<>(store.outdatedSpareRecords());
+        Map<String, Failures> failures = FailureCounter.update(store.failures(), state);
+        // Only the steps that depend on zones wait for a stable member.
+        if (!state.placement().zones().isEmpty() && !failures.equals(store.failures())) {
+            mutations.add(PlacementStore.put(PlacementRecords.FAILURES, new PlacementRecords.FailureCounts(failures)));
+        }
+        VoterSwap swap = state.placement().swap();
+        if (swap != null
+                && swap.finishedMs() != null
+                && !swap.returned()
+                && state.member(swap.voter())
+                        .filter(voter -> !voter.hasFailed())
+                        .isPresent()) {
+            mutations.add(PlacementStore.put(
+                    PlacementRecords.SWAP,
+                    new VoterSwap(swap.voter(), swap.spare(), swap.finishedMs(), true, swap.cause())));
+        }
+        if (!mutations.isEmpty()) {
+            changes.write(List.of(), mutations.toArray(Mutation[]::new));
+        }
+    }
+
+    private void execute(PlacementStep step, Placement placement) {
+        switch (step.action()) {
+            case REPLACE_VOTER -> swaps.begin(step.from(), step.to(), SwapCause.FAILURE);
+            case RESTORE_SPREAD -> swaps.begin(step.from(), step.to(), SwapCause.SPREAD);
+            case PROMOTE_SPARE -> swaps.promoteSpare(placement.swap());
+            case TAKE_OUT_VOTER -> swaps.takeOutVoter(placement.swap());
+            case FINISH_SWAP -> swaps.finish(placement.swap());
+            case CANCEL_SWAP -> swaps.cancel(placement.swap(), step);
+            case MOVE_LEADER -> moveLeader(step.to(), placement);
+        }
+    }
+
+    private void moveLeader(String target, Placement placement) {
+        stability.restart(target); // a return that fails is repeated only after another waiting period
+        if (transfer.transferToAny(voter -> view.idOf(voter).equals(target))
+                && placement.unfinishedSwap().isEmpty()) {
+            log.info("leadership returned to the preferred zone zone={}", placement.leaderZone());
+            listener.leadershipReturned(target, placement.leaderZone());
         }
     }
 }

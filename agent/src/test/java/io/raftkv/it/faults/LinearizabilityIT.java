@@ -5,6 +5,7 @@ import io.raftkv.it.clients.VerifiedClients;
 import io.raftkv.it.cluster.TestCluster;
 import java.net.URI;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -36,14 +37,26 @@ class LinearizabilityIT {
                         () -> VerifiedClients.startOnAllApis(cluster.nodes(), ETCD_PORT, seed)));
     }
 
+    /** The leader dies once with two voters, and once with four. */
+    @Test
+    void shouldStayLinearizableThroughASwapInEachDirection() {
+        runSwaps("a swap in each direction", 2);
+    }
+
     @Test
     @Tag("release-processes")
     void shouldStayLinearizableIfTheLeaderIsKilledAtEachStepOfASwap() {
-        Campaign.of("swaps with a spare", 1, 10)
+        runSwaps(
+                "swaps with a spare",
+                IntStream.range(0, SwapInterrupter.STEP_COUNT).toArray());
+    }
+
+    private void runSwaps(String campaign, int... steps) {
+        Campaign.of(campaign, 1, 10)
                 .forEachSeed(seed -> VerifiedClusterRun.run(cluster, 4, seed, 1_000, network -> {
                     SwapInterrupter swaps = new SwapInterrupter(cluster, network, new Random(seed));
                     swaps.addSpare();
-                    return swaps.run();
+                    return swaps.run(steps);
                 }));
     }
 }

@@ -13,11 +13,12 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 
-/** Isolates a voter until a spare has its vote, and kills the leader at another step of each swap. */
+/** Isolates a voter until a spare has its vote, and lets it return to restore the spread. Kills the leader during each swap. */
 record SwapInterrupter(TestCluster cluster, NodeNetwork network, Random random) {
     private static final String SPARE = "node4";
 
@@ -28,6 +29,15 @@ record SwapInterrupter(TestCluster cluster, NodeNetwork network, Random random) 
             "voter swap has exchanged the roles",
             "member added from its record",
             "promoting member");
+
+    private static final List<String> STEPS_OF_RETURN = List.of(
+            "voter swap started",
+            "voter swap is promoting the spare",
+            "voter swap is taking out",
+            "voter swap has exchanged the roles",
+            "member added from its record");
+
+    static final int STEP_COUNT = STEPS.size();
 
     /** Replaces the fourth voter with a spare. */
     void addSpare() throws IOException {
@@ -58,31 +68,54 @@ record SwapInterrupter(TestCluster cluster, NodeNetwork network, Random random) 
                         < 300);
     }
 
-    /** Interrupts one swap for each step. */
-    String run() throws IOException {
-        Operator operator = new Operator(cluster, random);
-        for (String step : STEPS) {
+    /** Interrupts one swap in each direction at each of the given steps. */
+    String run(int... steps) throws IOException {
+        for (int step : steps) {
             TestNode leader = cluster.awaitLeader();
             List<String> others = new ArrayList<>(members(leader, "Voter"));
             others.remove(leader.id());
-            String silent = others.get(random.nextInt(others.size()));
-            try (InputStream log = Files.newInputStream(leader.log())) {
-                log.readAllBytes();
+            Collections.shuffle(others, random);
+            String silent = others.get(0);
+            // Only this voter is in zone b, so its return restores the spread.
+            send("DELETE", "/admin/records?name=" + PlacementRecords.FAILURES, "");
+            setZone(members(leader, "Nonvoter").get(0), null);
+            setZone(leader.id(), "a");
+            setZone(silent, "b");
+            setZone(others.get(1), "c");
+            setZone(members(leader, "Nonvoter").get(0), "c");
+
+            interrupt(leader, STEPS.get(step), "voter", silent, () -> {
                 network.ids().stream().filter(id -> !id.equals(silent)).forEach(id -> network.cutBothWays(id, silent));
                 network.apply();
-                awaitLine(log, step, leader);
-            }
-            leader.kill9().launch();
-            leader.await("has swapped " + silent, TestCluster.LEADER_WITHIN, () -> {
-                JsonNode swap = leader.json("/cluster/nodes").path("placement").path("swap");
-                return swap.path("voter").asText().equals(silent) && swap.has("finished_ms");
             });
-            network.heal();
-            operator.awaitAnswers(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
-            assertThat(members(leader, "Voter")).hasSize(3);
             assertThat(members(leader, "Nonvoter")).containsExactly(silent);
+            TestNode successor =
+                    cluster.node(leader.json("/cluster/leader").path("leader").asText());
+            interrupt(successor, STEPS_OF_RETURN.get(step), "spare", silent, network::heal);
+            new Operator(cluster, random).awaitAnswers(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
         }
-        return STEPS.size() + " interrupted swaps";
+        return 2 * steps.length + " interrupted swaps";
+    }
+
+    /** Causes a swap in which the member has the given role, kills the leader at a step, and waits for the swap's end. */
+    private void interrupt(TestNode leader, String step, String role, String member, Runnable cause)
+            throws IOException {
+        try (InputStream log = Files.newInputStream(leader.log())) {
+            log.readAllBytes();
+            cause.run();
+            awaitLine(log, step, leader);
+        }
+        leader.kill9().launch();
+        leader.await("has swapped " + member, TestCluster.LEADER_WITHIN, () -> {
+            JsonNode swap = leader.json("/cluster/nodes").path("placement").path("swap");
+            return swap.path(role).asText().equals(member) && swap.has("finished_ms");
+        });
+        assertThat(members(leader, "Voter")).hasSize(3);
+    }
+
+    private void setZone(String id, String zone) {
+        String path = "/admin/records?name=" + PlacementRecords.ZONE + id;
+        send(zone == null ? "DELETE" : "PUT", path, zone == null ? "" : "{\"zone\": \"%s\"}".formatted(zone));
     }
 
     /** Polls closely, because a step takes only milliseconds. */

@@ -106,6 +106,7 @@ public final class StartingNode {
                         null,
                         null,
                         null,
+                        null,
                         null));
     }
 

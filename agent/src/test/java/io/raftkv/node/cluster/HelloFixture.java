@@ -321,7 +321,8 @@ public final class HelloFixture {
                     null,
                     null,
                     confirmed,
-                    members);
+                    members,
+                    null);
         }
     }
 

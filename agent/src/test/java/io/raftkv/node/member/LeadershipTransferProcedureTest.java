@@ -52,6 +52,15 @@ final class LeadershipTransferProcedureTest {
     }
 
     @Test
+    void shouldSkipAVoterThatDoesNotRespondToHellos() {
+        progress.put(NODE2, new PeerProgress(1, 10, false));
+        progress.put(NODE3, new PeerProgress(110, 10, false));
+        says("node2", false);
+
+        assertThat(chosen()).isEqualTo("node2");
+    }
+
+    @Test
     void shouldSkipDrainedVoterEvenIfMoreUpToDate() {
         progress.put(NODE2, new PeerProgress(90, 10, false));
         progress.put(NODE3, new PeerProgress(100, 10, false));
@@ -181,6 +190,7 @@ final class LeadershipTransferProcedureTest {
                 null,
                 null,
                 uptimeMillis,
+                null,
                 null,
                 null);
     }

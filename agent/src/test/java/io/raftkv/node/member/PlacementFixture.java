@@ -2,6 +2,7 @@ package io.raftkv.node.member;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.SupportedFormats;
+import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.cluster.Placement;
 import io.raftkv.api.cluster.PlacementRecords;
 import io.raftkv.api.cluster.VoterSwap;
@@ -58,6 +59,9 @@ final class PlacementFixture extends RaftEngineStub implements AutoCloseable {
     final Set<String> voters = new TreeSet<>(Set.of("node1", "node2", "node3"));
     final Set<String> nonvoters = new TreeSet<>();
     final Set<String> down = new HashSet<>();
+    /** The members that have Raft contact, but do not respond to hellos. */
+    final Set<String> silent = new HashSet<>();
+
     final List<VoterSwap> reported = new ArrayList<>();
     final List<String> transfers = new ArrayList<>();
     final PlacementStore store = new PlacementStore(new ClusterRecordCache(), new MemberRecordCache());
@@ -75,6 +79,7 @@ final class PlacementFixture extends RaftEngineStub implements AutoCloseable {
             ProposerListener.NONE);
 
     private long nanos;
+    private final PeerHelloCache hellos = new PeerHelloCache(() -> nanos);
     private volatile long term = 1;
     private volatile boolean deposed;
     private PlacementTask task;
@@ -112,8 +117,7 @@ final class PlacementFixture extends RaftEngineStub implements AutoCloseable {
         deposed = false;
         MemberRecordCache directory = store.directory();
         LeaderTracker tracker = new LeaderTracker(this, directory);
-        ClusterView view = new ClusterView(
-                HelloFixture.SELF, this, directory, new PeerHelloCache(() -> 0), new MatchIndexCache(), WINDOW);
+        ClusterView view = new ClusterView(HelloFixture.SELF, this, directory, hellos, new MatchIndexCache(), WINDOW);
         LeadershipTransferProcedure transfer = new LeadershipTransferProcedure(this, view, tracker, WINDOW, WINDOW);
         MembershipWriter changes = new MembershipWriter(
                 this, new CommandSubmitter(proposer, tracker::writeFailure, PERIOD), tracker, () -> true, PERIOD);
@@ -125,7 +129,12 @@ final class PlacementFixture extends RaftEngineStub implements AutoCloseable {
                 transfer,
                 () -> !deposed,
                 () -> leaseActive,
-                reported::add,
+                new PlacementListener() {
+                    @Override
+                    public void voterSwapped(VoterSwap swap) {
+                        reported.add(swap);
+                    }
+                },
                 () -> nanos);
         reconciler = new MembershipReconciler(
                 HelloFixture.SELF,
@@ -139,8 +148,13 @@ final class PlacementFixture extends RaftEngineStub implements AutoCloseable {
 
     /** Runs the leader's tasks several times, both before and after the time has passed. */
     void pass(Duration time) {
-        for (int tick = 0; tick < 8; tick++) {
+        for (int tick = 0; tick < 12; tick++) {
             nanos += tick == 4 ? time.toNanos() : 0;
+            store.directory().contents().members().forEach((id, member) -> {
+                if (!down.contains(id) && !silent.contains(id)) {
+                    hellos.update(PeerHello.probe(member.value().node(), "cluster", 1, 9));
+                }
+            });
             for (Runnable duty : List.<Runnable>of(task, reconciler::reconcileMembers)) {
                 try {
                     duty.run();

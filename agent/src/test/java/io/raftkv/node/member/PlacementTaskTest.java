@@ -2,13 +2,18 @@ package io.raftkv.node.member;
 
 import static io.raftkv.node.member.PlacementFixture.PERIOD;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.Quorum;
 import io.raftkv.api.SupportedFormats;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.NodeView;
+import io.raftkv.api.cluster.PlacementAction;
+import io.raftkv.api.cluster.PlacementReason;
 import io.raftkv.api.cluster.PlacementRecords;
-import io.raftkv.api.cluster.SwapWait.Reason;
+import io.raftkv.api.cluster.PromoteRequest;
+import io.raftkv.api.cluster.SwapCause;
+import io.raftkv.api.cluster.VoterSwap;
 import io.raftkv.node.bootstrap.AgentFormats;
 import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.cluster.MemberIntent;
@@ -17,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +31,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class PlacementTaskTest {
     private static final Duration ALMOST = PERIOD.minusSeconds(1);
+    private static final Duration FIRST_CONTACT = Duration.ofSeconds(3);
+
+    private static final SupportedFormats RELEASE_1_5 = new SupportedFormats(Map.of("placement", 2), Map.of());
 
     private final PlacementFixture cluster = new PlacementFixture();
 
@@ -56,7 +65,7 @@ final class PlacementTaskTest {
 
         cluster.leaseActive = true;
         cluster.electLeader();
-        cluster.pass(Duration.ZERO);
+        cluster.pass(FIRST_CONTACT);
 
         assertSwapped("node3", "node4");
         assertThat(tolerances).isSorted().startsWith(0).endsWith(1);
@@ -87,13 +96,13 @@ final class PlacementTaskTest {
         cluster.leaseActive = true;
         recordOperation(1, "begun");
 
-        assertWaitsFor(Reason.OLD_VERSION);
+        assertWaitsFor(PlacementReason.OLD_VERSION);
         cluster.setMember("node2", MemberIntent.VOTER, AgentFormats.READABLE);
-        assertWaitsFor(Reason.NO_READY_SPARE);
+        assertWaitsFor(PlacementReason.NO_READY_SPARE);
         cluster.down.remove("node4");
-        assertWaitsFor(Reason.LEASE);
+        assertWaitsFor(PlacementReason.LEASE);
         cluster.leaseActive = false;
-        assertWaitsFor(Reason.OPERATION);
+        assertWaitsFor(PlacementReason.OPERATION);
         recordOperation(1, "ended");
         cluster.pass(Duration.ZERO);
 
@@ -198,6 +207,145 @@ final class PlacementTaskTest {
         assertThat(cluster.transfers).containsExactly("node2");
     }
 
+    /** The swap of a working voter commits seven changes. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
+    void shouldRestoreTheSpreadWithoutLoweringTheToleranceIfTheLeaderFailsAfterAnyChange(int change) {
+        crowdZoneC();
+        List<Integer> voterCounts = new ArrayList<>();
+        cluster.afterChange = () -> {
+            voterCounts.add(cluster.voters.size());
+            if (voterCounts.size() == change) {
+                cluster.depose();
+            }
+        };
+        cluster.pass(PERIOD);
+        assertThat(voterCounts).hasSize(change);
+        assertThat(cluster.task().nodes().nodes()).hasSize(4);
+
+        cluster.leaseActive = true;
+        cluster.electLeader();
+        cluster.pass(Duration.ZERO);
+
+        assertThat(cluster.voters).containsExactly("node1", "node3", "node4");
+        assertThat(cluster.placement().spares()).containsExactly("node2");
+        assertThat(voterCounts).allMatch(count -> count >= 3);
+        assertThat(cluster.reported).extracting(VoterSwap::cause).containsExactly(SwapCause.SPREAD);
+    }
+
+    @Test
+    void shouldTakeTheVoteBackIfTheSpareFailsWhileBothVote() {
+        crowdZoneC();
+        cluster.afterChange = () -> {
+            if (cluster.voters.contains("node4")) {
+                cluster.down.add("node4");
+            }
+        };
+        cluster.pass(PERIOD);
+        cluster.pass(FIRST_CONTACT);
+
+        assertThat(cluster.voters).containsExactly("node1", "node2", "node3");
+        assertThat(cluster.nonvoters).containsExactly("node4");
+        assertThat(cluster.placement().swap()).isNull();
+    }
+
+    @Test
+    void shouldNotPromoteTheSpareIfAnotherVoterFailsAfterTheSwapHasBegun() {
+        crowdZoneC();
+        List<Set<String>> layouts = new ArrayList<>();
+        cluster.afterChange = () -> {
+            cluster.down.add("node3");
+            layouts.add(Set.copyOf(cluster.voters));
+        };
+        cluster.pass(PERIOD);
+        cluster.pass(FIRST_CONTACT);
+
+        assertThat(layouts).containsOnly(Set.of("node1", "node2", "node3"));
+        assertThat(cluster.placement().next().action()).isEqualTo(PlacementAction.REPLACE_VOTER);
+    }
+
+    @Test
+    void shouldSwapAWorkingVoterOnlyIfAllMembersCanFinishTheSwap() {
+        crowdZoneC();
+        cluster.setMember("node3", MemberIntent.VOTER, RELEASE_1_5);
+        cluster.pass(PERIOD);
+
+        assertThat(cluster.placement().next().reason()).isEqualTo(PlacementReason.OLD_VERSION);
+        assertThatThrownBy(() -> cluster.task().swapNow(new PromoteRequest("node4", "node2")))
+                .hasMessageContaining("node3 is too old");
+
+        cluster.down.add("node3");
+        cluster.pass(FIRST_CONTACT);
+        cluster.task().swapNow(new PromoteRequest("node4", "node3"));
+        cluster.pass(Duration.ZERO);
+        assertSwapped("node3", "node4");
+        assertThat(cluster.placement().swap().cause().format()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldGiveNoVoteToASpareThatDoesNotRespondToHellos() {
+        cluster.silent.add("node4");
+        cluster.down.add("node3");
+
+        assertWaitsFor(PlacementReason.NO_READY_SPARE);
+        assertThatThrownBy(() -> cluster.task().swapNow(new PromoteRequest("node4", "node3")))
+                .hasMessageContaining("node4 must be up");
+    }
+
+    @Test
+    void shouldDoubleTheWaitWithEachFailureUpToTheCapAcrossElections() {
+        crowdZoneC();
+        List<Long> periods = new ArrayList<>();
+        for (int failure = 0; failure < 7; failure++) {
+            cluster.down.add("node4");
+            cluster.pass(FIRST_CONTACT);
+            cluster.electLeader();
+            cluster.pass(FIRST_CONTACT);
+            cluster.down.clear();
+            cluster.pass(Duration.ZERO);
+            periods.add(cluster.placement().next().remainingMs() / PERIOD.toMillis());
+        }
+        assertThat(periods).containsExactly(1L, 2L, 4L, 8L, 16L, 16L, 16L);
+
+        cluster.pass(PERIOD.multipliedBy(32));
+
+        assertThat(cluster.voters).contains("node4");
+        assertThat(cluster.store.failures()).isEmpty();
+    }
+
+    @Test
+    void shouldKeepLeadershipWhileASwapIsCountingDown() {
+        Map.of("node1", "a", "node2", "b").forEach(cluster::setZone);
+        cluster.apply(PlacementStore.put(PlacementRecords.LEADER_ZONE, new PlacementRecords.Zone("b", null)));
+        cluster.pass(ALMOST);
+        cluster.down.add("node3");
+        cluster.pass(ALMOST);
+        assertThat(cluster.transfers).isEmpty();
+
+        cluster.pass(Duration.ofSeconds(1));
+
+        assertSwapped("node3", "node4");
+        assertThat(cluster.transfers).containsExactly("node2");
+    }
+
+    @Test
+    void shouldRecordThatTheFormerVoterHasReturned() {
+        cluster.down.add("node3");
+        cluster.pass(PERIOD);
+        assertThat(cluster.placement().swap().returned()).isFalse();
+
+        cluster.down.clear();
+        cluster.pass(Duration.ZERO);
+        cluster.down.add("node3");
+        cluster.pass(Duration.ZERO);
+
+        assertThat(cluster.placement().swap().returned()).isTrue();
+    }
+
+    private void crowdZoneC() {
+        Map.of("node1", "a", "node2", "c", "node3", "c", "node4", "b").forEach(cluster::setZone);
+    }
+
     private void recordOperation(long epoch, String lastRecord) {
         cluster.apply(PlacementStore.put(
                 "operation/9f2c",
@@ -208,7 +356,7 @@ final class PlacementTaskTest {
                         List.of(Map.of("type", lastRecord)))));
     }
 
-    private void assertWaitsFor(Reason reason) {
+    private void assertWaitsFor(PlacementReason reason) {
         cluster.pass(PERIOD);
         assertThat(cluster.placement().waiting().reason()).isEqualTo(reason);
         assertThat(cluster.placement().swap()).isNull();

@@ -69,6 +69,7 @@ final class VoterDiskMonitorTest {
                 storage,
                 null,
                 null,
+                null,
                 null));
     }
 

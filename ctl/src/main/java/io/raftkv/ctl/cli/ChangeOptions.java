@@ -25,6 +25,10 @@ public final class ChangeOptions {
         return dryRun;
     }
 
+    void switchToDryRun() {
+        dryRun = true;
+    }
+
     public boolean yes() {
         return yes;
     }

@@ -78,6 +78,7 @@ public final class ConfirmationPrompt {
 
     /** Confirms a routine change, prompting only if the cluster is protected. */
     public boolean confirmIfProtected(Plan plan) throws IOException {
+        invocation.onPlanned(options);
         if (protection().requiredName().isPresent() || options.dryRun()) {
             return confirm(plan);
         }
@@ -97,6 +98,7 @@ public final class ConfirmationPrompt {
      */
     public boolean confirm(Plan plan, String requiredName) throws IOException {
         Output output = invocation.output();
+        invocation.onPlanned(options);
         invocation.warnIfContextOutdated();
         if (options.dryRun()) {
             output.print(plan.report());

@@ -62,6 +62,8 @@ public final class Invocation implements Closeable {
     private HostConnector hosts;
     private Duration timeoutOverride;
     private volatile ClusterStatus lastStatus;
+    private Optional<ConfirmedPlan> uncheckedPlan = Optional.empty();
+    private ChangeOptions planOptions;
     private boolean driftReported;
     private boolean contextIsUnstored;
 
@@ -322,13 +324,48 @@ public final class Invocation implements Closeable {
         return agents.withTimeout(explicitTimeout().orElse(LiveCluster.MEMBERSHIP_CHANGE_TIMEOUT));
     }
 
+    /** Records that a plan, made from the latest probe, is about to be confirmed. */
+    void onPlanned(ChangeOptions changeOptions) {
+        uncheckedPlan = Optional.ofNullable(lastStatus).map(ConfirmedPlan::new);
+        planOptions = changeOptions;
+    }
+
+    /**
+     * Compares the confirmed plan with the cluster, once, before its first change.
+     *
+     * @param leased whether the lease is held; a cluster that cannot grant one cannot change its members either
+     */
+    void recheckPlan(boolean leased) {
+        Optional<ConfirmedPlan> plan = uncheckedPlan.filter(any -> leased);
+        uncheckedPlan = Optional.empty();
+        plan.ifPresent(confirmed -> confirmed.requireCurrent(clusterProbe()));
+    }
+
+    /** Returns an invocation in which the command that has just been planned only prints its plan. */
+    Invocation forNewPlan() {
+        planOptions.switchToDryRun();
+        return nested();
+    }
+
+    /** Acquires the lease for a change without a journal, and verifies that the confirmed plan is still current. */
+    public HeldLease takeLease(String description) {
+        HeldLease lease = HeldLease.take(client(), description);
+        try {
+            recheckPlan(true);
+        } catch (RuntimeException e) {
+            lease.close();
+            throw e;
+        }
+        return lease;
+    }
+
     /**
      * Performs one membership change under its own lease.
      *
      * @param description the description shown to other operators
      */
     public <T> T changeMembers(String description, Function<AgentClient, T> change) {
-        try (HeldLease lease = HeldLease.take(client(), description)) {
+        try (HeldLease lease = takeLease(description)) {
             return change.apply(withMembershipTimeout(lease.client()));
         }
     }

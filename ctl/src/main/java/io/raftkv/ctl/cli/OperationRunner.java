@@ -57,6 +57,12 @@ public final class OperationRunner {
 
     /** Runs a procedure to completion. */
     public Operation execute(OperationKind kind, Procedure procedure, String id) throws IOException {
+        return execute(kind, procedure, id, () -> {});
+    }
+
+    /** @param beforeStart runs once the plan has been checked under the lease */
+    public Operation execute(OperationKind kind, Procedure procedure, String id, Runnable beforeStart)
+            throws IOException {
         boolean shared = kind.isShared(procedure.parameters());
         Optional<Long> epoch =
                 shared ? Optional.ofNullable(invocation.latestStatus().epoch()) : Optional.empty();
@@ -74,10 +80,12 @@ public final class OperationRunner {
                 OperationPublisher publisher = publisher(kind, operation, lease)) {
             conflicts.requireNoneOfThisUser(procedure.subject());
             lease.require(1, procedure.steps().get(0));
+            invocation.recheckPlan(lease.number().isPresent());
             if (shared) {
                 conflicts.requireNoneOfOthers(
                         kind, new OperationCatalog(invocation).recordingHosts(kind, procedure.parameters()));
             }
+            beforeStart.run();
             publisher.begin(operation);
             try (LockedOperation open = store.begin(operation)) {
                 output.verbose("operation " + id + ": " + procedure.title());

@@ -68,6 +68,28 @@ final class CommandLeaseTest {
         assertThat(cluster.lease().isHeld()).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "remove node3 --yes",
+                "promote node2 --yes",
+                "leader transfer --to node3",
+                "node drain node3 --yes",
+                "join node4 node4:7000 --yes --no-wait"
+            })
+    void shouldOnlyShowTheNewPlanIfARoleChangesBeforeTheLeaseIsHeld(String line) {
+        cluster.lease().beforeGrant(cluster.node(2)::nonvoter);
+
+        CtlRun run = run(line);
+
+        assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.err()).contains("PLAN", "nothing was done", "node2 is now a nonvoter");
+        assertThat(run.out()).isEmpty();
+        assertThat(changes()).isEmpty();
+        assertThat(cluster.node(3).isDraining()).isFalse();
+        assertThat(cluster.lease().isHeld()).isFalse();
+    }
+
     @Test
     void shouldReleaseLeaseAfterFailure() {
         assertThat(run("promote nobody --yes").code()).isEqualTo(ExitCode.NOT_FOUND);

@@ -94,6 +94,20 @@ final class OperationLeaseGuardTest {
     }
 
     @Test
+    void shouldNotStartIfARoleHasChangedSinceThePlanWasConfirmed() throws IOException {
+        invocation.clusterProbe().collect();
+        invocation.onPlanned(new ChangeOptions());
+        cluster.node(2).nonvoter();
+        step(() -> {});
+
+        assertThatThrownBy(this::carryOut).isInstanceOf(PlanChangedException.class);
+
+        assertThat(operationRunner.store().list()).isEmpty();
+        assertThat(marks).isEmpty();
+        assertThat(cluster.lease().isHeld()).isFalse();
+    }
+
+    @Test
     void shouldNotStartWhileAnotherOperationHoldsLease() throws IOException {
         cluster.lease().heldBy("alice@ops1 pid 4711", "upgrade run");
         step(() -> {});

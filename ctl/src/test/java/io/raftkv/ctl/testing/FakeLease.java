@@ -13,6 +13,12 @@ public final class FakeLease {
     private LeaseRequest holder;
     private boolean unknown;
     private int staleLooks;
+    private Runnable beforeGrant = () -> {};
+
+    /** Runs an action between a command's plan and its lease. */
+    public synchronized void beforeGrant(Runnable action) {
+        beforeGrant = action;
+    }
 
     /** Somebody else takes it, whoever holds it now. */
     public synchronized void heldBy(String name, String operation) {
@@ -66,6 +72,7 @@ public final class FakeLease {
                 if (holder != null && (request.takeOver() == null || request.takeOver() != number)) {
                     throw held();
                 }
+                beforeGrant.run();
                 heldBy(request.holder(), request.operation());
             }
             case "GET" -> {

@@ -3,6 +3,7 @@ package io.raftkv.api.cluster;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.raftkv.api.node.HasNodeDescription;
 import io.raftkv.api.node.NodeDescription;
+import java.util.List;
 
 /**
  * The request and response body of {@code POST /cluster/hello}. Agents exchange their identity and epoch at startup and
@@ -20,6 +21,7 @@ import io.raftkv.api.node.NodeDescription;
  * @param confirm in a request, whether the sender is fenced or suspended and needs evidence that confirms or refutes
  *     that; in a response, whether {@code you} was read after a successful ReadIndex round
  * @param members in a response to such a request, the responder's members
+ * @param unreachable the members that have not responded to the sender's recent hellos; {@code null} before version 1.6
  */
 public record PeerHello(
         @JsonUnwrapped NodeDescription node,
@@ -37,7 +39,8 @@ public record PeerHello(
         PeerStorageStatus storage,
         Long uptimeMillis,
         Boolean confirm,
-        LoggedMembers members)
+        LoggedMembers members,
+        List<String> unreachable)
         implements HasNodeDescription {
     /** The state of a node that is not yet participating. Peers respond to its hello but do not record it. */
     public static final String STARTING = "Starting";
@@ -55,6 +58,7 @@ public record PeerHello(
                 null,
                 false,
                 false,
+                null,
                 null,
                 null,
                 null,
@@ -81,6 +85,7 @@ public record PeerHello(
                 storage,
                 uptimeMillis,
                 true,
-                members);
+                members,
+                unreachable);
     }
 }

@@ -1,13 +1,14 @@
 package io.raftkv.api.cluster;
 
 import java.time.Duration;
+import java.util.Map;
 
 /** The names and values of the {@link ClusterRecord}s that define the {@link Placement}. */
 public final class PlacementRecords {
     /** Agents that can swap voters announce this format. A cluster counts as writing it only while a swap is unfinished. */
     public static final String FORMAT = "placement";
 
-    public static final int FORMAT_VERSION = 2;
+    public static final int FORMAT_VERSION = 3;
 
     public static final String PREFIX = "placement/";
     /** Followed by a node ID. The value is a {@link Zone}. */
@@ -22,6 +23,8 @@ public final class PlacementRecords {
     public static final String LEADER_ZONE = PREFIX + "leader-zone";
     /** The value is a {@link ManualTransfer}. */
     public static final String MANUAL_TRANSFER = PREFIX + "manual-transfer";
+    /** The value is a {@link FailureCounts}. */
+    public static final String FAILURES = PREFIX + "failures";
 
     public static final Duration SWAP_AFTER_DEFAULT = Duration.ofMinutes(5);
     public static final Duration SWAP_AFTER_MIN = Duration.ofSeconds(1);
@@ -38,4 +41,10 @@ public final class PlacementRecords {
 
     /** @param term the term whose leader an operator has chosen */
     public record ManualTransfer(long term) {}
+
+    /** @param members the recent failures of each member that has any, by node ID */
+    public record FailureCounts(Map<String, Failures> members) {}
+
+    /** @param ongoing whether the latest failure still lasts, so that another leader does not count it again */
+    public record Failures(int count, boolean ongoing) {}
 }

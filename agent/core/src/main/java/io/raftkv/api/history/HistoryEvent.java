@@ -38,8 +38,12 @@ public record HistoryEvent(long timeMillis, String code, Map<String, String> det
     public static final String MEMBER_SILENT = "MEMBER_SILENT";
     /** A {@code member} that this process found unresponsive is responding again. */
     public static final String MEMBER_BACK = "MEMBER_BACK";
-    /** This node is the leader, and has promoted a {@code spare} in place of a failed {@code member}. */
+    /** This node is the leader, and has promoted a {@code spare} in place of a {@code member}. Details: {@code cause}. */
     public static final String VOTER_SWAPPED = "VOTER_SWAPPED";
+    /** This node is the leader, and has canceled a swap. The details are those of {@link #VOTER_SWAPPED}. */
+    public static final String SWAP_CANCELED = "SWAP_CANCELED";
+    /** This node has transferred leadership to a {@code member} in the preferred {@code zone}. */
+    public static final String LEADERSHIP_RETURNED = "LEADERSHIP_RETURNED";
 
     /** A {@code member} was removed from the cluster. */
     public static final String MEMBER_REMOVED = "MEMBER_REMOVED";

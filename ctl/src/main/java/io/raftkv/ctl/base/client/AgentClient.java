@@ -306,8 +306,9 @@ public final class AgentClient implements Closeable {
         return post("/cluster/remove", Json.bytes(request), RemoveResponse.class);
     }
 
-    public PromoteResponse promote(String nodeId) {
-        return post("/cluster/promote", Json.bytes(new PromoteRequest(nodeId)), PromoteResponse.class);
+    /** @param insteadOf the voter that becomes a spare in exchange, or {@code null} */
+    public PromoteResponse promote(String nodeId, String insteadOf) {
+        return post("/cluster/promote", Json.bytes(new PromoteRequest(nodeId, insteadOf)), PromoteResponse.class);
     }
 
     public TransferResponse transfer(Optional<String> nodeId) {

@@ -6,7 +6,6 @@ import static io.raftkv.ctl.base.remedy.ActionKind.JOIN;
 import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
 import static io.raftkv.ctl.base.remedy.ActionKind.PROMOTE;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
-import static io.raftkv.ctl.base.remedy.ActionKind.REPLACE;
 import static io.raftkv.ctl.base.remedy.ActionKind.STOP_SERVICE;
 import static io.raftkv.ctl.base.remedy.ActionKind.UNDRAIN;
 import static io.raftkv.ctl.base.remedy.ActionKind.WAIT;
@@ -103,7 +102,8 @@ final class ClusterHealthEvaluator {
         findings.addAll(SpareFindings.of(status));
         new Quorum(status.voters())
                 .evenCountWarning()
-                .filter(warning -> status.placementOrDefault().unfinishedSwap().isEmpty())
+                .filter(warning -> status.voters() == 2
+                        || status.placementOrDefault().unfinishedSwap().isEmpty())
                 .ifPresent(warning -> warn(FindingCode.EVEN_VOTERS, null, warning, oddVotersRemedy()));
         Map<String, List<String>> versions = nodesBy(NodeStatus::version);
         if (versions.size() > 1) {
@@ -112,6 +112,9 @@ final class ClusterHealthEvaluator {
     }
 
     private Remedy oddVotersRemedy() {
+        if (status.placementOrDefault().unfinishedSwap().isPresent()) {
+            return SpareFindings.awaitSwap();
+        }
         return status.standby()
                 .map(NodeStatus::id)
                 .filter(status::isSpare)
@@ -173,12 +176,7 @@ final class ClusterHealthEvaluator {
                         node.id(),
                         reason.isEmpty() ? "is unreachable" : withoutName(node.id(), reason),
                         null); // the remedy depends on the access to the host
-            case "degraded" ->
-                fail(
-                        FindingCode.NODE_DEGRADED,
-                        node.id(),
-                        reason.isEmpty() ? "reports that it is degraded" : reason,
-                        node.isOut() ? RejoinAdvice.of(node.id()) : null);
+            case "degraded" -> checkDegraded(node, reason);
             case "no member" ->
                 fail(
                         FindingCode.NO_MEMBER,
@@ -208,16 +206,13 @@ final class ClusterHealthEvaluator {
                             .run("dmesg; iostat -x 1 10")
                             .labeled("on its host")
                             .or("if the disk does not recover: "
-                                    + REPLACE.on(node.id()).text()));
+                                    + status.replacement(node.id()).text()));
         } else if (!inOtherCluster && node.isVoter() && node.isUp() && !node.votes()) {
             fail(
                     FindingCode.NO_VOTE,
                     node.id(),
                     "is reachable, but does not vote, so it does not count toward quorum",
-                    node.isOut()
-                            ? null
-                            : CHECK_NETWORK.instruct(
-                                    "check that the leader can reach this node's Raft address, " + node.address()));
+                    node.isOut() ? null : checkLink(node));
         }
         // The leader does not know an unreachable node's progress, and a different cluster has a different log.
         if (!isInOtherCluster(node) && node.isUp() && node.lag() != null && node.lag() > NodeStatus.LAG_WARNING) {
@@ -235,6 +230,31 @@ final class ClusterHealthEvaluator {
         } else if (node.diskUsedPercent() != null && node.diskUsedPercent() >= NodeStatus.DISK_WARNING_PERCENT) {
             warn(FindingCode.DISK, node.id(), "disk is " + node.diskUsedPercent() + "% full", null);
         }
+    }
+
+    /** A nonvoter that cannot reach the leader reports that there is none, and no election would help it. */
+    private void checkDegraded(NodeStatus node, String reason) {
+        if (status.isSpare(node.id())
+                && status.hasLeader()
+                && node.lacksLeader()
+                && !node.answersLeader()
+                && !node.isOut()) {
+            fail(
+                    FindingCode.NODE_DEGRADED,
+                    node.id(),
+                    "is running, but has no contact with the leader " + status.leader(),
+                    checkLink(node));
+        } else {
+            fail(
+                    FindingCode.NODE_DEGRADED,
+                    node.id(),
+                    reason.isEmpty() ? "reports that it is degraded" : reason,
+                    node.isOut() ? RejoinAdvice.of(node.id()) : null);
+        }
+    }
+
+    static Remedy checkLink(NodeStatus node) {
+        return CHECK_NETWORK.instruct("check that the leader can reach this node's Raft address, " + node.address());
     }
 
     private static Remedy joinRemedy(NodeStatus node) {

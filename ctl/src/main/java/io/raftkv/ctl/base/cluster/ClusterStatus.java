@@ -6,6 +6,8 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
 import io.raftkv.api.cluster.Placement;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.remedy.ActionKind;
+import io.raftkv.ctl.base.remedy.Remedy;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +91,17 @@ public record ClusterStatus(
 
     public boolean isSpare(String id) {
         return placementOrDefault().spares().contains(id);
+    }
+
+    /** Returns the node's role for display. The JSON output calls a spare a learner, like any other nonvoter. */
+    public String displayRole(String id, String role) {
+        return isSpare(id) ? "spare" : role;
+    }
+
+    /** Returns the advice to replace a node with a new host in the same zone. */
+    public Remedy replacement(String id) {
+        String zone = placementOrDefault().zones().get(id);
+        return ActionKind.REPLACE.on(id, zone == null ? "" : " --zone " + zone);
     }
 
     /** Returns a node by ID. Includes removed nodes, because an operator may still stop or inspect them. */

@@ -84,6 +84,7 @@ public enum FindingCode {
     SWAP_WAITING(Rank.OTHER, "spares"),
     TOKEN(Rank.OTHER, "tokens"),
     TOKEN_EXPIRY(Rank.OTHER, "TokenExpiresSoon"),
+    VOTERS_NOT_SPREAD(Rank.OTHER, "VotersNotSpread"),
     VOTER_SWAPPED(Rank.OTHER, "spares"),
     WRITES_FAIL(Rank.OTHER, "ProposalsFailing"),
     WRITE_LATENCY(Rank.OTHER, "HighWriteLatency");

@@ -7,6 +7,8 @@ import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.RecordClient;
 import io.raftkv.ctl.base.output.CtlException;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 
 /** Writes the cluster's {@link PlacementRecords}. They outlive a node's removal, so that a rebuilt node keeps its role and zone. */
@@ -22,6 +24,21 @@ public record PlacementClient(AgentClient client) {
     public void setSpare(String node, boolean spare) {
         if (spare || isMarkedAsSpare(node)) {
             set(PlacementRecords.SPARE + node, spare ? Map.of() : null);
+        }
+    }
+
+    /**
+     * Gives each lost voter's role to a surviving spare that has yet to join a recovered cluster. The lost node returns as a
+     * spare. Can be repeated.
+     */
+    public void exchangeWithLostVoters(List<String> survivors, List<String> lost) {
+        Iterator<String> vacancies =
+                lost.stream().filter(id -> !isMarkedAsSpare(id)).toList().iterator();
+        for (String survivor : survivors) {
+            if (vacancies.hasNext() && isMarkedAsSpare(survivor)) {
+                setSpare(survivor, false);
+                setSpare(vacancies.next(), true);
+            }
         }
     }
 

@@ -1,25 +1,26 @@
 package io.raftkv.ctl.base.cluster;
 
+import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_NETWORK;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
 import static io.raftkv.ctl.base.remedy.ActionKind.JOIN;
 import static io.raftkv.ctl.base.remedy.ActionKind.PROMOTE;
 import static io.raftkv.ctl.base.remedy.ActionKind.REMOVE;
-import static io.raftkv.ctl.base.remedy.ActionKind.REPLACE;
 import static io.raftkv.ctl.base.remedy.ActionKind.WAIT;
 
 import io.raftkv.api.cluster.Placement;
+import io.raftkv.api.cluster.PlacementAction;
+import io.raftkv.api.cluster.PlacementReason;
+import io.raftkv.api.cluster.PlacementStep;
 import io.raftkv.api.cluster.SwapWait;
 import io.raftkv.api.cluster.VoterSwap;
-import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.remedy.Remedy;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reports the leader's swaps of failed voters with spares, and what they are waiting for. */
+/** Reports the leader's swaps of voters with spares, and what they are waiting for. */
 record SpareFindings(ClusterStatus status) {
     static List<ClusterFinding> of(ClusterStatus status) {
         Placement placement = status.placementOrDefault();
@@ -27,6 +28,9 @@ record SpareFindings(ClusterStatus status) {
         return Stream.of(
                         Optional.ofNullable(placement.waiting()).map(findings::waiting),
                         Optional.ofNullable(placement.swap()).flatMap(findings::latest),
+                        Optional.ofNullable(placement.next())
+                                .filter(step -> step.action() == PlacementAction.RESTORE_SPREAD)
+                                .map(SpareFindings::notSpread),
                         findings.soleVoter(placement))
                 .flatMap(Optional::stream)
                 .toList();
@@ -52,34 +56,45 @@ record SpareFindings(ClusterStatus status) {
     }
 
     private ClusterFinding waiting(SwapWait wait) {
-        String members = String.join(", ", wait.members());
-        if (wait.reason() == null) {
-            return waiting(wait, "is waiting", INSPECT.run("raftkvctl cluster nodes -o json"));
-        }
-        return switch (wait.reason()) {
-            case WAITING_PERIOD ->
-                waiting(wait, "begins in " + HumanDuration.format(Duration.ofMillis(wait.remainingMs())), awaitSwap());
-            case LEASE -> waiting(wait, "is waiting for the operation lease", INSPECT.run("raftkvctl lease show"));
-            case OPERATION -> waiting(wait, "is waiting for an unfinished operation", INSPECT.run("raftkvctl op list"));
-            case OLD_VERSION ->
-                waiting(
-                        wait,
-                        "is impossible, because the agent on " + members + " is too old",
-                        manualSwap(wait.voter()));
-            case NO_READY_SPARE ->
-                waiting(
-                        wait,
-                        "needs a spare that is up, caught up, not drained and has disk space",
-                        INSPECT.instruct("check " + members));
-        };
-    }
-
-    private static ClusterFinding waiting(SwapWait wait, String state, Remedy remedy) {
         return warning(
                 FindingCode.SWAP_WAITING,
                 wait.voter(),
-                "this voter has failed, and its swap with a spare " + state,
-                remedy);
+                "this voter has failed, and its swap with a spare "
+                        + PlacementStepText.state(wait.reason(), wait.remainingMs(), wait.members()),
+                wait.reason() == PlacementReason.OLD_VERSION
+                        ? manualSwap(wait.voter())
+                        : remedy(
+                                wait.reason(),
+                                wait.members(),
+                                status.placementOrDefault().next()));
+    }
+
+    private static ClusterFinding notSpread(PlacementStep step) {
+        return warning(
+                FindingCode.VOTERS_NOT_SPREAD,
+                null,
+                "one zone has too many voters; " + PlacementStepText.of(step),
+                remedy(step.reason(), step.members(), step));
+    }
+
+    /** @param step {@code null} if the leader's version is older than 1.6 */
+    private static Remedy remedy(PlacementReason reason, List<String> members, PlacementStep step) {
+        if (reason == null) {
+            return INSPECT.run("raftkvctl cluster placement");
+        }
+        return switch (reason) {
+            case WAITING_PERIOD ->
+                step == null
+                        ? awaitSwap()
+                        : WAIT.instruct("wait for the swap")
+                                .or("or swap now: raftkvctl promote " + step.to() + " --instead-of " + step.from());
+            case LEASE -> INSPECT.run("raftkvctl lease show");
+            case OPERATION -> INSPECT.run("raftkvctl op list");
+            case OLD_VERSION -> INSPECT.run("raftkvctl runbook show upgrade");
+            case BROKEN_LINK ->
+                CHECK_NETWORK.instruct("check the network between " + step.to() + " and " + String.join(", ", members));
+            default -> INSPECT.instruct("check " + String.join(", ", members));
+        };
     }
 
     private Remedy manualSwap(String voter) {
@@ -89,7 +104,7 @@ record SpareFindings(ClusterStatus status) {
                 .orElse(repair);
     }
 
-    /** A finished swap is reported for as long as the former voter is down. */
+    /** A finished swap is reported until the former voter responds to the leader again. */
     private Optional<ClusterFinding> latest(VoterSwap swap) {
         String voter = swap.voter();
         if (swap.finishedMs() == null) {
@@ -100,17 +115,19 @@ record SpareFindings(ClusterStatus status) {
                     awaitSwap()));
         }
         return status.member(voter)
-                .filter(node -> status.isSpare(voter) && !node.answersLeader())
+                .filter(node -> status.isSpare(voter) && !node.answersLeader() && !swap.returned())
                 .map(node -> warning(
                         FindingCode.VOTER_SWAPPED,
                         voter,
                         swap.spare() + " took over this node's vote at "
                                 + Instant.ofEpochMilli(swap.finishedMs()).truncatedTo(ChronoUnit.SECONDS),
-                        INSPECT.instruct("repair " + voter + ", which then returns as a spare")
-                                .orIfLost(List.of(voter), REPLACE.on(voter))));
+                        node.isUp() && !node.isOut()
+                                ? ClusterHealthEvaluator.checkLink(node)
+                                : INSPECT.instruct("repair " + voter + ", which then returns as a spare")
+                                        .orIfLost(List.of(voter), status.replacement(voter))));
     }
 
-    private static Remedy awaitSwap() {
+    static Remedy awaitSwap() {
         return WAIT.run("raftkvctl wait --for=healthy --timeout 15m");
     }
 

@@ -3,7 +3,6 @@ package io.raftkv.ctl.base.cluster;
 import io.raftkv.api.Quorum;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -34,18 +33,24 @@ public record ZoneTolerance(List<String> criticalZones, List<String> withoutZone
                 : Optional.empty();
     }
 
+    /** Returns a warning if the working voters would survive the loss of fewer zones after a change of the voters. */
+    public static Optional<String> loss(ClusterStatus status, List<String> votersAfter, String time) {
+        List<String> working = votersAfter.stream()
+                .filter(id ->
+                        !status.voterIds().contains(id) || status.require(id).isAble())
+                .toList();
+        ZoneTolerance after =
+                of(votersAfter, working, status.placementOrDefault().zones());
+        return current(status)
+                .filter(now ->
+                        !now.criticalZones.containsAll(after.criticalZones) || (now.survives() && !after.survives()))
+                .map(now -> "ZONES: the cluster " + now.describe() + " now; " + time + ", it " + after.describe());
+    }
+
     private static ZoneTolerance of(List<String> voters, List<String> working, Map<String, String> zones) {
-        Quorum quorum = new Quorum(voters.size());
         return new ZoneTolerance(
-                working.stream()
-                        .map(zones::get)
-                        .filter(Objects::nonNull)
-                        .filter(zone -> !quorum.isReachedBy(working.stream()
-                                .filter(id -> !zone.equals(zones.get(id)))
-                                .count()))
-                        .distinct()
-                        .sorted()
-                        .toList(),
+                new Quorum(voters.size())
+                        .criticalZones(working.stream().map(zones::get).toList()),
                 voters.stream().filter(id -> !zones.containsKey(id)).toList());
     }
 

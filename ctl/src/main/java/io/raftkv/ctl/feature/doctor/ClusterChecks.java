@@ -43,15 +43,19 @@ final class ClusterChecks {
     }
 
     /**
-     * Checks for frequent leader changes, which each node counts separately. Skipped if a host is overloaded, because
+     * Checks for frequent leader changes, which each node counts separately, except for returns to the preferred zone. Skipped if a host is overloaded, because
      * overload delays the leader and causes elections.
      */
     private static List<DoctorFinding> checkElections(List<NodeFacts> nodes) {
         long changes = nodes.stream()
-                .flatMap(node -> node.metrics().stream())
-                .mapToLong(metrics -> Math.round(metrics.sum("raftkv_raft_recent_leader_changes")))
-                .max()
-                .orElse(0);
+                        .flatMap(node -> node.metrics().stream())
+                        .mapToLong(metrics -> Math.round(metrics.sum("raftkv_raft_recent_leader_changes")))
+                        .max()
+                        .orElse(0)
+                - nodes.stream()
+                        .flatMap(node -> node.metrics().stream())
+                        .mapToLong(metrics -> Math.round(metrics.sum("raftkv_raft_recent_leadership_returns")))
+                        .sum();
         boolean overloaded = nodes.stream()
                 .flatMap(node -> node.host().stream())
                 .anyMatch(host -> host.overload("load15").isPresent());

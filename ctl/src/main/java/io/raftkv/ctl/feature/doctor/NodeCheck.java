@@ -85,7 +85,7 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
                             "restore the node's package and configuration (see the ServiceDown runbook); its data is still in place")
                     .then(START.on(id));
         } else {
-            Remedy rebuild = REBUILD.on(id).comment("sets the host up like the other members, and adds it as a voter");
+            Remedy rebuild = REBUILD.on(id).comment("sets the host up like the other members, and adds it again");
             remedy = node.status().isMember() ? REMOVE.on(id).then(rebuild) : rebuild;
             // A service that keeps restarting would serve an empty store as soon as the cluster stops calling it.
             if (node.service().filter(service -> !service.isDown()).isPresent()) {

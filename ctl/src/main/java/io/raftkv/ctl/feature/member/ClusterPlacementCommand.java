@@ -3,9 +3,11 @@ package io.raftkv.ctl.feature.member;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.Placement;
 import io.raftkv.api.cluster.PlacementRecords;
+import io.raftkv.config.ValueParsers;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.PlacementClient;
+import io.raftkv.ctl.base.cluster.PlacementStepText;
 import io.raftkv.ctl.base.cluster.ZoneTolerance;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -25,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,7 +37,7 @@ import picocli.CommandLine.Option;
         name = "placement",
         description = {
             "Show or change the members' zones, the spares and the leader's preferred zone.",
-            "A spare is a nonvoter that the leader promotes when a voter has failed. Changes apply without a restart."
+            "A spare is a nonvoter that the leader promotes when a voter has failed, or to spread the voters over the zones. Changes apply without a restart."
         },
         footer = {
             "raftkvctl cluster placement",
@@ -62,7 +65,7 @@ final class ClusterPlacementCommand extends CtlCommand {
     @Option(
             names = "--swap-after",
             paramLabel = "DURATION",
-            description = "Time for which a voter must fail before a spare takes its place (initially 5m).")
+            description = "Time for which a voter must fail, or a spare be stable, before a swap (initially 5m).")
     private String swapAfter;
 
     @Option(
@@ -78,6 +81,13 @@ final class ClusterPlacementCommand extends CtlCommand {
     private final Map<String, Runnable> steps = new LinkedHashMap<>();
 
     @Override
+    protected boolean isMutating() {
+        return super.isMutating()
+                && Stream.of("--zone", "--spare", "--no-spare", "--swap-after", "--leader-zone")
+                        .anyMatch(this::isGiven);
+    }
+
+    @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
         if (status.members().isEmpty()) {
@@ -89,6 +99,11 @@ final class ClusterPlacementCommand extends CtlCommand {
         ZoneTolerance.warning(status, status.voterIds(), zonesAfter).ifPresent(consequences::add);
         planSpares(status, records);
         planSettings(zonesAfter, records);
+        if (leaderZone != null
+                && !leaderZone.isEmpty()
+                && status.voterIds().stream().noneMatch(id -> leaderZone.equals(zonesAfter.get(id)))) {
+            invocation.warn("no voter is in zone " + leaderZone + ", so the preference has no effect now");
+        }
         if (!steps.isEmpty()) {
             Plan plan = new Plan("Change the placement of " + status.name(), List.copyOf(steps.keySet()), consequences);
             if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)) {
@@ -120,11 +135,13 @@ final class ClusterPlacementCommand extends CtlCommand {
                     zone.isEmpty() ? "remove the zone of " + member.id() : "place " + member.id() + " in zone " + zone,
                     () -> records.setZone(member.id(), member.address(), zone));
         }
+        zones.forEach(assignment -> ZoneName.requireSameSpelling(assignment.split("=", 2)[1], after.values()));
         return after;
     }
 
     private void planSpares(ClusterStatus status, PlacementClient records) {
         for (String id : spares) {
+            OptionValueParser.parse("--spare", () -> ValueParsers.nodeId(id));
             if (status.member(id)
                     .filter(node -> node.isVoter() || node.isChanging())
                     .isPresent()) {
@@ -182,7 +199,10 @@ final class ClusterPlacementCommand extends CtlCommand {
         }
         report.line("waiting period: " + HumanDuration.format(Duration.ofMillis(placement.swapAfterMs())))
                 .line("leader's preferred zone: " + Objects.requireNonNullElse(placement.leaderZone(), "none"));
+        if (!placement.absentSpares().isEmpty()) {
+            report.line("spares that have not joined: " + String.join(", ", placement.absentSpares()));
+        }
         ZoneTolerance.current(status).ifPresent(zones -> report.line("the cluster " + zones.describe()));
-        return report;
+        return placement.next() == null ? report : report.line("next: " + PlacementStepText.of(placement.next()));
     }
 }

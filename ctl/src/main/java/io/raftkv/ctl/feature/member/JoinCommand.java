@@ -90,6 +90,7 @@ public class JoinCommand extends CtlCommand {
 
     private ExitCode join(Invocation invocation, String address) throws IOException {
         ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
+        ZoneName.requireSameSpelling(zone, status.placementOrDefault().zones().values());
         spare |= !nonvoter
                 && status.member(id).filter(NodeStatus::isVoter).isEmpty()
                 && new MemberChangePlanner(invocation, status).returnsAsSpare(id);
@@ -102,10 +103,12 @@ public class JoinCommand extends CtlCommand {
         if (!new ConfirmationPrompt(invocation, change).confirm(plan(invocation, status, address))) {
             return ExitCode.OK;
         }
-        placement(address).save(invocation.client());
         JoinRequest request =
                 new JoinRequest(id, address, url, null, null, null, null, nonvoter ? Boolean.TRUE : null, null);
-        JoinResponse response = invocation.changeMembers("join " + id, leader -> leader.join(request));
+        JoinResponse response = invocation.changeMembers("join " + id, leader -> {
+            placement(address).save(invocation.client());
+            return leader.join(request);
+        });
         if (response.warning() != null) {
             invocation.warn(response.warning());
         }
@@ -117,7 +120,10 @@ public class JoinCommand extends CtlCommand {
         String suffrage = noWait ? response.suffrage() : awaitCaughtUp(invocation);
         invocation.print(CommandReport.of(
                         "NodeJoined", new JoinResult(id, suffrage, response.alreadyMember(), response.clusterId()))
-                .line(id, response.alreadyMember() ? " was already a member, " : " joined, ", suffrage)
+                .line(
+                        id,
+                        response.alreadyMember() ? " was already a member, " : " joined, ",
+                        spare ? "spare" : suffrage)
                 .name(id));
         return ExitCode.OK;
     }
@@ -163,7 +169,7 @@ public class JoinCommand extends CtlCommand {
 
     private String describeResultingVoters(ClusterStatus status) {
         if (spare) {
-            return "the node stays a nonvoter until a voter fails, and then takes its place";
+            return "the node is a spare, which takes the place of a voter that fails";
         }
         return nonvoter
                 ? "the node stays a nonvoter: the cluster tolerates as many failures as before"
@@ -171,8 +177,8 @@ public class JoinCommand extends CtlCommand {
     }
 
     private Plan plan(Invocation invocation, ClusterStatus status, String address) {
-        List<String> steps =
-                new ArrayList<>(List.of("add " + id + " (" + address + ") as a nonvoter", "wait for it to catch up"));
+        List<String> steps = new ArrayList<>(List.of(
+                "add " + id + " (" + address + ") as a " + (spare ? "spare" : "nonvoter"), "wait for it to catch up"));
         List<String> consequences = new ArrayList<>();
         placement(address).zoneWarning(status, Optional.empty()).ifPresent(consequences::add);
         Optional<NodeStatus> existingVoter = status.node(id).filter(NodeStatus::isVoter);

@@ -108,9 +108,8 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
             }
         }
         if (confirmed) {
-            onConfirmed.run();
             prepare(change);
-            invocation.print(report(operationRunner.execute(this, procedure, id)));
+            invocation.print(report(operationRunner.execute(this, procedure, id, onConfirmed)));
         }
         return ExitCode.OK;
     }

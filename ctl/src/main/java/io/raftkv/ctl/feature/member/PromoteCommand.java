@@ -14,16 +14,24 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Implements {@code raftkvctl promote}, which promotes a nonvoter to a voter. */
 @Command(
         name = "promote",
         description = "Promote an up-to-date nonvoter to a voter (safe to repeat).",
-        footer = {"raftkvctl promote node4"})
+        footer = {"raftkvctl promote node4", "raftkvctl promote node4 --instead-of node2"})
 public final class PromoteCommand extends CtlCommand {
     @Parameters(paramLabel = "ID", description = "Node ID.")
     private String id;
+
+    @Option(
+            names = "--instead-of",
+            paramLabel = "VOTER",
+            description =
+                    "Swap the spare with this voter now, whether the voter works or not. The voter becomes a spare.")
+    private String insteadOf;
 
     @Mixin
     private ChangeOptions change;
@@ -31,6 +39,12 @@ public final class PromoteCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
+        if (insteadOf != null) {
+            new ManualSwap(invocation, id, insteadOf)
+                    .run(status, change)
+                    .ifPresent(swapped -> print(invocation, swapped));
+            return ExitCode.OK;
+        }
         Plan plan = new Plan(
                 "Promote " + id + " in " + invocation.context().name(),
                 List.of("make " + id + " a voter, if it is at most 100 entries behind"),
@@ -41,10 +55,13 @@ public final class PromoteCommand extends CtlCommand {
         if (!new ConfirmationPrompt(invocation, change).confirm(plan)) {
             return ExitCode.OK;
         }
-        PromoteResponse response = invocation.changeMembers("promote " + id, leader -> leader.promote(id));
+        print(invocation, invocation.changeMembers("promote " + id, leader -> leader.promote(id, null)));
+        return ExitCode.OK;
+    }
+
+    private static void print(Invocation invocation, PromoteResponse response) {
         invocation.print(CommandReport.of("NodePromoted", response)
                 .line(response.nodeId(), "  ", response.suffrage(), "  ", response.status())
                 .name(response.nodeId()));
-        return ExitCode.OK;
     }
 }

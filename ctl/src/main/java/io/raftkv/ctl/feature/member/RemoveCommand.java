@@ -130,7 +130,8 @@ public class RemoveCommand extends CtlCommand {
         if (node.id().equals(status.leader())) {
             steps.add("transfer leadership to another voter");
         }
-        steps.add("remove " + id + " (" + node.role() + ", " + node.state() + ") from the Raft configuration");
+        steps.add("remove " + id + " (" + status.displayRole(id, node.role()) + ", " + node.state()
+                + ") from the Raft configuration");
         steps.add("record the removal so that the node does not rejoin automatically");
         if (node.isVoter()) {
             MemberChangePlanner.zoneWarning(status, id, false).ifPresent(consequences::add);

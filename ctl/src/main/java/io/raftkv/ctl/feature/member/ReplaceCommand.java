@@ -15,6 +15,7 @@ import io.raftkv.ctl.cli.Invocation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -67,7 +68,7 @@ public final class ReplaceCommand extends CtlCommand {
     @Option(
             names = "--zone",
             paramLabel = "ZONE",
-            description = "The new node's failure zone, such as its rack or site.")
+            description = "The new node's failure zone, such as its rack or site (default: the old node's zone).")
     private String zone;
 
     @Option(
@@ -95,11 +96,22 @@ public final class ReplaceCommand extends CtlCommand {
             return kind.execute(planRebuild(invocation, status, planner, remarks), change);
         }
         boolean nonvoter = planner.staysNonvoter(MemberChangePlanner.member(status, id));
-        NewMemberPlacement placement =
-                new NewMemberPlacement(newId, NewHostOptions.raftAddress(host), nonvoter, status.isSpare(id), zone);
+        NewMemberPlacement placement = new NewMemberPlacement(
+                newId, NewHostOptions.raftAddress(host), nonvoter, status.isSpare(id), newZone(invocation, status));
         MemberChangeParameters requested = planReplacement(status, planner, placement, remarks);
         Runnable save = () -> placement.save(invocation.client());
         return wipe ? kind.executeAndWipe(requested, change, save) : kind.execute(requested, change, save);
+    }
+
+    private String newZone(Invocation invocation, ClusterStatus status) {
+        Map<String, String> zones = status.placementOrDefault().zones();
+        ZoneName.requireSameSpelling(zone, zones.values());
+        if (zone == null && zones.containsKey(id)) {
+            // Print a warning, because a plan that was confirmed in advance is not shown.
+            invocation.warn(newId + " takes over zone " + zones.get(id) + " from " + id
+                    + ". If its host is in another zone, pass --zone");
+        }
+        return zone == null ? zones.get(id) : zone;
     }
 
     private void validateOptions() {
@@ -183,6 +195,9 @@ public final class ReplaceCommand extends CtlCommand {
         NodeEntry entry = machine.entry(newId, placement.address(), http);
         JoiningNode joiningNode = planner.planJoin(
                 entry, placement.address(), placement.nonvoter(), machine.agentPackage(), Optional.of(id));
+        if (placement.spare()) {
+            remarks.add(newId + " joins as a spare");
+        }
         placement.zoneWarning(status, Optional.of(id)).ifPresent(remarks::add);
         remarks.add(newId + " joins before " + id
                 + " leaves, so the cluster never tolerates fewer failures than it does now");

@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.member;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
+import java.util.Collection;
 
 /** Validates the zones that an operator enters. */
 final class ZoneName {
@@ -16,5 +17,17 @@ final class ZoneName {
                     "use up to 63 letters, digits, dots, hyphens and underscores, as in eu-west-1a");
         }
         return name;
+    }
+
+    /** Rejects a zone that differs from another only by case, because the two would count as separate zones. */
+    static void requireSameSpelling(String name, Collection<String> others) {
+        for (String other : others) {
+            if (other.equalsIgnoreCase(name) && !other.equals(name)) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "the zones " + name + " and " + other + " differ only by case",
+                        "use one spelling for one zone");
+            }
+        }
     }
 }

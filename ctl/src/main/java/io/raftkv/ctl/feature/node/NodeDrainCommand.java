@@ -87,7 +87,7 @@ final class NodeDrainCommand extends CtlCommand {
             if (outage) { // there may be no leader to grant a lease
                 return drain.run(progress::note);
             }
-            try (HeldLease held = HeldLease.take(invocation.client(), "node " + description)) {
+            try (HeldLease held = invocation.takeLease("node " + description)) {
                 invocation.useLease(held);
                 return drain.run(progress::note);
             } finally {

@@ -55,7 +55,14 @@ final class NodeListCommand extends CtlCommand {
                 .table(table.withOptionalColumns("SERVICE", "HTTP", "LAG"));
         for (Row row : rows) {
             table.row(
-                    row.id(), row.role(), row.state(), row.version(), row.lag(), row.host(), row.service(), row.http());
+                    row.id(),
+                    status.displayRole(row.id(), row.role()),
+                    row.state(),
+                    row.version(),
+                    row.lag(),
+                    row.host(),
+                    row.service(),
+                    row.http());
             report.name(row.id());
         }
         invocation.print(report);

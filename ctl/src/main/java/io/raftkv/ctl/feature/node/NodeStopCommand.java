@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.node;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.Placement;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.HeldLease;
@@ -11,6 +12,7 @@ import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
@@ -108,10 +110,11 @@ final class NodeStopCommand extends CtlCommand {
     /** Returns {@code null} if the lease is unavailable because this node, which would have to grant it, does not respond. */
     private HeldLease takeLease(Invocation invocation) {
         try {
-            return HeldLease.take(invocation.client(), "node stop " + node.id());
+            return invocation.takeLease("node stop " + node.id());
         } catch (CtlException e) {
             if (e.exitCode() == ExitCode.LOCKED
                     || e.exitCode() == ExitCode.ACCESS_DENIED
+                    || e.exitCode() == ExitCode.REFUSED
                     || !invocation.clusterProbe().collect().isUnresponsiveLeader(node.id())) {
                 throw e;
             }
@@ -166,6 +169,13 @@ final class NodeStopCommand extends CtlCommand {
                         : ""));
         steps.add("wait until it is down" + (refusal.isPresent() ? "" : " and another node is the leader"));
         List<String> consequences = new ArrayList<>(List.of("the node remains a member and keeps its data"));
+        Placement placement = clusterStatus.placementOrDefault();
+        if (refusal.isEmpty()
+                && clusterStatus.voterIds().contains(node.id())
+                && !placement.spares().isEmpty()) {
+            consequences.add("if it stays down for " + HumanDuration.format(Duration.ofMillis(placement.swapAfterMs()))
+                    + ", a spare takes over its vote, and it returns as a spare");
+        }
         refusal.filter(reason -> acceptOutage).ifPresent(reason -> consequences.add(0, "OUTAGE ACCEPTED: " + reason));
         return new Plan("Stop " + node.id() + " of " + invocation.context().name(), steps, consequences);
     }

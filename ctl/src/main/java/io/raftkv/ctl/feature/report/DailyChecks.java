@@ -82,6 +82,7 @@ final class DailyChecks extends MaintenanceChecks {
         reportEvent(item, ReportEventKind.FAULT);
         reportEvent(item, ReportEventKind.COLD_RESTORE);
         noteEvents(item, ReportEventKind.DEGRADED);
+        noteEvents(item, ReportEventKind.SWAP);
         item.unchecked(reportData.lostRecords());
         // A node records a crash only when it restarts.
         item.unchecked(reportData.histories().found().stream()

@@ -6,6 +6,7 @@ import io.raftkv.ctl.service.history.Incidents;
 import io.raftkv.ctl.service.history.LeaderlessPeriod;
 import io.raftkv.ctl.service.history.NodeHistory;
 import io.raftkv.ctl.service.history.Outage;
+import io.raftkv.ctl.service.history.PlacementEventText;
 import io.raftkv.ctl.service.history.RecordedCorruption;
 import io.raftkv.ctl.service.history.RecordedProblem;
 import java.time.Duration;
@@ -148,6 +149,7 @@ record ReportEvent(Instant time, String node, ReportEventKind kind, String words
                             nodeHistory.id(),
                             kindOf(problem),
                             problem.describe(nodeHistory.id())));
+                case HistoryEvent.VOTER_SWAPPED -> add.accept(ReportEventKind.SWAP, " " + PlacementEventText.of(event));
                 case HistoryEvent.DISK_SPACE_LOW -> add.accept(ReportEventKind.ROOM, " ran out of disk space");
                 case HistoryEvent.FSYNC_SLOW -> add.accept(ReportEventKind.SLOW_DISK, " had a slow disk");
                 case HistoryEvent.SNAPSHOT_FAILED -> add.accept(ReportEventKind.SNAPSHOT, " could not take a snapshot");
@@ -161,7 +163,7 @@ record ReportEvent(Instant time, String node, ReportEventKind kind, String words
 
     boolean isTrouble() {
         return switch (kind) {
-            case FAULT, ROOM, SLOW_DISK, SNAPSHOT, BACKUP, RESTORE, COLD_RESTORE -> true;
+            case FAULT, ROOM, SLOW_DISK, SNAPSHOT, BACKUP, SWAP, RESTORE, COLD_RESTORE -> true;
             case START, UPGRADE, LEADER, DEGRADED -> false;
         };
     }

@@ -10,6 +10,7 @@ enum ReportEventKind {
     SLOW_DISK,
     SNAPSHOT,
     BACKUP,
+    SWAP,
     /** A problem that left the node in service, or was the symptom of another failure. */
     DEGRADED,
     /** A restore of a running cluster. */

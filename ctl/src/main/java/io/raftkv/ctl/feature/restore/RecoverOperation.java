@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.PlacementClient;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.LeasePolicy;
@@ -116,7 +117,14 @@ public final class RecoverOperation implements OperationKind {
         NodeEntry survivor =
                 NodeArgument.entry(invocation.context(), parameters.chosen().node());
         OfflineRecoveryRunner chosen = new OfflineRecoveryRunner(invocation, survivor);
-        List<Step> steps = new ArrayList<>(RecoverySteps.of(parameters, id, nodes, chosen, beforeStart));
+        List<Step> steps = new ArrayList<>(RecoverySteps.of(
+                parameters,
+                id,
+                nodes,
+                chosen,
+                beforeStart,
+                () -> new PlacementClient(invocation.client())
+                        .exchangeWithLostVoters(parameters.nodes(), parameters.lost())));
         if (!parameters.lost().isEmpty()) {
             String stepName =
                     "take " + String.join(", ", parameters.lost()) + " out of context " + parameters.cluster();

@@ -35,13 +35,15 @@ final class RecoverySteps {
      * @param nodes the nodes, in the order of the parameters
      * @param chosen the member that the cluster is recovered from
      * @param beforeStart the last check before the recovery becomes irreversible
+     * @param beforeJoin runs before each of the other survivors is started
      */
     static List<Step> of(
             RecoveryParameters parameters,
             String operation,
             NodeGroup nodes,
             OfflineRecoveryRunner chosen,
-            RestoreSteps.Precondition beforeStart) {
+            RestoreSteps.Precondition beforeStart,
+            Runnable beforeJoin) {
         ManagedNode first = nodes.bootstrapNode();
         List<String> previouslyRunning = parameters.places().stream()
                 .filter(RestoreDestination::ran)
@@ -58,7 +60,11 @@ final class RecoverySteps {
         List<DataLocation> places = parameters.places().stream()
                 .map(restoreDestination -> restoreDestination.forOperation(operation))
                 .toList();
-        NewEpochStarter epoch = new NewEpochStarter(nodes, places, StartGuard.Purpose.RECOVERY, index -> {});
+        NewEpochStarter epoch = new NewEpochStarter(nodes, places, StartGuard.Purpose.RECOVERY, index -> {
+            if (index != NewEpochStarter.BOOTSTRAP_INDEX) {
+                beforeJoin.run();
+            }
+        });
         List<Step> steps = new ArrayList<>();
         steps.add(new StopAllNodesStep(
                 "stop " + String.join(", ", parameters.nodes()),

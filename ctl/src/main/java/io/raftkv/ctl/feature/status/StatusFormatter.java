@@ -141,7 +141,7 @@ final class StatusFormatter {
             boolean isLeader = node.id().equals(status.leader());
             table.row(
                     Cell.of(node.id(), isLeader ? TextStyle.STRONG : TextStyle.PLAIN),
-                    status.isSpare(node.id()) ? "spare" : node.role(),
+                    status.displayRole(node.id(), node.role()),
                     Cell.of(node.state(), style(node.state())),
                     node.version(),
                     node.appliedIndex(),

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.timeline;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.service.history.NodeEvent;
+import io.raftkv.ctl.service.history.PlacementEventText;
 import io.raftkv.ctl.service.history.RecordedCorruption;
 import java.util.List;
 import java.util.TreeMap;
@@ -31,7 +32,9 @@ record NodeEventFormatter(NodeEvent event) {
                     event.node(),
                     event.node() + " learned that it had been removed");
         }
-        TimelineCategory timelineCategory = event.is(HistoryEvent.LEADER_WON) || event.is(HistoryEvent.LEADER_LOST)
+        TimelineCategory timelineCategory = event.is(HistoryEvent.LEADER_WON)
+                        || event.is(HistoryEvent.LEADER_LOST)
+                        || event.is(HistoryEvent.LEADERSHIP_RETURNED)
                 ? TimelineCategory.LEADER
                 : TimelineCategory.NODE;
         return TimelineEntry.at(
@@ -71,6 +74,7 @@ record NodeEventFormatter(NodeEvent event) {
             case HistoryEvent.STARTED,
                     HistoryEvent.STOPPED,
                     HistoryEvent.LEADER_WON,
+                    HistoryEvent.LEADERSHIP_RETURNED,
                     HistoryEvent.MEMBER_BACK,
                     HistoryEvent.DISK_SPACE_RECOVERED,
                     HistoryEvent.MEMBER_REMOVED,
@@ -113,8 +117,8 @@ record NodeEventFormatter(NodeEvent event) {
             case HistoryEvent.DATA_DIFFERS -> "detected replica divergence";
             case HistoryEvent.FENCED -> "was fenced";
             case HistoryEvent.MEMBER_REMOVED -> "recorded the removal of " + event.member();
-            case HistoryEvent.VOTER_SWAPPED ->
-                "promoted the spare " + event.detail("spare").orElse("?") + " in place of " + event.member();
+            case HistoryEvent.VOTER_SWAPPED, HistoryEvent.SWAP_CANCELED, HistoryEvent.LEADERSHIP_RETURNED ->
+                PlacementEventText.of(event.toHistoryEvent());
             case HistoryEvent.NO_LEADER -> "had no leader";
             case HistoryEvent.LEADER_FOUND -> "had a leader again";
             case HistoryEvent.FSYNC_SLOW -> "had a slow disk";
@@ -140,6 +144,8 @@ record NodeEventFormatter(NodeEvent event) {
                     HistoryEvent.FILES_GONE,
                     HistoryEvent.MEMBER_REMOVED,
                     HistoryEvent.VOTER_SWAPPED,
+                    HistoryEvent.SWAP_CANCELED,
+                    HistoryEvent.LEADERSHIP_RETURNED,
                     HistoryEvent.DATA_DIFFERS -> "";
             case HistoryEvent.NO_LEADER ->
                 event.detail("silent")

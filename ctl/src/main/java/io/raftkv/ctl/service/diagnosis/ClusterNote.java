@@ -1,10 +1,14 @@
 package io.raftkv.ctl.service.diagnosis;
 
+import io.raftkv.api.cluster.Placement;
+import io.raftkv.api.cluster.PlacementAction;
+import io.raftkv.api.cluster.PlacementReason;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.AgentClientProvider;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ContextDrift;
+import io.raftkv.ctl.base.cluster.PlacementStepText;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.output.Cell;
@@ -25,8 +29,27 @@ public record ClusterNote(String code, String evidence, String remedy) {
     /** Returns all notes that apply to the cluster. */
     public static List<ClusterNote> of(
             Context context, HostConnector hosts, AgentClientProvider agents, ClusterStatus status) {
-        return Stream.concat(outdatedContext(status).stream(), unsecured(context, hosts, agents, status).stream())
+        return Stream.of(
+                        outdatedContext(status).stream(),
+                        leaderZone(status).stream(),
+                        unsecured(context, hosts, agents, status).stream())
+                .flatMap(notes -> notes)
                 .toList();
+    }
+
+    private static Optional<ClusterNote> leaderZone(ClusterStatus status) {
+        Placement placement = status.placementOrDefault();
+        return Optional.ofNullable(placement.next())
+                .filter(step -> step.action() == PlacementAction.MOVE_LEADER
+                        && placement.unfinishedSwap().isEmpty())
+                .map(step -> new ClusterNote(
+                        "LEADER_OUTSIDE_ZONE",
+                        "the leader is outside the preferred zone " + placement.leaderZone() + "; "
+                                + PlacementStepText.of(step),
+                        "raftkvctl cluster placement"
+                                + (step.reason() == PlacementReason.MANUAL_TRANSFER
+                                        ? " --leader-zone " + placement.leaderZone()
+                                        : "")));
     }
 
     public static Optional<ClusterNote> outdatedContext(ClusterStatus status) {

@@ -8,7 +8,6 @@ import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
 import static io.raftkv.ctl.base.remedy.ActionKind.PROMOTE;
 import static io.raftkv.ctl.base.remedy.ActionKind.REMOVE;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
-import static io.raftkv.ctl.base.remedy.ActionKind.REPLACE;
 import static io.raftkv.ctl.base.remedy.ActionKind.RESTART;
 import static io.raftkv.ctl.base.remedy.ActionKind.START;
 import static io.raftkv.ctl.base.remedy.ActionKind.STOP;
@@ -124,6 +123,6 @@ record NodeDownAdvice(Situation situation, DataLoss loss) {
                         situation.access(status.leader()) == HostAccess.NOT_CONFIGURED
                                 ? remove.then(INSPECT.run("raftkvctl runbook show join")
                                         .labeled("add a node"))
-                                : REPLACE.on(node.id()));
+                                : status.replacement(node.id()));
     }
 }

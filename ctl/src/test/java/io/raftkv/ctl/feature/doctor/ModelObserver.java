@@ -5,6 +5,7 @@ import io.raftkv.api.StopCause;
 import io.raftkv.api.cluster.NodeView;
 import io.raftkv.api.cluster.NodesResponse;
 import io.raftkv.api.cluster.Placement;
+import io.raftkv.api.cluster.PlacementReason;
 import io.raftkv.api.cluster.RemovedNode;
 import io.raftkv.api.cluster.SwapWait;
 import io.raftkv.api.cluster.VoterSwap;
@@ -211,25 +212,28 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
         List<String> spares =
                 cluster.members(Role.SPARE).stream().map(node -> node.id).toList();
         Optional<VoterSwap> unfinished = cluster.members(Role.SUCCESSOR).stream()
-                .flatMap(successor -> spares.stream().map(voter -> new VoterSwap(voter, successor.id, null)))
+                .flatMap(successor ->
+                        spares.stream().map(voter -> new VoterSwap(voter, successor.id, null, false, null)))
                 .findFirst();
         Optional<VoterSwap> finished = spares.stream()
                 .filter(id -> id.compareTo("node4") < 0)
-                .map(id -> new VoterSwap(id, "node4", 0L))
+                .map(id -> new VoterSwap(id, "node4", 0L, false, null))
                 .findFirst();
-        SwapWait.Reason reason = cluster.readySpare().isEmpty()
-                ? SwapWait.Reason.NO_READY_SPARE
-                : cluster.work == Work.NONE ? SwapWait.Reason.WAITING_PERIOD : SwapWait.Reason.OPERATION;
+        PlacementReason reason = cluster.readySpare().isEmpty()
+                ? PlacementReason.NO_READY_SPARE
+                : cluster.work == Work.NONE ? PlacementReason.WAITING_PERIOD : PlacementReason.OPERATION;
         return new Placement(
                 Map.of("node1", "a", "node2", "b", "node3", "c", "node4", "a", "node5", "c"),
                 spares,
+                List.of(),
                 1,
                 null,
                 unfinished.or(() -> finished).orElse(null),
                 cluster.vacancy()
                         .filter(any -> fromLeader)
                         .map(node -> new SwapWait(node.id, reason, 1, spares))
-                        .orElse(null));
+                        .orElse(null),
+                null);
     }
 
     private HostInspection inspect(ModelNode node) {

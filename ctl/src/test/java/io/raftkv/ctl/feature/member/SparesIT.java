@@ -57,7 +57,7 @@ final class SparesIT {
 
         run("cluster placement --swap-after 2s");
         awaitOutput("status", "node4 took over this node's vote");
-        assertThat(run("health")).contains("HEALTHY", "tolerates 1 failure");
+        assertThat(run("health")).contains("HEALTHY", "tolerates 1 failure", "replace node1 NEW_ID HOST --zone a");
         awaitOutput("timeline", "promoted the spare node4 in place of node1");
         run("node start node1");
         run("cluster placement --swap-after 5m");
@@ -74,6 +74,30 @@ final class SparesIT {
 
     @Test
     @Tag("release-processes")
+    void shouldSwapOnRequestAndThenRestoreTheSpread() throws Exception {
+        run("leader transfer --to node2");
+        for (String wrong : List.of("--spare=node5=c", "--spare=", "--spare=host:7000", "--zone=node1=A")) {
+            assertThat(ctl.ctl("cluster", "placement", wrong).code()).as(wrong).isEqualTo(ExitCode.USAGE);
+        }
+        assertThat(run("cluster placement --spare node5")).contains("spares that have not joined: node5");
+        assertThat(run("node stop node2 --dry-run")).contains("for 5m, a spare takes over its vote");
+        assertThat(run("promote node4 --instead-of node2 --dry-run"))
+                .contains("transfer leadership", "afterward, it does not survive the loss of zone a");
+
+        run("promote node4 --instead-of node2 --yes");
+
+        assertThat(spares()).containsExactly("node2");
+        awaitOutput("health", "raftkvctl promote node2 --instead-of");
+        assertThat(run("health")).contains("HEALTHY", "VOTERS_NOT_SPREAD");
+        run("cluster placement --swap-after 2s");
+        awaitOutput("timeline", "to spread the voters over the zones");
+        assertThat(run("status"))
+                .contains("voters 3", "survives the loss of any one zone")
+                .doesNotContain("WARN");
+    }
+
+    @Test
+    @Tag("release-processes")
     void shouldReturnLeadershipAfterADrainButNotAfterAManualTransfer() throws Exception {
         run("cluster placement --leader-zone b --swap-after 2s");
         awaitOutput("leader show", "node2");
@@ -86,11 +110,13 @@ final class SparesIT {
         run("playground kill node1");
         awaitOutput("status", "node4 took over this node's vote");
         assertThat(status().path("leader").asText()).isEqualTo("node3");
+        awaitOutput("status", "is overridden by 'leader transfer'");
+        awaitOutput("timeline", "transferred leadership to node2 in the preferred zone b");
     }
 
     @Test
     @Tag("release-processes")
-    void shouldKeepTheSpareThroughAQuorumRecovery() throws Exception {
+    void shouldMakeTheSurvivingSpareAVoterInAQuorumRecovery() throws Exception {
         run("kv put key value");
         run("wait --for=caught-up");
         for (String node : List.of("node2", "node3")) {
@@ -101,10 +127,10 @@ final class SparesIT {
         String result = run("recover quorum --lost node2,node3 --yes --accept-data-loss="
                 + status().path("cluster_id").asText());
 
-        assertThat(result).contains("voters node1  spares node4", "1 voter tolerates 0 failures");
-        assertThat(run("status")).contains("NO_REDUNDANCY");
+        assertThat(result).contains("voters node1, node4", "2 voters tolerate 0 failures");
+        assertThat(run("status")).contains("EVEN_VOTERS");
         assertThat(run("kv get key")).contains("value");
-        assertThat(run("cluster placement")).contains("node1  voter  a", "node4  spare  a");
+        assertThat(run("cluster placement")).contains("node1  voter  a", "node4  voter  a");
     }
 
     private String run(String command) {

@@ -420,7 +420,8 @@ final class RecoverCommandTest {
         CtlRun run = run("recover", "quorum", "--dry-run");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("node1 is outdated", "epoch 9, told by node3", "start a node from that epoch");
+        assertThat(run.err())
+                .contains("node1 may be outdated", "epoch 9, told by node3", "start a node from that epoch");
     }
 
     @Test

@@ -1,0 +1,101 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.PromoteResponse;
+import io.raftkv.ctl.base.client.AgentException;
+import io.raftkv.ctl.base.cluster.Cluster;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.ZoneTolerance;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Invocation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Implements {@code promote SPARE --instead-of VOTER}. The leader performs the swap, even if the command is interrupted. */
+record ManualSwap(Invocation invocation, String spare, String voter) {
+    /** Returns empty after a dry run. */
+    Optional<PromoteResponse> run(ClusterStatus status, ChangeOptions change) throws IOException {
+        if (!isDone(status)) {
+            if (!new ConfirmationPrompt(invocation, change).confirm(plan(status))) {
+                return Optional.empty();
+            }
+            begin();
+            awaitEnd();
+        }
+        return Optional.of(new PromoteResponse(spare, "Voter", "up"));
+    }
+
+    private boolean isDone(ClusterStatus status) {
+        return MemberChangePlanner.member(status, spare).isVoter() && status.isSpare(voter);
+    }
+
+    private Plan plan(ClusterStatus status) {
+        NodeStatus leaving = MemberChangePlanner.member(status, voter);
+        if (!leaving.isVoter() || !status.isSpare(spare)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    leaving.isVoter() ? spare + " is not a spare" : voter + " is not a voter",
+                    "raftkvctl cluster placement"
+                            + (leaving.isVoter() && !status.voterIds().contains(spare) ? " --spare " + spare : ""));
+        }
+        List<String> steps = new ArrayList<>(List.of("make " + voter + " a spare"));
+        if (voter.equals(status.leader())) {
+            steps.add(0, "transfer leadership to another voter");
+        }
+        steps.add(leaving.isAnsweringVoter() ? 0 : steps.size(), "make " + spare + " a voter");
+
+        List<String> voters = new ArrayList<>(status.voterIds());
+        voters.add(spare);
+        Optional<String> meanwhile =
+                ZoneTolerance.loss(status, voters, "during the swap").filter(any -> leaving.isAnsweringVoter());
+        voters.remove(voter);
+        List<String> consequences =
+                new ArrayList<>(List.of(voter + " keeps its data, and the number of voters stays the same"));
+        ZoneTolerance.loss(status, voters, "afterward")
+                .map(loss -> loss + ". The leader restores the spread after the waiting period, if it can")
+                .or(() -> meanwhile)
+                .ifPresent(consequences::add);
+        return new Plan("Swap " + voter + " with " + spare + " in " + status.name(), steps, consequences);
+    }
+
+    private void begin() {
+        try {
+            invocation.changeMembers("promote " + spare, leader -> leader.promote(spare, voter));
+        } catch (AgentException e) {
+            // Earlier versions reject the request's additional field.
+            throw e.errorCode() == ErrorCode.BAD_REQUEST
+                    ? new CtlException(
+                            ExitCode.REFUSED,
+                            "--instead-of needs agents of version 1.6",
+                            "raftkvctl runbook show upgrade",
+                            e)
+                    : e;
+        }
+    }
+
+    private void awaitEnd() {
+        Cluster cluster = invocation.cluster();
+        ClusterStatus ended = cluster.timeouts()
+                .poll(
+                        invocation.explicitTimeout().orElse(cluster.timeouts().agreement()),
+                        () -> Optional.of(cluster.status())
+                                .filter(now -> now.hasLeader()
+                                        && now.placementOrDefault()
+                                                .unfinishedSwap()
+                                                .isEmpty()),
+                        () -> new CtlException(
+                                ExitCode.TIMEOUT,
+                                "the swap is not finished; the leader continues it",
+                                "raftkvctl status"));
+        if (!isDone(ended)) {
+            throw new CtlException(ExitCode.UNHEALTHY, "the leader canceled the swap", "raftkvctl timeline");
+        }
+    }
+}
