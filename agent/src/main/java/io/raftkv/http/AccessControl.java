@@ -74,6 +74,8 @@ public final class AccessControl {
         Caller caller = authenticate(exchange, credentials);
         if (caller.kind() == CallerKind.TOLERATED) {
             originCheck.check(exchange.method(), exchange.request().getHeaders());
+        } else if (credentials.authorization() == null) {
+            originCheck.checkSite(exchange.method(), exchange.request().getHeaders());
         }
         exchange.caller(caller);
         boolean mayOnlyRead = route.effect() == RouteEffect.READS || route.role() == Role.READ;

@@ -20,11 +20,17 @@ enum EtcdProtocol implements ApiProtocol {
     private static final BodySizeLimit JSON_LIMIT =
             new BodySizeLimit(RpcRequest.FRAME_BYTES_MAX * 3 / 2, "etcd allows");
 
+    /** The header in which etcd's gateway accepts the gRPC metadata {@code token}. */
+    private static final String GATEWAY_TOKEN = "Grpc-Metadata-Token";
+
     private static final BodySizeLimit UNAUTHENTICATED_LIMIT = new BodySizeLimit(1024, "a login may have");
 
     @Override
     public String authorization(HttpFields headers, String query) {
-        String token = headers.contains("token") ? headers.get("token") : headers.get(HttpHeader.AUTHORIZATION);
+        String token = headers.get("token");
+        if (token == null) {
+            token = headers.get(headers.contains(GATEWAY_TOKEN) ? GATEWAY_TOKEN : HttpHeader.AUTHORIZATION.asString());
+        }
         if (token == null || token.isBlank()) {
             return null;
         }

@@ -11,8 +11,8 @@ import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 
 /**
- * Rejects cross-site and DNS rebinding requests from web pages. The check applies to requests that need no token, since
- * a page cannot send a token that it does not have. Non-browser clients are unaffected.
+ * Rejects cross-site and DNS rebinding requests from web pages. Only a request with a token is exempt, because a page
+ * cannot send a token that it does not have. A browser does add a client certificate by itself. Non-browser clients are unaffected.
  *
  * <p>A browser sends a CORS preflight before a cross-origin {@code PUT}, {@code DELETE} or JSON request, and the
  * preflight gets a 405. That leaves form-style {@code POST} requests, and pages whose host name is pointed at the
@@ -41,6 +41,12 @@ public final class OriginCheck {
 
     /** @throws ApiException FORBIDDEN */
     void check(String method, HttpFields headers) {
+        checkSite(method, headers);
+        checkHost(headers);
+    }
+
+    /** Rejects a cross-site request. TLS prevents DNS rebinding, so this is enough for a client certificate. */
+    void checkSite(String method, HttpFields headers) {
         if (method.equals("POST") && isCrossOrigin(headers) && !isJson(headers)) {
             throw new ApiException(
                     ErrorCode.FORBIDDEN,
@@ -53,6 +59,9 @@ public final class OriginCheck {
                             + " configure the proxy to forward the Host header; in nginx: proxy_set_header Host"
                             + " $http_host");
         }
+    }
+
+    private void checkHost(HttpFields headers) {
         String host = allowedHosts.isEmpty() ? null : headers.get(HttpHeader.HOST);
         if (host != null && !isAllowedHost(hostOf(host))) {
             throw new ApiException(

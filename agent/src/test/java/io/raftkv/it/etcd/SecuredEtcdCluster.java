@@ -16,16 +16,22 @@ import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import io.raftkv.it.cluster.TokenAdministrator;
 import io.raftkv.tls.IssuedCertificate;
+import io.raftkv.tls.KeyStores;
 import io.raftkv.tls.TestAuthority;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 
 /** Three secured nodes. The first has no etcd port, the second accepts tokens, and the third requires certificates. */
 final class SecuredEtcdCluster {
@@ -90,6 +96,22 @@ final class SecuredEtcdCluster {
                 HttpClient.newBuilder().version(version).sslContext(trust).build(),
                 "https://" + address(FOR_TOKENS),
                 token);
+    }
+
+    /** Returns an HTTP client that presents a certificate, as a browser does once the certificate is installed. */
+    HttpClient browser(String name) throws GeneralSecurityException, IOException {
+        IssuedCertificate issued = clientCa.client(name);
+        KeyStore keys = KeyStore.getInstance("PKCS12");
+        keys.load(null, null);
+        keys.setKeyEntry(name, issued.key(), new char[0], new Certificate[] {issued.certificate()});
+        KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        managers.init(keys, new char[0]);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(
+                managers.getKeyManagers(),
+                new TrustManager[] {KeyStores.trustManager(List.of(nodeCa.own().certificate()))},
+                null);
+        return HttpClient.newBuilder().sslContext(context).build();
     }
 
     /** Creates a certificate identity, and connects with its certificate. */
