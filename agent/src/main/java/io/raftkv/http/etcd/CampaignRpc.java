@@ -17,6 +17,8 @@ final class CampaignRpc extends WaitingRpc {
 
     private CandidateQueue queue;
 
+    private ByteString value;
+
     /** The key as this call wrote it, or {@code null} before that. */
     private Etcd.KeyValue own;
 
@@ -31,25 +33,21 @@ final class CampaignRpc extends WaitingRpc {
     @Override
     void start(Etcd.CampaignRequest request) {
         queue = new CandidateQueue(request.getName());
+        value = request.getValue();
         if (request.getLease() != 0) {
-            enqueue(request.getLease(), request.getValue());
+            enqueue(request.getLease());
             return;
         }
         call(
                 EtcdRpc.LEASE_GRANT,
                 Etcd.LeaseGrantRequest.newBuilder().setTTL(DEFAULT_TTL_SECONDS).build(),
                 Etcd.LeaseResponse.getDefaultInstance(),
-                lease -> enqueue(lease.getID(), request.getValue()));
+                lease -> enqueue(lease.getID()));
     }
 
     /** A key that exists keeps its place, but gets a new revision, so that an earlier call can no longer withdraw it. */
-    private void enqueue(long lease, ByteString value) {
-        Etcd.TxnRequest.Builder request = Etcd.TxnRequest.newBuilder();
-        request.addSuccessBuilder()
-                .getRequestPutBuilder()
-                .setKey(queue.keyOf(lease))
-                .setValue(value)
-                .setLease(lease);
+    private void enqueue(long lease) {
+        Etcd.TxnRequest.Builder request = thenPut(Etcd.TxnRequest.newBuilder(), lease);
         request.addSuccessBuilder()
                 .getRequestRangeBuilder()
                 .setKey(queue.keyOf(lease))
@@ -62,11 +60,18 @@ final class CampaignRpc extends WaitingRpc {
         });
     }
 
+    private Etcd.TxnRequest.Builder thenPut(Etcd.TxnRequest.Builder request, long lease) {
+        request.addSuccessBuilder()
+                .getRequestPutBuilder()
+                .setKey(queue.keyOf(lease))
+                .setValue(value)
+                .setLease(lease);
+        return request;
+    }
+
     private void checkPosition() {
         transact(queue.readPredecessor(own), response -> {
-            if (!response.getSucceeded()) {
-                throw (rpc == EtcdRpc.LOCK ? EtcdError.LOCK_LOST : EtcdError.NOT_ELECTED).exception();
-            }
+            requireKey(response);
             Etcd.RangeResponse predecessor = response.getResponses(0).getResponseRange();
             unannounced |= predecessor.getKvsCount() > 0;
             if (isClosed()) {
@@ -76,12 +81,36 @@ final class CampaignRpc extends WaitingRpc {
                         EtcdRequests.range(predecessor.getKvs(0).getKey(), ByteString.EMPTY),
                         response.getHeader().getRevision(),
                         revision -> checkPosition());
+            } else if (response.getResponses(1).getResponseRange().getKvs(0).getModRevision() == own.getModRevision()) {
+                announce(response);
             } else {
-                unannounced = false;
-                stream.send(GrpcFraming.encode(victory(response.getHeader())), BufferUtil.EMPTY_BUFFER, () -> {});
-                stream.end(GrpcStatus.OK);
+                claim();
             }
         });
+    }
+
+    /** A later call has rewritten the key, and may still believe that it waits. A new revision keeps it from withdrawing the key. */
+    private void claim() {
+        unannounced = false;
+        Etcd.TxnRequest.Builder ifQueued = CandidateQueue.ifCreatedAt(own.getKey(), own.getCreateRevision());
+        transact(thenPut(ifQueued, own.getLease()).build(), response -> {
+            requireKey(response);
+            announce(response);
+        });
+    }
+
+    private void requireKey(Etcd.TxnResponse response) {
+        if (!response.getSucceeded()) {
+            throw (rpc == EtcdRpc.LOCK ? EtcdError.LOCK_LOST : EtcdError.NOT_ELECTED).exception();
+        }
+    }
+
+    private void announce(Etcd.TxnResponse response) {
+        unannounced = false;
+        if (!isClosed()) {
+            stream.send(GrpcFraming.encode(victory(response.getHeader())), BufferUtil.EMPTY_BUFFER, () -> {});
+            stream.end(GrpcStatus.OK);
+        }
     }
 
     private Message victory(Etcd.Header header) {

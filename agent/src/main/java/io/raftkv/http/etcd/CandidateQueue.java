@@ -25,13 +25,17 @@ record CandidateQueue(ByteString name) {
         return request.build();
     }
 
-    /** Reads the key that was created last before a candidate's key. The transaction fails if the candidate's key is gone. */
+    /** Reads the key that was created last before a candidate's key, and then that key. The transaction fails if the candidate's key is gone. */
     Etcd.TxnRequest readPredecessor(Etcd.KeyValue candidate) {
         Etcd.TxnRequest.Builder request = ifCreatedAt(candidate.getKey(), candidate.getCreateRevision());
         request.addSuccessBuilder()
                 .setRequestRange(first(Etcd.RangeRequest.Order.DESCEND)
                         .setMaxCreateRevision(candidate.getCreateRevision() - 1)
                         .setKeysOnly(true));
+        request.addSuccessBuilder()
+                .getRequestRangeBuilder()
+                .setKey(candidate.getKey())
+                .setKeysOnly(true);
         return request.build();
     }
 

@@ -33,7 +33,8 @@ record EtcdLeaseEndpoints(SessionService sessions, AuthorizingEtcdService keys, 
         Etcd.LeaseGrantRequest request =
                 GrpcFraming.decode(exchange.body(), Etcd.LeaseGrantRequest.getDefaultInstance());
         if (request.getID() != 0) {
-            throw EtcdRequests.unimplemented("lease IDs that the client chooses");
+            throw EtcdRequests.unimplemented(
+                    "lease IDs that the client chooses: send the ID 0, and use the ID in the response");
         }
         if (request.getTTL() > ExpiryPolicy.Ttl.MAX.toSeconds()) {
             throw EtcdError.LEASE_TTL_TOO_LARGE.exception();

@@ -49,7 +49,10 @@ import io.raftkv.util.DaemonThreads;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -223,6 +226,38 @@ final class EtcdApiIT {
             assertThat(client().range(rangeOf(key)).getKvs(0).getVersion()).isEqualTo(2);
         }
 
+        /** The test sends the two writes of a repeated call whose node pauses between them, and is then canceled. */
+        @Test
+        void shouldKeepALockThatAnEarlierCallHasWonWhenALaterCallIsCanceled() throws IOException {
+            String name = newPrefix() + "lock";
+            String held = gateway()
+                    .call("lock/lock", "{'name':<%s>}".formatted(name))
+                    .required("key")
+                    .toString();
+            long lease = client().grant(60);
+            String key = name + "/" + Long.toHexString(lease);
+            try (var first = waitingLock(name, lease)) {
+                Await.that(
+                        "the first call waits",
+                        client().timeout(),
+                        () -> client().range(rangeOf(key)).getCount() == 1);
+                client().put(putOf(key, "").setLease(lease));
+                long repeated = client().range(rangeOf(key)).getKvs(0).getModRevision();
+                gateway().call("lock/unlock", "{'key':" + held + "}");
+                assertThat(first.next().getKey().toStringUtf8()).isEqualTo(key);
+
+                gateway()
+                        .call(
+                                "kv/txn",
+                                "{'compare':[{'key':<%s>,'target':'MOD','mod_revision':%d}],'success':[{'request_delete_range':{'key':<%s>}}]}"
+                                        .formatted(key, repeated, key));
+
+                assertThat(client().range(rangeOf(key)).getCount())
+                        .as("the holder's key")
+                        .isOne();
+            }
+        }
+
         @Test
         void shouldGrantLeasesBetweenTwoSecondsAnd366Days() {
             long max = Duration.ofDays(366).toSeconds();
@@ -289,6 +324,32 @@ final class EtcdApiIT {
     final class Access extends OnCluster {
         private final String prefix = newPrefix();
         private final Grant grant = new Grant(Role.WRITE, prefix);
+
+        @Test
+        void shouldExecuteACrossSiteRequestOnlyIfItHasAToken() throws Exception {
+            EtcdClient reader = CLUSTER.connectAs("browser", grant);
+            HttpClient browser = CLUSTER.browser("browser");
+            String foreign = "https://elsewhere.example";
+
+            assertThat(putAsText(browser, "Origin", foreign)).isEqualTo(403);
+            assertThat(reader.range(rangeOf(prefix)).getCount()).isZero();
+
+            assertThat(putAsText(browser, "Accept", "*/*")).isEqualTo(200);
+            assertThat(putAsText(browser, "Origin", foreign, "Authorization", ADMIN))
+                    .isEqualTo(200);
+            assertThat(putAsText(browser, "Origin", foreign, "Grpc-Metadata-Token", ADMIN))
+                    .isEqualTo(200);
+        }
+
+        private int putAsText(HttpClient client, String... headers) throws Exception {
+            HttpRequest request = HttpRequest.newBuilder(
+                            URI.create("https://" + CLUSTER.address(FOR_CERTIFICATES) + "/v3/kv/put"))
+                    .header("Content-Type", "text/plain")
+                    .headers(headers)
+                    .POST(HttpRequest.BodyPublishers.ofString(GatewayClient.expand("{'key':<%s>}".formatted(prefix))))
+                    .build();
+            return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+        }
 
         @Test
         void shouldLogInWithTokenNameAndSecret() {
