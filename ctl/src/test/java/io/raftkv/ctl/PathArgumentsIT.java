@@ -1,15 +1,21 @@
 package io.raftkv.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.ctl.testing.SmallDisk;
+import io.raftkv.disk.OutputFile;
+import io.raftkv.disk.OutputMode;
 import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -258,6 +264,31 @@ final class PathArgumentsIT {
                 .replace("~", home.toString())
                 .replace("@", path.toString())
                 .split(" ");
+    }
+
+    /** Needs root, to create files for another user. */
+    @Test
+    void shouldWriteNothingToAnotherUsersPipeOrLinkInAStickyDirectory(@TempDir Path directory) throws Exception {
+        Path shared = Files.createDirectory(directory.resolve("shared"));
+        Files.setAttribute(shared, "unix:mode", 01777);
+        Path pipe = pipe(shared);
+        Path file = Files.writeString(directory.resolve("file"), "old");
+        Path toPipe = Files.createSymbolicLink(directory.resolve("own-link"), pipe);
+        Path toFile = Files.createSymbolicLink(shared.resolve("link"), file);
+        for (Path planted : List.of(pipe, toFile)) {
+            Files.setAttribute(planted, "unix:uid", 65534, LinkOption.NOFOLLOW_LINKS);
+        }
+
+        try (RandomAccessFile reader = new RandomAccessFile(pipe.toFile(), "rw")) {
+            for (Path path : List.of(pipe, toPipe)) {
+                assertThatThrownBy(() -> OutputFile.write(path, OutputMode.PRIVATE, new byte[] {1}))
+                        .hasMessageContaining("belongs to another user");
+            }
+        }
+        // The kernel may refuse first, with its own message.
+        assertThatThrownBy(() -> OutputFile.write(toFile, OutputMode.PRIVATE, new byte[] {1}))
+                .isInstanceOf(FileSystemException.class);
+        assertThat(file).hasContent("old");
     }
 
     private static String mode(Path file) throws IOException {

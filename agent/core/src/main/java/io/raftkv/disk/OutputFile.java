@@ -28,12 +28,11 @@ import java.nio.file.attribute.PosixFilePermissions;
  *
  * <p>A regular file is written under a temporary name, and replaces the old file at {@link #commit}. A failure, a full
  * disk or Ctrl-C therefore leaves the old file unchanged. Symbolic links are followed. A pipe, a device or a standard
- * stream is written directly, and is never replaced.
+ * stream is written directly, and is never replaced. No data goes to another user's file in a directory such as {@code /tmp}.
  */
 public final class OutputFile implements Closeable {
 
     private static final int BUFFER_BYTES = 64 << 10;
-    private static final int STICKY_BIT = 01000;
 
     private final Path given;
     private final OutputStream out;
@@ -57,6 +56,9 @@ public final class OutputFile implements Closeable {
         try {
             if (!UserPath.isStream(path)) {
                 return stage(path, UserPath.followLinks(path), mode, true);
+            }
+            if (!UserPath.isDescriptor(path)) {
+                UserPath.requireTrusted(UserPath.followLinks(path));
             }
             OutputStream stream = Files.newOutputStream(path, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
             return new OutputFile(path, stream, stream, null);
@@ -120,15 +122,11 @@ public final class OutputFile implements Closeable {
      * created it to receive the data.
      */
     public static void inheritOwnerAndMode(Path replaced, Path replacement) throws IOException {
-        if (!Files.exists(replaced)) {
+        if (!Files.exists(replaced) || UserPath.isPlanted(replaced)) {
             return;
         }
         PosixFileAttributes old = Files.readAttributes(replaced, PosixFileAttributes.class);
         PosixFileAttributeView view = Files.getFileAttributeView(replacement, PosixFileAttributeView.class);
-        boolean sticky = ((int) Files.getAttribute(replaced.getParent(), "unix:mode") & STICKY_BIT) != 0;
-        if (sticky && !old.owner().equals(view.getOwner())) {
-            return;
-        }
         try {
             view.setPermissions(old.permissions());
             view.setGroup(old.group());
@@ -252,6 +250,7 @@ public final class OutputFile implements Closeable {
         }
 
         private void overwrite() throws IOException {
+            UserPath.requireTrusted(target);
             try (FileChannel file = FileChannel.open(target, StandardOpenOption.WRITE)) {
                 file.truncate(Files.copy(temporary, Channels.newOutputStream(file)));
                 file.force(true);

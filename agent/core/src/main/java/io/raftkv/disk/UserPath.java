@@ -3,6 +3,7 @@ package io.raftkv.disk;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -22,6 +23,8 @@ public final class UserPath {
 
     /** The limit of the Linux kernel. */
     private static final int LINKS_MAX = 40;
+
+    private static final int STICKY_BIT = 01000;
 
     private UserPath() {}
 
@@ -73,7 +76,6 @@ public final class UserPath {
 
     static Path followLinks(Path path) throws IOException {
         try {
-            // The kernel refuses to follow another user's link in a directory such as /tmp (fs.protected_symlinks).
             if (Files.readAttributes(path, BasicFileAttributes.class).isDirectory()) {
                 throw new FileSystemException(path.toString(), null, "this is a directory, not a file");
             }
@@ -82,9 +84,37 @@ public final class UserPath {
         }
         Path target = path.toAbsolutePath();
         for (int links = 0; links < LINKS_MAX && Files.isSymbolicLink(target); links++) {
+            requireTrusted(target);
             target = target.resolveSibling(Files.readSymbolicLink(target));
         }
         return target;
+    }
+
+    /**
+     * Returns whether a file is in a sticky directory such as {@code /tmp}, and belongs neither to this user nor to
+     * root. Another user could have created it to receive the data.
+     */
+    static boolean isPlanted(Path file) throws IOException {
+        Path directory = file.toAbsolutePath().getParent();
+        if (((int) Files.getAttribute(directory, "unix:mode") & STICKY_BIT) == 0) {
+            return false;
+        }
+        int owner = (int) Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS);
+        return owner != 0 && owner != (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+    }
+
+    /** Rejects a link, pipe or device that {@link #isPlanted}. The kernel does so only for some of them, if it is configured to. */
+    static void requireTrusted(Path file) throws IOException {
+        if (isPlanted(file)) {
+            throw new FileSystemException(
+                    file.toString(),
+                    null,
+                    "it belongs to another user in a shared directory, who would receive the data");
+        }
+    }
+
+    static boolean isDescriptor(Path path) {
+        return descriptor(path).isPresent();
     }
 
     static boolean isSpecial(Path path) {
