@@ -143,7 +143,7 @@ public final class ConfigLoader {
             if (names.contains(key)) {
                 set.put(key, RawSetting.of(value, SettingSource.FLAG, FLAGS));
             } else {
-                problems.add(new ConfigProblem(FLAGS, key, "unknown key; nearest: " + NameSuggester.to(key, names)));
+                problems.add(new ConfigProblem(FLAGS, key, "unknown key; " + NameSuggester.forSetting(key, names)));
             }
         });
         return set;

@@ -51,15 +51,15 @@ final class EnvironmentSettingsReader {
             }
             ConfigKey<?> key = byVariable.get(variable);
             if (key == null) {
-                String nearest = NameSuggester.to(
-                        ConfigKey.nameOfVariable(variable),
-                        ConfigKeys.all().stream().map(ConfigKey::name).toList());
-                problems.add(new ConfigProblem(
-                        variable,
-                        "",
-                        "unknown key; nearest: "
+                String name = ConfigKey.nameOfVariable(variable);
+                List<String> names =
+                        ConfigKeys.all().stream().map(ConfigKey::name).toList();
+                String hint = NameSuggester.closeTo(name, names)
+                        .map(nearest -> "nearest: "
                                 + ConfigKey.derived(nearest, "", text -> text, "")
-                                        .environmentName() + " (" + nearest + ")"));
+                                        .environmentName() + " (" + nearest + ")")
+                        .orElseGet(() -> NameSuggester.forSetting(name, names));
+                problems.add(new ConfigProblem(variable, "", "unknown key; " + hint));
                 return;
             }
             List<String> values = List.of(ConfigKeys.isSecret(key.name()) ? rawValue : value);

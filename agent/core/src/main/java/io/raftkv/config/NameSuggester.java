@@ -15,7 +15,7 @@ public final class NameSuggester {
      * Returns the valid name with the smallest edit distance. A wrong section counts as one edit, so
      * {@code server.data_dir} yields {@code storage.data_dir}.
      */
-    static String to(String input, Collection<String> valid) {
+    private static String to(String input, Collection<String> valid) {
         return valid.stream()
                 .min(Comparator.<String>comparingInt(name -> distance(input, name))
                         .thenComparing(name -> name))
@@ -32,6 +32,18 @@ public final class NameSuggester {
             }
         }
         return "expected one of " + String.join(", ", valid);
+    }
+
+    /** Returns a clause that suggests a configuration key or section, or says where a setting that has no key is made. */
+    static String forSetting(String input, Collection<String> valid) {
+        return switch (input) {
+            case "raft.zone", "raft.spare" -> "set zones and spares with raftkvctl cluster placement";
+            case "etcd.enabled" -> "etcd.addr enables the etcd API; run raftkvctl etcd enable";
+            default ->
+                closeTo(input, valid)
+                        .map(nearest -> "nearest: " + nearest)
+                        .orElse("the manual's configuration.md lists all keys");
+        };
     }
 
     /** Returns the nearest name, unless more than half of the written characters would have to change. */

@@ -152,11 +152,11 @@ final class YamlSettingsReader {
             readValue(written, tuple);
         } else {
             boolean isSection = tuple.getValueNode() instanceof MappingNode;
-            String nearest = NameSuggester.to(written, isSection ? sections : keys);
             problem(
                     tuple.getKeyNode(),
                     written,
-                    "unknown " + (isSection ? "section" : "key") + "; nearest: " + nearest);
+                    "unknown " + (isSection ? "section; " : "key; ")
+                            + NameSuggester.forSetting(written, isSection ? sections : keys));
         }
     }
 

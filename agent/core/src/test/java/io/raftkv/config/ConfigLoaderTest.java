@@ -113,6 +113,15 @@ class ConfigLoaderTest {
     }
 
     @Test
+    void shouldNameTheCommandForASettingWithoutAKeyAndMakeNoDistantGuess() {
+        assertProblem(
+                "raft.zone: unknown key; set zones and spares with raftkvctl cluster placement",
+                "raft: {zone: rack-2}");
+        assertProblem("etcd.enabled: unknown key; etcd.addr enables", "etcd: {enabled: true}");
+        assertProblem("raft.quiescence: unknown key; the manual", "raft: {quiescence: true}");
+    }
+
+    @Test
     void shouldReportLineOfInvalidYaml() {
         assertProblem(file() + ":3: not valid YAML", "wal:", "  batch_size: 1", " - x: [");
     }
