@@ -1,5 +1,7 @@
 package io.raftkv.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.Placement;
 import io.raftkv.api.cluster.PlacementAction;
@@ -66,7 +68,7 @@ final class PlacementSimulation {
                 JoinRequest request = new JoinRequest(
                         machine.id(), machine.address().toString(), machine.url(), null, null, null, null, true, null);
                 group().truth().membership().onJoinRequested(request);
-                onLeader(node -> node.join(request)).orElseThrow();
+                assertThat(onLeader(node -> node.join(request))).isPresent();
             }
             machine.start();
             advance(0);
@@ -182,7 +184,7 @@ final class PlacementSimulation {
     }
 
     private void putRecord(String name, Object value) {
-        onLeader(node -> node.putRecord(name, value)).orElseThrow();
+        assertThat(onLeader(node -> node.putRecord(name, value))).isPresent();
     }
 
     private <T> Optional<T> onLeader(Function<SteppedNode, T> request) {
