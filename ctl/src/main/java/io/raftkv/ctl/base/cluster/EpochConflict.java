@@ -10,7 +10,6 @@ import io.raftkv.ctl.base.remedy.Remedy;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * Reports nodes that a higher epoch has stopped. A real failover and a stray copy at a member's address look the same,
@@ -65,9 +64,15 @@ public final class EpochConflict {
                         + " loses the writes that only " + own + " has, and keeping " + own + " loses all writes to "
                         + other + ". How many writes either choice loses is unknown",
                 MANUAL.instruct("find out whether " + other + " was started deliberately")
-                        .or("if " + own + " is the real one: stop every agent of " + other + "; then: "
-                                + keepOwn.text())
-                        .or("if " + other + " is the real one: use a context in which it has a leader; then: "
-                                + ids.stream().map(id -> REBUILD.on(id).text()).collect(Collectors.joining("; "))));
+                        .or(
+                                "if " + own + " is the real one",
+                                MANUAL.instruct("stop every agent of " + other).then(keepOwn))
+                        .or(
+                                "if " + other + " is the real one",
+                                ids.stream()
+                                        .map(REBUILD::on)
+                                        .reduce(
+                                                MANUAL.instruct("use a context in which it has a leader"),
+                                                Remedy::then)));
     }
 }

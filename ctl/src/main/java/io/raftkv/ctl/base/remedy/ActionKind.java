@@ -81,7 +81,7 @@ public enum ActionKind {
     }
 
     private Remedy remedy(String target, String instruction, String commandLine) {
-        return new Remedy(List.of(new Action(this, target, instruction, commandLine)), null, "");
+        return Remedy.of(List.of(new Action(this, target, instruction, commandLine)));
     }
 
     public boolean needs(Prerequisite prerequisite) {

@@ -105,7 +105,9 @@ final class StatusFormatter {
             return "needs " + -status.tolerates() + " more for quorum";
         }
         if (!status.hasLeader()) {
-            return status.leader().isEmpty() ? "awaiting an election" : "leader " + status.leader() + " unconfirmed";
+            return status.leader().isEmpty()
+                    ? "no quorum is connected, or it is electing"
+                    : "leader " + status.leader() + " unconfirmed";
         }
         return "tolerates " + status.tolerates() + (status.tolerates() == 1 ? " failure" : " failures");
     }

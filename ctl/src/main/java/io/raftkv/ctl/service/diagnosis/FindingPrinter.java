@@ -9,11 +9,13 @@ import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.service.history.FindingStartTimeEstimator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
-/** Adds findings to a report's text. Each remedy is printed once. */
+/** Adds findings to a report's text. Each remedy is printed once, with one step per line. */
 public final class FindingPrinter {
     private static final int INDENT = 5;
+    private static final String TRY = "     try: ";
 
     private final CommandReport report;
     private final Set<Remedy> printedRemedies = new HashSet<>();
@@ -38,7 +40,9 @@ public final class FindingPrinter {
             report.wrappedLine(INDENT, "     " + meaning);
         }
         if (finding.advice() != null && printedRemedies.add(finding.advice())) {
-            report.line(Cell.of("     try: ", TextStyle.FAINT), finding.remedy());
+            List<String> lines = finding.advice().lines();
+            report.line(Cell.of(TRY, TextStyle.FAINT), lines.get(0));
+            lines.stream().skip(1).forEach(line -> report.line(" ".repeat(TRY.length()), line));
         }
     }
 

@@ -187,7 +187,7 @@ final class FirstAdviceTest {
         cluster.leader("");
 
         assertThat(run("status").out())
-                .contains("awaiting an election", "packet loss")
+                .contains("no quorum is connected", "packet loss")
                 .doesNotContain("tolerates");
     }
 

@@ -135,7 +135,7 @@ final class DegradedMembershipTest {
         cluster.node(4).applied(1000);
 
         assertThat(run(ExitCode.UNHEALTHY, "doctor --no-hosts"))
-                .contains("raftkvctl remove node1; then: raftkvctl promote node4");
+                .contains("raftkvctl remove node1\n          then: raftkvctl promote node4\n");
 
         run(ExitCode.OK, "remove node1 --yes");
         run(ExitCode.OK, "promote node4 --yes");

@@ -74,7 +74,8 @@ final class AdviceFollower {
     /** Applies the first remedy that would change the situation, and returns whether there was one. */
     private boolean applyFirst(List<Finding> findings) throws Exception {
         for (Finding finding : findings) {
-            if (!finding.actions().isEmpty() && apply(new Remedy(finding.actions(), null, "").first())) {
+            if (!finding.actions().isEmpty()
+                    && apply(Remedy.of(finding.actions()).first())) {
                 return true;
             }
         }

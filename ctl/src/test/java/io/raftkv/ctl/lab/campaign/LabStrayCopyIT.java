@@ -47,7 +47,7 @@ final class LabStrayCopyIT {
             assertThat(Finding.of(workstation, Finding.DOCTOR).get(0).code()).isEqualTo("EPOCH_CONFLICT");
             assertThat(doctor.output()).doesNotContain("raftkvctl restore");
             String recover = doctor.find(
-                            "if epoch " + realEpoch + " is the real one: stop every agent of epoch \\d+; then: (.*)")
+                            "if epoch " + realEpoch + " is the real one: stop every agent of epoch \\d+\\s+then: (.*)")
                     .orElseThrow();
             assertThat(workstation.run(recover).output()).contains("is still running at https://node4:8080");
             lab.require("exec", "node4", "systemctl stop raftkv");
