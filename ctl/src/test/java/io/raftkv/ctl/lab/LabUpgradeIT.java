@@ -82,6 +82,21 @@ final class LabUpgradeIT {
         assertThat(onEach("systemctl show --property=MainPID --value raftkv")).isEqualTo(processes);
     }
 
+    @Test
+    void shouldStopNoNodeWhoseConfigurationOnlyRootCanRead() throws Exception {
+        String processes = onEach("systemctl show --property=MainPID --value raftkv");
+        lab.require("exec", "node2", "chmod g-r /etc/raftkv/config.yaml");
+        try {
+            assertThat(operator.end(ExitCode.REFUSED, "node", "restart", "node2", "--yes"))
+                    .contains("permission denied");
+            refuses(Lab.nextAgentPackage(directory).toString(), "permission denied");
+        } finally {
+            lab.require("exec", "node2", "chmod g+r /etc/raftkv/config.yaml");
+        }
+
+        assertThat(onEach("systemctl show --property=MainPID --value raftkv")).isEqualTo(processes);
+    }
+
     private void refuses(String file, String reason) throws Exception {
         assertThat(operator.end(ExitCode.REFUSED, "upgrade", "run", "--package", file, "--no-backup", "--yes"))
                 .contains(reason);

@@ -459,7 +459,12 @@ final class HostAgentInstaller implements AgentInstaller {
                 program=$tree$agent/bin/raftkv-agent
                 [ -e "$program" ] || program=$tree$single
                 "$program" --formats 2>/dev/null </dev/null || "$program" --version </dev/null
-                [ ! -e "$(configuration)" ] || complaints "$program" "$(configuration)"
+                if [ -e "$(configuration)" ]; then
+                    complaints "$program" "$(configuration)"
+                    # Only root can run the unpacked program. The installed one finds the files that only root can read.
+                    denied=$(validate "$(configuration)")
+                    [ -z "$denied" ] || [ -n "$(complaints "$(program)" "$(configuration)")" ] || echo "$denied"
+                fi
                 rm -rf "$tree"
             }
             """;

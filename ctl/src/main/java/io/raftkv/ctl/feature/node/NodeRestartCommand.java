@@ -1,7 +1,6 @@
 package io.raftkv.ctl.feature.node;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.HealthProblem;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Plan;
@@ -60,7 +59,7 @@ final class NodeRestartCommand extends CtlCommand {
                 invocation::hasToken,
                 status,
                 ids);
-        ids.forEach(each -> requireUsableTlsFiles(invocation, status, each));
+        ids.forEach(each -> requireUsableFiles(invocation, each));
         RollingRestartOperation kind = new RollingRestartOperation(invocation);
         Procedure procedure = kind.procedure(rolling);
         if (new ConfirmationPrompt(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
@@ -69,17 +68,10 @@ final class NodeRestartCommand extends CtlCommand {
         return ExitCode.OK;
     }
 
-    /**
-     * A node that has rejected its new TLS files still serves with the previous ones, which a restart would lose. A start
-     * accepts some files that a reload rejects, so the agent on the host decides.
-     */
-    private static void requireUsableTlsFiles(Invocation invocation, ClusterStatus status, String id) {
-        if (status.node(id)
-                .filter(node -> node.reports(HealthProblem.CERTIFICATE))
-                .isPresent()) {
-            NodeEntry entry = NodeArgument.entry(invocation.context(), id);
-            NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), entry)
-                    .requireValid(invocation.hosts(), invocation.cluster().node(entry), invocation.output());
-        }
+    /** A running node does not notice that its configuration or TLS files have become unusable, so its host's agent checks them. */
+    private static void requireUsableFiles(Invocation invocation, String id) {
+        NodeEntry entry = NodeArgument.entry(invocation.context(), id);
+        NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), entry)
+                .requireValid(invocation.hosts(), invocation.cluster().node(entry), invocation.output());
     }
 }

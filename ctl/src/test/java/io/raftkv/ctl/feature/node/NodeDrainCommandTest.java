@@ -157,7 +157,7 @@ final class NodeDrainCommandTest {
                         "  2. node1: drain, restart service raftkv on host1, wait for the node to catch up")
                 .contains(
                         "  4. node2: transfer leadership, drain, restart service raftkv on host2, wait for the node to catch up");
-        assertThat(run.err()).isEqualTo("DRY RUN: nothing changed\n");
+        assertThat(run.err()).endsWith("DRY RUN: nothing changed\n");
     }
 
     @Test
