@@ -453,11 +453,19 @@ public final class Invocation implements Closeable {
                 || options.endpointsOverride(environment).isPresent()) {
             return;
         }
-        Optional<String> previous = LearnedClusterIds.of(environment).learn(context, id.get());
+        LearnedClusterIds learned = LearnedClusterIds.of(environment);
+        Optional<String> previous = learned.find(context).filter(known -> !known.equals(id.get()));
+        // The ID extends a context's protection to other contexts, so another responder must not replace it.
+        if (previous.isEmpty() || !context.isProtected()) {
+            learned.learn(context, id.get());
+        }
         if (previous.isPresent()) {
             warn("context " + context.name() + " now leads to cluster " + id.get() + " instead of " + previous.get()
                     + ". If you have not replaced the cluster, check the endpoints: raftkvctl context show "
-                    + context.name());
+                    + context.name()
+                    + (context.isProtected()
+                            ? ". Otherwise: raftkvctl context set " + context.name() + " --cluster-id " + id.get()
+                            : ""));
         }
     }
 

@@ -48,6 +48,17 @@ final class ClusterProtectionTest {
     }
 
     @Test
+    void shouldKeepAProtectedContextsIdWhenAnotherClusterResponds() {
+        ctl().run("kv", "list", "--context", "prod");
+        prod.node(1).clusterId(STAGING_ID);
+
+        for (int run = 0; run < 2; run++) {
+            assertThat(ctl().run("kv", "list", "--context", "prod").err())
+                    .contains("raftkvctl context set prod --cluster-id " + STAGING_ID);
+        }
+    }
+
+    @Test
     void shouldKeepTheProtectionOfAnAddressInAVariable() {
         CtlRun.Setup shell = ctl().endpoints(prod.endpoints()).environment("RAFTKVCTL_CONTEXT", "staging");
 

@@ -29,13 +29,12 @@ public record LearnedClusterIds(Path directory) {
         return Collections.disjoint(lines, context.endpoints()) ? Optional.empty() : Optional.of(lines.get(0));
     }
 
-    /** Records the ID, and returns the different ID that it replaces, if any. */
-    public Optional<String> learn(Context context, String clusterId) {
+    /** Records the ID in place of any other. */
+    public void learn(Context context, String clusterId) {
         String text = clusterId + "\n" + String.join("\n", context.endpoints());
         if (text.equals(String.join("\n", read(context)))) {
-            return Optional.empty();
+            return;
         }
-        Optional<String> previous = find(context).filter(id -> !id.equals(clusterId));
         try {
             Files.createDirectories(directory);
             OutputFile.write(
@@ -45,7 +44,6 @@ public record LearnedClusterIds(Path directory) {
         } catch (IOException readOnlyStateDirectory) {
             // The ID stays as it was.
         }
-        return previous;
     }
 
     public void forget(String context) {
