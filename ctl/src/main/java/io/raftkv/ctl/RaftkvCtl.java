@@ -41,6 +41,7 @@ public final class RaftkvCtl {
     private final Map<String, String> environment;
     private final Console console;
     private final ErrorPrinter errors;
+    private boolean stdoutFailureReported;
 
     private RaftkvCtl(List<String> arguments, Map<String, String> environment, Console console) {
         this.environment = environment;
@@ -179,7 +180,9 @@ public final class RaftkvCtl {
             return known.exitStatus();
         }
         if (problem instanceof StdoutWriteException lost) {
-            if (!lost.isBrokenPipe()) {
+            // The final flush fails again.
+            if (!lost.isBrokenPipe() && !stdoutFailureReported) {
+                stdoutFailureReported = true;
                 errors.print(ExitCode.FAILURE.value(), "IO", lost.getMessage(), Optional.empty());
             }
             return ExitCode.FAILURE.value();

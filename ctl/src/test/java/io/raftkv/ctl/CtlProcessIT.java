@@ -100,6 +100,10 @@ final class CtlProcessIT {
 
         assertThat(process.waitFor()).isEqualTo(1);
         assertThat(text(home.resolve("err"))).startsWith("error: cannot write to standard output: ");
+
+        assertThat(start(PROGRAM + " context list -o json >/dev/full").waitFor())
+                .isEqualTo(1);
+        assertThat(text(home.resolve("err"))).containsOnlyOnce("cannot write to standard output");
     }
 
     @Test

@@ -110,10 +110,17 @@ public final class ArchiveReader {
     }
 
     /** Detects an uncompressed tar, because some browsers decompress downloads. */
-    private static boolean isUncompressedTar(InputStream buffered) throws IOException {
+    private boolean isUncompressedTar(InputStream buffered) throws IOException {
         buffered.mark(TarHeaderEncoder.BLOCK_BYTES);
-        String start = new String(buffered.readNBytes(TarHeaderEncoder.BLOCK_BYTES), StandardCharsets.ISO_8859_1);
+        byte[] block = buffered.readNBytes(TarHeaderEncoder.BLOCK_BYTES);
         buffered.reset();
+        if (EtcdSnapshotHeader.matches(block)) {
+            throw new BackupInvalidException(
+                    archive,
+                    "it is an etcd snapshot, not a RaftKV backup. To migrate, run etcd on it, export its keys with"
+                            + " etcdctl get \"\" --prefix --write-out=json, and load them with raftkvctl kv import");
+        }
+        String start = new String(block, StandardCharsets.ISO_8859_1);
         return start.startsWith("ustar", TAR_MAGIC_OFFSET) && !start.startsWith("\037\213");
     }
 

@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.backup.BackupInvalidException.BackupUnreadableException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class ArchiveInputTest {
     /** Linux answers a read at the beginning of its own memory as it does one of a broken sector: EIO. */
@@ -21,5 +26,16 @@ final class ArchiveInputTest {
                             e -> assertThat(e.archive()).isEqualTo(UNREADABLE))
                     .hasMessageContaining("it cannot be read beyond byte 0: ");
         }
+    }
+
+    @Test
+    void shouldNameAnEtcdSnapshot(@TempDir Path directory) throws IOException {
+        byte[] firstPage =
+                Arrays.copyOf(HexFormat.of().parseHex("00000000000000000400000000000000edda0ced02000000"), 4096);
+        Path snapshot = Files.write(directory.resolve("snapshot.db"), firstPage);
+
+        assertThatThrownBy(() ->
+                        new ArchiveReader(snapshot, Optional.empty(), BackupProgressListener.NONE).readFirst(null))
+                .hasMessageContaining("it is an etcd snapshot, not a RaftKV backup");
     }
 }

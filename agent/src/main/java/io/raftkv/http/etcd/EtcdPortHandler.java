@@ -162,7 +162,9 @@ public final class EtcdPortHandler extends Handler.Wrapper {
                 response.setStatus(404);
                 yield Map.of(
                         "error",
-                        "this port serves etcd's gRPC API, its JSON gateway under /v3/, /version and health probes");
+                        path.startsWith("//")
+                                ? "the path begins with two slashes: remove the slash at the end of the endpoint"
+                                : "this port serves etcd's gRPC API, its JSON gateway under /v3/, /version and health probes");
             }
         };
         response.getHeaders().put(Exchange.JSON);

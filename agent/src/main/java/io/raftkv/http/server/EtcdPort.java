@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import org.eclipse.jetty.alpn.server.ALPNServerConnectionFactory;
+import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.http2.server.HTTP2CServerConnectionFactory;
 import org.eclipse.jetty.http2.server.HTTP2ServerConnectionFactory;
 import org.eclipse.jetty.io.EndPoint;
@@ -98,6 +99,9 @@ final class EtcdPort {
         configuration.setSendDateHeader(false);
         // The cache would take 100 KiB for each HTTP/1.1 connection that sends a second request.
         configuration.setHeaderCacheSize(0);
+        // An endpoint that ends in a slash gives such a path, and the handler explains that.
+        configuration.setUriCompliance(
+                UriCompliance.DEFAULT.with("etcd", UriCompliance.Violation.AMBIGUOUS_EMPTY_SEGMENT));
         return configuration;
     }
 

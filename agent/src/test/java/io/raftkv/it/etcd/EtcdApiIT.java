@@ -259,6 +259,14 @@ final class EtcdApiIT {
         }
 
         @Test
+        void shouldNameTheSlashAtTheEndOfAnEndpoint() throws IOException {
+            GatewayClient slashed = new GatewayClient(
+                    gateway().http(), gateway().url() + "/", gateway().token());
+
+            assertThat(slashed.call("kv/range", "{}").path("error").asText()).contains("remove the slash");
+        }
+
+        @Test
         void shouldGrantLeasesBetweenTwoSecondsAnd366Days() {
             long max = Duration.ofDays(366).toSeconds();
 

@@ -1,13 +1,12 @@
 package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.backup.EtcdSnapshotHeader;
 import io.raftkv.ctl.base.output.CtlException;
 import java.io.EOFException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -17,11 +16,6 @@ import java.util.zip.ZipException;
 
 /** Recognizes the snapshots and backups that users mistake for exports, whether or not they are compressed. */
 final class SnapshotFileCheck {
-    /** An etcd snapshot is a bbolt database, which has this magic number after its first page header. */
-    private static final int BBOLT_MAGIC = 0xED0CDAED;
-
-    private static final int BBOLT_MAGIC_OFFSET = 16;
-
     private static final int TAR_HEADER_BYTES = 512;
     private static final int TAR_MAGIC_OFFSET = 257;
 
@@ -30,7 +24,7 @@ final class SnapshotFileCheck {
     /** @throws CtlException if the file is a snapshot or an archive */
     static void reject(String name, FileChannel file) throws IOException {
         byte[] header = Arrays.copyOf(header(file), TAR_HEADER_BYTES);
-        if (ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).getInt(BBOLT_MAGIC_OFFSET) == BBOLT_MAGIC) {
+        if (EtcdSnapshotHeader.matches(header)) {
             throw new CtlException(
                     ExitCode.USAGE,
                     name + " is an etcd snapshot (a bbolt database), which cannot be imported",
