@@ -162,6 +162,7 @@ public final class DoctorCommand extends CtlCommand {
 
         pending.add(collector.start("your token", List.of(), () -> TokenCheck.of(invocation, facts.nodes())));
         if (node == null && facts.status().hasLeader()) {
+            pending.add(collector.start("the CA", List.of(), () -> CaRotationCheck.of(invocation)));
             pending.add(collector.start(
                     "the etcd API",
                     List.of(),

@@ -153,10 +153,7 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
                     .endsWith("------")) {
                 output.warn("other users can read the CA's private key: chmod 600 " + key);
             }
-            return new CertificateAuthority(
-                    directory,
-                    own,
-                    chainOf(own.certificate(), certificatesIfAny(directory.resolve(CROSS_CERTIFICATES))));
+            return of(directory, own);
         } catch (IOException e) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -164,6 +161,11 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
                     "restore that directory from your copy, or create a new CA: raftkvctl tls init --replace",
                     e);
         }
+    }
+
+    static CertificateAuthority of(Path directory, IssuedCertificate own) throws IOException {
+        return new CertificateAuthority(
+                directory, own, chainOf(own.certificate(), certificatesIfAny(directory.resolve(CROSS_CERTIFICATES))));
     }
 
     private static List<X509Certificate> chainOf(X509Certificate own, List<X509Certificate> crossCertificates) {

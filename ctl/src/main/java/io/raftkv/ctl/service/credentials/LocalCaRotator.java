@@ -35,6 +35,21 @@ public record LocalCaRotator(Path directory) {
                 : certificates;
     }
 
+    /** Returns the CA being replaced that has signed the certificate, if this machine has a readable copy of its key. */
+    Optional<CertificateAuthority> formerIssuerOf(X509Certificate certificate) {
+        try {
+            for (X509Certificate former : former()) {
+                if (PemFiles.isSignedByAny(certificate, List.of(former))) {
+                    return Optional.of(CertificateAuthority.of(
+                            directory, new IssuedCertificate(former, PemFiles.privateKey(retired(former)))));
+                }
+            }
+            return Optional.empty();
+        } catch (IOException createdElsewhere) {
+            return Optional.empty();
+        }
+    }
+
     /** Returns this directory's CAs that nodes may trust, ignoring unreadable files. */
     public List<X509Certificate> known() {
         return Stream.concat(current().stream(), readOrEmpty(FORMER).stream())

@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.tls.CertificateNames;
 import io.raftkv.tls.PemFiles;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,6 +63,11 @@ public final class NodeCertificateProvisioner {
 
     public boolean hasAuthority() {
         return Files.exists(directory());
+    }
+
+    /** Returns whether this machine has begun a CA rotation, and has neither finished it nor rolled it back. */
+    public boolean isRotating() throws IOException {
+        return !new LocalCaRotator(directory()).former().isEmpty();
     }
 
     /**
@@ -142,7 +148,9 @@ public final class NodeCertificateProvisioner {
     CertificateAuthority requireIssuerOf(X509Certificate certificate, NodeEntry joiningNode) {
         Path key = directory().resolve(CertificateAuthority.KEY);
         Optional<CertificateAuthority> local = hasAuthority() ? Optional.of(authority()) : Optional.empty();
+        // While a member still has a certificate from the old CA of a rotation, all members trust that CA.
         return local.filter(authority -> authority.hasSigned(certificate))
+                .or(() -> new LocalCaRotator(directory()).formerIssuerOf(certificate))
                 .orElseThrow(() -> new CtlException(
                         ExitCode.REFUSED,
                         joiningNode.id() + " needs a certificate from " + CertificateNames.issuer(certificate)
