@@ -15,6 +15,7 @@ import io.raftkv.wal.Wal;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Processes the leader's entries and heartbeats sequentially, and sends each response as soon as it is ready.
@@ -54,25 +55,34 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
         if (log == null && service instanceof NodeImpl node) {
             log = EngineInternals.field(node, "logManager", LogManager.class);
         }
-        return service.handleAppendEntriesRequest(
-                log == null ? request : skipCompacted(request), withExtensionFields(request, done));
+        UnaryOperator<Message> marker = fsyncMarker(request);
+        // The engine returns its response to a probe or a heartbeat, and sends all others through the closure.
+        Message immediate = service.handleAppendEntriesRequest(
+                log == null ? request : skipCompacted(request), withExtensionFields(marker, done));
+        return immediate == null ? null : marker.apply(immediate);
     }
 
-    /**
-     * Returns a closure whose acknowledgment requests a {@linkplain CommitNotifier commit notification} if one is
-     * needed, and reports an index that is only in memory. The engine acknowledges a probe without waiting for the disk.
-     */
-    private RpcRequestClosure withExtensionFields(AppendEntriesRequest request, RpcRequestClosure done) {
+    /** Marks a response whose index is only in memory. The engine acknowledges a probe without waiting for the disk. */
+    private UnaryOperator<Message> fsyncMarker(AppendEntriesRequest request) {
         int entries = request.getEntriesCount();
         long index = request.getPrevLogIndex() + entries;
         long term = entries == 0
                 ? request.getPrevLogTerm()
                 : request.getEntries(entries - 1).getTerm();
+        return response -> index < wal.firstIndex() || wal.termAt(index) == term
+                ? response
+                : ExtensionField.NOT_FSYNCED.setIn(response);
+    }
+
+    /**
+     * Returns a closure whose acknowledgment requests a {@linkplain CommitNotifier commit notification} if one is
+     * needed.
+     */
+    private RpcRequestClosure withExtensionFields(UnaryOperator<Message> marker, RpcRequestClosure done) {
         return new RpcRequestClosure(done.getRpcCtx(), defaultResp()) {
             @Override
             public void sendResponse(Message response) {
-                boolean fsynced = index < wal.firstIndex() || wal.termAt(index) == term;
-                Message marked = fsynced ? response : ExtensionField.NOT_FSYNCED.setIn(response);
+                Message marked = marker.apply(response);
                 done.sendResponse(hasWatchers.getAsBoolean() ? ExtensionField.HAS_WATCHERS.setIn(marked) : marked);
             }
         };
