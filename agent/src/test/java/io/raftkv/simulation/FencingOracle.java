@@ -33,7 +33,8 @@ final class FencingOracle {
     private boolean stale;
     private boolean mayBeFenced;
 
-    private record Obligation(Reaction reason, HelloExchange cause, boolean stopsEngine) {
+    /** @param witnessJoin the index of the latest join at the responder's URL */
+    private record Obligation(Reaction reason, HelloExchange cause, boolean stopsEngine, Optional<Long> witnessJoin) {
         @Override
         public String toString() {
             return reason + " according to " + cause.url() + " in epoch "
@@ -121,7 +122,7 @@ final class FencingOracle {
                 boolean onlySuspends = reaction == Reaction.SUSPENDED
                         || (reaction == Reaction.SUPERSEDED
                                 && !witness.orElseThrow().nodeId().equals(response.nodeId()));
-                unsynced.add(new Obligation(reaction, exchange, !onlySuspends));
+                unsynced.add(new Obligation(reaction, exchange, !onlySuspends, membership.joinIndexAt(exchange.url())));
             }
         });
     }
@@ -198,8 +199,10 @@ final class FencingOracle {
         return switch (obligation.reason()) {
             case NONE, STALE -> false;
             case REMOVED -> !membership.wasRemovedBy(identity.instanceId(), Long.MAX_VALUE - 1);
+            // One step can remove a member and add another at the same URL.
             case SUSPENDED, SUPERSEDED ->
-                memberAt(obligation.cause().url(), membership).isEmpty();
+                memberAt(obligation.cause().url(), membership).isEmpty()
+                        || !membership.joinIndexAt(obligation.cause().url()).equals(obligation.witnessJoin());
         };
     }
 
