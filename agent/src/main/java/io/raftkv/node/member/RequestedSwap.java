@@ -16,7 +16,10 @@ final class RequestedSwap {
         require(state.placement().unfinishedSwap().isEmpty(), "another swap is unfinished");
         require(voter.votes() && voter.isStaying(), voterId + " is not a voter");
         require(state.spares().contains(spare), spareId + " is not a spare");
-        require(spare.isReady(), spareId + " must be up, caught up and not drained, and have disk space");
+        require(
+                spare.isReady(),
+                spareId
+                        + " must be up, caught up and not drained, have disk space, and have responded to the leader over HTTP, which takes a few seconds after its start");
         SwapCause cause = voter.hasFailed()
                         && !state.membersBelow(SwapCause.OPERATOR.format()).isEmpty()
                 ? SwapCause.FAILURE

@@ -84,7 +84,8 @@ final class SparesIT {
         assertThat(run("promote node4 --instead-of node2 --dry-run"))
                 .contains("transfer leadership", "afterward, it does not survive the loss of zone a");
 
-        run("promote node4 --instead-of node2 --yes");
+        // The leader refuses until it has exchanged a hello with the spare, which has just joined.
+        awaitOutput("promote node4 --instead-of node2 --yes", "node4 Voter up");
 
         assertThat(spares()).containsExactly("node2");
         awaitOutput("health", "raftkvctl promote node2 --instead-of");
