@@ -21,7 +21,7 @@ final class HelloVerifierTest {
         node.world.put("http://node2:8080", from("node2").hello());
 
         node.service.hello(from("node2").epoch(7).leads().hello(), true);
-        node.service.hello(from("stranger").epoch(7).leads().hello(), true);
+        node.service.hello(from("nonmember").epoch(7).leads().hello(), true);
 
         assertThat(node.asked).containsExactly("http://node2:8080");
         assertThat(node.gate.rejection()).isEmpty();
@@ -96,7 +96,7 @@ final class HelloVerifierTest {
     void shouldVerifyEachMemberAtMostOncePerSecond() {
         for (int i = 0; i < 1000; i++) {
             node.service.hello(from("node2").epoch(7).hello(), true);
-            node.service.hello(from("stranger" + i).epoch(7).hello(), true);
+            node.service.hello(from("nonmember" + i).epoch(7).hello(), true);
         }
         assertThat(node.asked).hasSize(1);
 
