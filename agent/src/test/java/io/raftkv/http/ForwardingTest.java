@@ -9,6 +9,7 @@ import io.raftkv.api.cluster.LeaderResponse;
 import io.raftkv.auth.Tokens;
 import io.raftkv.command.Bytes;
 import io.raftkv.config.Secret;
+import io.raftkv.it.cluster.FreePorts;
 import io.raftkv.node.cluster.NotLeaderException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -156,10 +157,7 @@ final class ForwardingTest {
 
     @Test
     void shouldReturnNoLeaderWhenLeaderIsUnreachable() throws IOException {
-        int closedPort;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            closedPort = free.getLocalPort();
-        }
+        int closedPort = FreePorts.next();
         pointTo(Optional.of("http://127.0.0.1:" + closedPort));
         try (RawClient client = follower.client()) {
             RawClient.Answer response = client.put("/keys/a", "x");

@@ -40,6 +40,7 @@ import io.raftkv.api.node.StoreStats;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.api.node.WalStats;
 import io.raftkv.command.FormatVersions;
+import io.raftkv.it.cluster.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -92,7 +93,9 @@ public final class FakeAgent {
     FakeAgent(FakeCluster cluster, String id) throws IOException {
         this.cluster = cluster;
         this.id = id;
-        this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50);
+        // The kernel could give a stopped agent's ephemeral port to another fork, whose agent would respond in its
+        // place.
+        this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next()), 50);
         server.setExecutor(threads);
         server.createContext("/", this::handle);
         server.start();

@@ -186,7 +186,8 @@ final class RecoverCommandTest {
 
         assertThat(run("recover", "quorum", "--dry-run").out()).doesNotContain("UNKNOWN");
         Files.move(home.resolve("second"), home.resolve("unmounted"));
-        assertThat(run("recover", "quorum", "--dry-run").out()).contains("UNKNOWN: whether a backup has newer data");
+        CtlRun unmounted = run("recover", "quorum", "--dry-run");
+        assertThat(unmounted.out()).as(unmounted.err()).contains("UNKNOWN: whether a backup has newer data");
     }
 
     @Test
