@@ -31,8 +31,8 @@ public final class ChunkFraming {
         response.getHeaders().put(HttpFields.CONNECTION_CLOSE).put(CHUNKED);
     }
 
-    public static byte[] head(int length) {
-        return (Integer.toHexString(length) + "\r\n").getBytes(StandardCharsets.US_ASCII);
+    public static byte[] head(long length) {
+        return (Long.toHexString(length) + "\r\n").getBytes(StandardCharsets.US_ASCII);
     }
 
     public static byte[] tail(boolean last) {

@@ -70,8 +70,9 @@ final class LogSetup {
             process.setLevel(Level.INFO);
         }
         LIBRARY_LOGGERS.forEach(name -> context.getLogger(name).setLevel(Level.WARN));
-        // This logger warns about the content of untrusted requests.
+        // These loggers warn about the content of untrusted requests.
         context.getLogger("org.eclipse.jetty.http.HttpParser").setLevel(Level.OFF);
+        context.getLogger("org.eclipse.jetty.util.HostPort").setLevel(Level.OFF);
         // This logger prints entire failed requests, including keys and values. The sender also logs the failure.
         context.getLogger("com.alipay.sofa.jraft.rpc.RpcRequestProcessor").setLevel(Level.OFF);
     }

@@ -29,7 +29,7 @@ import org.eclipse.jetty.util.Callback;
 
 /**
  * Passes the etcd port's RPCs to the dispatcher, and keeps all other routes off that port. It also serves the plain
- * HTTP paths that kubeadm and load balancers use.
+ * HTTP paths that kubeadm, Prometheus and load balancers use.
  */
 public final class EtcdPortHandler extends Handler.Wrapper {
 
@@ -71,6 +71,10 @@ public final class EtcdPortHandler extends Handler.Wrapper {
         Matcher gateway = GATEWAY_PATH.matcher(path);
         if (gateway.matches()) {
             return handleGateway(gateway.group(1), request, response, callback);
+        }
+        if (path.equals("/metrics")) {
+            return super.handle(
+                    new EtcdPortRequest(request, path, Optional.empty(), Optional.empty()), response, callback);
         }
         getServer().getThreadPool().execute(() -> servePlain(path, response, callback));
         return true;
@@ -164,7 +168,7 @@ public final class EtcdPortHandler extends Handler.Wrapper {
                         "error",
                         path.startsWith("//")
                                 ? "the path begins with two slashes: remove the slash at the end of the endpoint"
-                                : "this port serves etcd's gRPC API, its JSON gateway under /v3/, /version and health probes");
+                                : "this port serves etcd's gRPC API, its JSON gateway under /v3/, /version, /metrics and health probes");
             }
         };
         response.getHeaders().put(Exchange.JSON);

@@ -9,7 +9,7 @@ import org.eclipse.jetty.http2.frames.ResetFrame;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.Callback;
 
-/** An RPC on the etcd port, in gRPC or JSON. */
+/** A request on the etcd port: an RPC in gRPC or JSON, or a scrape of the metrics. */
 final class EtcdPortRequest extends RpcRequest {
     private final String path;
     private final Optional<GatewayRoute> gateway;

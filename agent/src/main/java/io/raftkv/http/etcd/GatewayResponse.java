@@ -1,6 +1,7 @@
 package io.raftkv.http.etcd;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.primitives.Bytes;
 import io.raftkv.api.Json;
 import io.raftkv.http.ChunkFraming;
 import io.raftkv.http.Exchange;
@@ -8,6 +9,8 @@ import io.raftkv.http.GrpcStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -25,6 +28,10 @@ import org.eclipse.jetty.util.IteratingNestedCallback;
 final class GatewayResponse extends Response.Wrapper {
     private final JsonTranscoder transcoder;
     private final boolean framesChunks;
+
+    /** The parts of a message whose chunk has not begun. Only the last part of a stream's message can be large. */
+    private final List<ByteBuffer> unframed = new ArrayList<>();
+
     private Supplier<HttpFields> trailers = () -> HttpFields.EMPTY;
 
     GatewayResponse(Request request, Response response, GatewayRoute route) {
@@ -73,20 +80,33 @@ final class GatewayResponse extends Response.Wrapper {
             getHeaders().put(Exchange.JSON).put(Exchange.NO_BUFFERING);
         }
         if (error.isPresent() && isCommitted()) {
-            writeJson(true, errorLine(error.get()), callback);
+            byte[] line = errorLine(error.get());
+            super.write(true, ByteBuffer.wrap(framesChunks ? ChunkFraming.frame(line, true) : line), callback);
         } else if (error.isPresent()) {
             sendError(getWrapped(), error.get(), callback);
         } else {
-            transcoder.feed(Objects.requireNonNullElse(content, BufferUtil.EMPTY_BUFFER));
+            ByteBuffer part = Objects.requireNonNullElse(content, BufferUtil.EMPTY_BUFFER);
+            if (framesChunks) {
+                unframed.add(part);
+            }
+            transcoder.feed(part);
             new SliceWriter(last, callback).iterate();
         }
     }
 
-    private void writeJson(boolean last, byte[] json, Callback callback) {
-        if (framesChunks && !isCommitted()) {
+    /** Puts all slices of a message into one chunk, because clients such as etcd3gw parse each chunk separately. */
+    private byte[] frame(byte[] slice, boolean last) throws IOException {
+        if (!isCommitted()) {
             ChunkFraming.begin(this);
         }
-        super.write(last, ByteBuffer.wrap(framesChunks ? ChunkFraming.frame(json, last) : json), callback);
+        boolean ends = !transcoder.isInsideLine();
+        byte[] head = unframed.isEmpty()
+                ? new byte[0]
+                : ChunkFraming.head(ends ? slice.length : transcoder.lineLength(unframed));
+        unframed.clear();
+        return ends
+                ? Bytes.concat(head, slice, ChunkFraming.tail(last && slice.length > 0))
+                : Bytes.concat(head, slice);
     }
 
     /** Converts the next slice only after the previous one has been written. */
@@ -109,7 +129,8 @@ final class GatewayResponse extends Response.Wrapper {
             if (slice.length == 0 && !last) {
                 return Action.SUCCEEDED;
             }
-            writeJson(last && done, slice, this);
+            boolean end = last && done;
+            getWrapped().write(end, ByteBuffer.wrap(framesChunks ? frame(slice, end) : slice), this);
             return Action.SCHEDULED;
         }
     }

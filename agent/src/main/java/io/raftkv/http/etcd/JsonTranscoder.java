@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Deque;
+import java.util.List;
 
 /**
  * Converts gRPC responses to lines of JSON, guided by their descriptor. It produces a slice at a time, so a slow client
@@ -21,7 +22,6 @@ import java.util.Deque;
 final class JsonTranscoder {
     private static final JsonFactory JSON = new JsonFactory();
 
-    /** A shorter line is never split, because some clients expect one message in each HTTP chunk. */
     private static final int SLICE_BYTES = 32 << 10;
 
     /** A multiple of three, so that the parts of a value join without padding. */
@@ -57,6 +57,23 @@ final class JsonTranscoder {
     JsonTranscoder(Descriptor type, boolean wrapsResults) {
         this.type = type;
         this.wrapsResults = wrapsResults;
+    }
+
+    /** Returns the length of the line for a message's parts, without keeping that line. */
+    long lineLength(List<ByteBuffer> parts) throws IOException {
+        JsonTranscoder counter = new JsonTranscoder(type, wrapsResults);
+        long length = 0;
+        for (ByteBuffer part : parts) {
+            counter.feed(part);
+            while (counter.hasInput()) {
+                length += counter.nextSlice().length;
+            }
+        }
+        return length;
+    }
+
+    boolean isInsideLine() {
+        return !open.isEmpty();
     }
 
     /** Sets the next input, after {@link #nextSlice} has used up the last. */

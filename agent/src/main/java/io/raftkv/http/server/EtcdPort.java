@@ -8,6 +8,7 @@ import io.raftkv.http.EtcdCertificateMetrics;
 import io.raftkv.http.InFlightRequests;
 import io.raftkv.http.JettyTls;
 import io.raftkv.http.RpcRequest;
+import io.raftkv.http.etcd.AuthorityFilter;
 import io.raftkv.http.etcd.EtcdPortHandler;
 import io.raftkv.http.etcd.EtcdRoutes;
 import io.raftkv.http.etcd.FrameRateLimiter;
@@ -113,6 +114,7 @@ final class EtcdPort {
         factory.setInitialSessionRecvWindow(3 * STREAMS_PER_CONNECTION * RpcRequest.RECEIVE_WINDOW_BYTES);
         factory.setInputBufferSize(INPUT_BUFFER_BYTES);
         factory.setConnectProtocolEnabled(false);
+        factory.addEventListener(new AuthorityFilter());
         factory.setRateControlFactory(new RateControl.Factory() {
             @Override
             public RateControl newRateControl(EndPoint endPoint) {

@@ -4,22 +4,28 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.Json;
 import io.raftkv.it.clients.EtcdClient;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.FreePorts;
 import io.raftkv.it.cluster.Http;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import org.eclipse.jetty.http2.Flags;
+import org.eclipse.jetty.http2.frames.FrameType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses the gateway of one unsecured node, for the promises that need a raw socket or a new cluster. */
 final class EtcdGatewayIT {
@@ -63,6 +69,46 @@ final class EtcdGatewayIT {
 
             assertThat(received).contains("Transfer-Encoding: chunked");
         }
+    }
+
+    /** etcd3gw parses each chunk as one message. */
+    @Test
+    void shouldSendEachEventInOneChunkWhateverItsSize() throws IOException {
+        try (Socket socket = send("watch", GatewayClient.expand("{'create_request':{'key':<large>}}"))) {
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            String header;
+            do {
+                header = readLine(in);
+            } while (!header.isEmpty());
+            assertThat(readChunk(in).at("/result/created").asBoolean()).isTrue();
+
+            for (int length : new int[] {30_000, 1, 1_000_000, 24_500, 2}) {
+                gateway.call("kv/put", "{'key':<large>,'value':<%s>}".formatted("x".repeat(length)));
+
+                assertThat(GatewayClient.decode(readChunk(in).at("/result/events/0/kv/value"))
+                                .length())
+                        .isEqualTo(length);
+            }
+        }
+    }
+
+    /** The first two values come from etcdctl 3.4 and version 3.5.0 of the Go client. */
+    @ParameterizedTest
+    @ValueSource(strings = {"http://127.0.0.1:2379", "#initially=[127.0.0.1:2379]", "/run/etcd.sock", "", "a:b:c"})
+    void shouldServeAnRpcWithAnyAuthority(String authority) throws Exception {
+        try (RawHttp2Connection connection = new RawHttp2Connection(PORT)) {
+            int stream = connection.post(
+                    authority, "/etcdserverpb.Maintenance/Status", "application/grpc", Flags.END_HEADERS);
+            connection.send(FrameType.DATA, Flags.END_STREAM, stream, RawHttp2Connection.message(new byte[0]));
+
+            assertThat(connection.nextStatus()).startsWith("0 ");
+        }
+        assertThat(node.logText()).doesNotContain("Bad ");
+    }
+
+    @Test
+    void shouldServeTheNodesMetrics() throws IOException {
+        assertThat(Http.send("GET", gateway.url() + "/metrics", null).text()).contains("\nraftkv_");
     }
 
     @Test
@@ -111,6 +157,20 @@ final class EtcdGatewayIT {
                         .formatted(path, body.length(), body)
                         .getBytes(US_ASCII));
         return socket;
+    }
+
+    private static JsonNode readChunk(DataInputStream in) throws IOException {
+        byte[] content = in.readNBytes(Integer.parseInt(readLine(in), 16));
+        assertThat(readLine(in)).isEmpty();
+        return Json.mapper().readTree(content);
+    }
+
+    private static String readLine(DataInputStream in) throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (byte next = in.readByte(); next != '\n'; next = in.readByte()) {
+            line.append((char) next);
+        }
+        return line.toString().strip();
     }
 
     private static void awaitReady() {

@@ -15,7 +15,6 @@ import io.raftkv.it.cluster.FreePorts;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import io.raftkv.util.DaemonThreads;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
@@ -191,20 +190,6 @@ final class FaultyEtcdClientIT {
             connection.post("localhost", "/v3/kv/put", "application/json", Flags.END_HEADERS | Flags.END_STREAM);
 
             assertThat(connection.nextHttpStatus()).isEqualTo(400);
-        }
-    }
-
-    /** etcd-api.md documents this limit of Jetty's header decoder. */
-    @Test
-    void shouldRejectTheInvalidAuthorityOfGoClient350() throws Exception {
-        try (RawHttp2Connection connection = new RawHttp2Connection(PORT)) {
-            connection.post(
-                    "#initially=[127.0.0.1:" + PORT + "]",
-                    "/etcdserverpb.KV/Range",
-                    "application/grpc",
-                    Flags.END_HEADERS | Flags.END_STREAM);
-
-            assertThatThrownBy(connection::nextHttpStatus).isInstanceOfAny(EOFException.class, SocketException.class);
         }
     }
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A secured three-node playground, shared by the tests of one class. */
+/** A three-node playground, shared by the tests of one class. It is secured unless the options say otherwise. */
 final class ProgramCluster implements BeforeAllCallback, AfterAllCallback {
     private final Map<Guide, String> tokens = new HashMap<>();
     private final List<String> options;
@@ -64,13 +64,9 @@ final class ProgramCluster implements BeforeAllCallback, AfterAllCallback {
     public void beforeAll(ExtensionContext context) throws IOException {
         home = Files.createTempDirectory("raftkv-cluster");
         ctl = new KillableCtl(home, new Random(0), agent.get());
-        List<String> start = new ArrayList<>(List.of(
-                "playground",
-                "start",
-                "--access",
-                "secured",
-                "--dir",
-                home.resolve("nodes").toString()));
+        List<String> start = new ArrayList<>(
+                List.of("playground", "start", "--dir", home.resolve("nodes").toString()));
+        start.addAll(options.contains("--access") ? List.of() : List.of("--access", "secured"));
         start.addAll(options);
         startOutput = ctl(start.toArray(String[]::new));
         ctl("context", "use", "playground");
