@@ -36,6 +36,7 @@ import javax.net.ssl.TrustManager;
 /** Three secured nodes. The first has no etcd port, the second accepts tokens, and the third requires certificates. */
 final class SecuredEtcdCluster {
     static final String ADMIN = Tokens.until("admin", Instant.now().getEpochSecond() + 3600);
+    static final String CLUSTER_TOKEN = "the-token-of-the-members";
     static final String WITHOUT_PORT = "node1";
     static final String FOR_TOKENS = "node2";
     static final String FOR_CERTIFICATES = "node3";
@@ -69,7 +70,7 @@ final class SecuredEtcdCluster {
                 .set("etcd.addr", addresses.get(node.id()))
                 .set("etcd.client_ca", node.id().equals(FOR_CERTIFICATES) ? etcdCa : null)
                 .setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET)
-                .setEnvironment("RAFTKV_AUTH__CLUSTER_TOKEN", "the-token-of-the-members"));
+                .setEnvironment("RAFTKV_AUTH__CLUSTER_TOKEN", CLUSTER_TOKEN));
         nodes.voters(3);
     }
 
