@@ -2580,6 +2580,12 @@ components:
           description: >-
             With `CONDITION_FAILED`, the key's current revision, or 0 if the key does not exist. With `COMPACTED`, the
             oldest valid value of `after`.
+        details:
+          type: object
+          additionalProperties: {type: string}
+          description: >-
+            Values from the message, by name: `holder`, `lease` and `operation` with `LEASE_HELD`, and the permitted
+            `prefix` if a list or watch is `FORBIDDEN`.
         current: {$ref: '#/components/schemas/KeyValue'}
 
     KeyValue:

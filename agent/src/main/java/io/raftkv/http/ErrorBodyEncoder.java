@@ -3,6 +3,7 @@ package io.raftkv.http;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.raftkv.api.ApiError;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Json;
 import java.nio.charset.StandardCharsets;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
@@ -39,6 +40,7 @@ final class ErrorBodyEncoder {
         if (error.revision() != null) {
             text.append(",\"revision\":").append(error.revision().longValue());
         }
+        text.append(",\"details\":").append(error.details().isEmpty() ? "{}" : Json.text(error.details()));
         if (current != null) {
             text.append(",\"current\":").append(current);
         }

@@ -13,6 +13,7 @@ import io.raftkv.node.write.RequestTrace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -429,7 +430,7 @@ public final class Exchange {
     /** Responds with the error that corresponds to {@code cause}. */
     public void fail(Throwable cause) {
         if (cause instanceof ApiException apiException) {
-            error(apiException.code(), apiException.getMessage(), null);
+            error(apiException.code(), apiException.getMessage(), null, null, apiException.details());
         } else if (body.isBeingRead()) {
             // Truncated, badly chunked or too slow: the connection cannot be used again, and nothing was stored.
             error(ErrorCode.BAD_REQUEST, "the body ended before it was complete", null);
@@ -449,7 +450,11 @@ public final class Exchange {
 
     /** @param current the key whose condition failed, as JSON; {@code null} for none */
     public void error(ErrorCode code, String message, Long revision, String current) {
-        byte[] content = ErrorBodyEncoder.of(new ApiError(message, code.name(), requestId, revision), current);
+        error(code, message, revision, current, Map.of());
+    }
+
+    private void error(ErrorCode code, String message, Long revision, String current, Map<String, String> details) {
+        byte[] content = ErrorBodyEncoder.of(new ApiError(message, code.name(), requestId, revision, details), current);
         respond(code.httpStatus(), JSON, content, ErrorBodyEncoder.headerFor(code, revision));
     }
 

@@ -60,7 +60,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -240,7 +239,10 @@ final class Agent {
             return NodeStartup.prepare(config, disk, contacts, build.version(), walListener, new StartupWaitListener() {
                 @Override
                 public void onWaiting(StartupWaitState state, String reason) throws IOException, InterruptedException {
-                    port.reportStatus(state.name().toLowerCase(Locale.ROOT), reason);
+                    port.reportStatus(
+                            state == StartupWaitState.FOUNDING ? "founding" : "joining",
+                            reason,
+                            state == StartupWaitState.NEEDS_REBUILD);
                 }
 
                 @Override

@@ -254,12 +254,12 @@ final class World implements SteppedStart.World {
                     ? null
                     : asked.engine().group().leader();
             if (leader == null) {
-                return CompletableFuture.completedFuture(new JoinOutcome.Refused("nobody leads"));
+                return CompletableFuture.completedFuture(new JoinOutcome.Refused("nobody leads", false));
             }
             leader.group().truth().membership().onJoinRequested(request);
             return CompletableFuture.completedFuture(leader.serve(node -> node.join(request))
                     .<JoinOutcome>map(JoinOutcome.Accepted::new)
-                    .orElse(new JoinOutcome.Refused("the leader has rejected the join")));
+                    .orElse(new JoinOutcome.Refused("the leader has rejected the join", false)));
         }
     }
 }

@@ -38,7 +38,11 @@ public record HealthProblem(
     /** The node's files were deleted, but the other members still depend on the data that its process holds open. */
     public static final String FILES_MISSING = "FILES_MISSING";
 
+    /** Details: {@link #NEEDS_REBUILD}. */
     public static final String STARTING = "STARTING";
+    /** The detail that is {@code true} if the cluster rejects a joining node, because the member had another data directory. */
+    public static final String NEEDS_REBUILD = "needs_rebuild";
+
     public static final String DRAINING = "DRAINING";
     public static final String NO_LEADER = "NO_LEADER";
     public static final String CATCHING_UP = "CATCHING_UP";

@@ -29,6 +29,7 @@ import io.raftkv.statemachine.HistoryGrowth;
 import io.raftkv.statemachine.RevisionsRecord;
 import io.raftkv.statemachine.StoredValue;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -96,12 +97,12 @@ public final class AuthorizingKvService {
         }
         for (int i = 0; i < mutations.size(); i++) {
             if (!permits(caller, Role.WRITE, mutations.get(i).key())) {
-                throw forbidden(caller, mutations.size() > 1 ? "operations[" + i + "]: " : "", Role.WRITE, "write", "");
+                throw forbidden(caller, mutations.size() > 1 ? "operations[" + i + "]: " : "", Role.WRITE, "write");
             }
         }
         for (int i = 0; i < conditions.size(); i++) {
             if (!permits(caller, Role.READ, conditions.get(i).key())) {
-                throw forbidden(caller, "conditions[" + i + "]: ", Role.READ, "read", "");
+                throw forbidden(caller, "conditions[" + i + "]: ", Role.READ, "read");
             }
         }
     }
@@ -189,7 +190,7 @@ public final class AuthorizingKvService {
 
     private static void requireReadable(Caller caller, Bytes key) {
         if (!permits(caller, Role.READ, key)) {
-            throw forbidden(caller, "", Role.READ, "read", "");
+            throw forbidden(caller, "", Role.READ, "read");
         }
     }
 
@@ -199,14 +200,20 @@ public final class AuthorizingKvService {
      */
     private static void requireReadable(Caller caller, KeyRange range, String verb) {
         if (!permits(caller, Role.READ, range)) {
-            List<String> prefixes = caller.prefixesOf(Role.READ);
-            throw forbidden(caller, "", Role.READ, verb, prefixes.isEmpty() ? "" : ": add prefix=" + prefixes.get(0));
+            ApiException denied = forbidden(caller, "", Role.READ, verb);
+            throw caller.prefixesOf(Role.READ).stream()
+                    .findFirst()
+                    .map(prefix -> new ApiException(
+                            ErrorCode.FORBIDDEN,
+                            denied.getMessage() + ": add prefix=" + prefix,
+                            Map.of("denial", denied.getMessage(), "verb", verb, "prefix", prefix)))
+                    .orElse(denied);
         }
     }
 
-    private static ApiException forbidden(Caller caller, String location, Role role, String verb, String advice) {
+    private static ApiException forbidden(Caller caller, String location, Role role, String verb) {
         List<String> prefixes = caller.prefixesOf(role);
         String permits = prefixes.isEmpty() ? "not " + verb : verb + " only below " + String.join(" or ", prefixes);
-        return new ApiException(ErrorCode.FORBIDDEN, location + "this token may " + permits + advice);
+        return new ApiException(ErrorCode.FORBIDDEN, location + "this token may " + permits);
     }
 }

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectableChannel;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,9 +64,14 @@ public final class StartupServer implements AutoCloseable {
      * @throws IOException if the port cannot be bound
      * @throws InterruptedException if the process is shutting down
      */
-    public void reportStatus(String status, String reason) throws IOException, InterruptedException {
+    public void reportStatus(String status, String reason, boolean needsRebuild)
+            throws IOException, InterruptedException {
+        Map<String, String> details = Map.of(HealthProblem.NEEDS_REBUILD, String.valueOf(needsRebuild));
         health = HealthResponse.of(
-                status, config.raft().nodeId(), List.of(new HealthProblem(HealthProblem.STARTING, reason)), false);
+                status,
+                config.raft().nodeId(),
+                List.of(new HealthProblem(HealthProblem.STARTING, reason, null, details)),
+                false);
         if (server == null) {
             server = startServer();
         }

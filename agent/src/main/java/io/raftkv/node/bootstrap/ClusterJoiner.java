@@ -36,6 +36,7 @@ final class ClusterJoiner {
     private final AtomicFile instanceIdFile;
     private String lastFailure = "no member has responded yet";
     private boolean rejected;
+    private boolean needsRebuild;
 
     /** @param formerCluster the cluster whose data is in the directory; any other cluster must reject this node */
     ClusterJoiner(StartupContext context, Optional<UUID> formerCluster) {
@@ -64,10 +65,11 @@ final class ClusterJoiner {
         boolean hasInitialMembers = config.raft().initialMembers().isSet();
         context.waiting()
                 .onWaiting(
-                        StartupWaitState.JOINING,
+                        needsRebuild ? StartupWaitState.NEEDS_REBUILD : StartupWaitState.JOINING,
                         "trying to join through " + urls + "; last problem: " + lastFailure
                                 + (hasInitialMembers && !rejected ? WAITING_ADVICE : ""));
         rejected = false;
+        needsRebuild = false;
         for (String url : urls) {
             JoinOutcome attempt = attempt(url, request);
             if (attempt instanceof JoinOutcome.Accepted accepted) {
@@ -86,6 +88,7 @@ final class ClusterJoiner {
                 // Exiting would only cause a restart loop, in which the node could not report the reason.
                 recordFailure(url, refused.reason());
                 rejected = true;
+                needsRebuild = refused.needsRebuild();
                 break;
             }
         }

@@ -7,5 +7,5 @@ public sealed interface JoinOutcome {
     record Accepted(JoinResponse response) implements JoinOutcome {}
 
     /** @param reason the member's error message, including the remedy */
-    record Refused(String reason) implements JoinOutcome {}
+    record Refused(String reason, boolean needsRebuild) implements JoinOutcome {}
 }

@@ -5,5 +5,7 @@ public enum StartupWaitState {
     /** Checking, before bootstrap, whether a cluster still counts this node as a member. */
     FOUNDING,
     /** Waiting for permission to join a cluster. */
-    JOINING
+    JOINING,
+    /** Joining, but the cluster knows this member with another data directory. */
+    NEEDS_REBUILD
 }

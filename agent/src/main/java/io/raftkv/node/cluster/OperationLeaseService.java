@@ -6,6 +6,7 @@ import io.raftkv.api.cluster.LeaseRequest;
 import io.raftkv.api.cluster.LeaseResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
@@ -189,7 +190,14 @@ public final class OperationLeaseService implements LeaseService {
                 lease.holder() + " holds lease " + lease.lease() + " for '" + lease.operation() + "' since "
                         + lease.toResponse().since() + "; it expires in "
                         + Duration.ofMillis(remainingMillis(lease)).toSeconds()
-                        + " s unless it is renewed");
+                        + " s unless it is renewed",
+                Map.of(
+                        "holder",
+                        lease.holder(),
+                        "lease",
+                        Long.toString(lease.lease()),
+                        "operation",
+                        lease.operation()));
     }
 
     private void write(VersionedRecord<OperationLease> from, OperationLease to) {

@@ -1,6 +1,7 @@
 package io.raftkv.node.member;
 
 import io.raftkv.api.ApiError;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Json;
 import io.raftkv.api.cluster.InitStatus;
 import io.raftkv.api.cluster.JoinRequest;
@@ -13,6 +14,8 @@ import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.cluster.PeerConnectionPolicy;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -85,7 +88,10 @@ public final class HttpPeerClient implements PeerClient {
         }
         // A client error is permanent. Anything else may be transient.
         if (response.status >= 400 && response.status < 500 && !RETRYABLE_STATUSES.contains(response.status)) {
-            return new JoinOutcome.Refused(response.status + ": " + errorText(response));
+            Optional<Map<String, String>> details = error(response).map(ApiError::details);
+            return new JoinOutcome.Refused(
+                    response.status + ": " + errorText(response),
+                    details.orElse(Map.of()).containsKey(HealthProblem.NEEDS_REBUILD));
         }
         return fail(response);
     }
@@ -140,12 +146,16 @@ public final class HttpPeerClient implements PeerClient {
 
     /** Extracts the error message, allowing for a response that came from a proxy. */
     private static String errorText(RawResponse response) {
+        return error(response)
+                .map(body -> Objects.requireNonNullElse(body.error(), "no reason given"))
+                .orElse("this is not a response from a RaftKV agent");
+    }
+
+    private static Optional<ApiError> error(RawResponse response) {
         try {
-            String error =
-                    Json.mapper().readValue(response.content, ApiError.class).error();
-            return error == null ? "no reason given" : error;
+            return Optional.ofNullable(Json.mapper().readValue(response.content, ApiError.class));
         } catch (IOException unparsable) {
-            return "this is not a response from a RaftKV agent";
+            return Optional.empty();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.raftkv.node.member;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.SupportedFormats;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
@@ -295,7 +296,8 @@ public final class JoinProcedure {
                     id + " is already a member, but with another data directory (instance " + member.instanceId()
                             + ", not " + request.instanceId()
                             + "). Its disk was emptied or replaced, so it may have lost"
-                            + " votes and entries that it acknowledged. Remedy: " + ReplaceRemedy.of(id));
+                            + " votes and entries that it acknowledged. Remedy: " + ReplaceRemedy.of(id),
+                    Map.of(HealthProblem.NEEDS_REBUILD, "true"));
         }
     }
 

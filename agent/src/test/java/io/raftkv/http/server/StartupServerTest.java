@@ -36,8 +36,8 @@ final class StartupServerTest {
         int port = FreePorts.next();
         try (StartupServer server = new StartupServer(config(port), Optional.empty())) {
             assertThatThrownBy(() -> RawClient.connect(port)).isInstanceOf(IOException.class);
-            server.reportStatus("joining", "asks node1");
-            server.reportStatus("joining", "node1 answered 503");
+            server.reportStatus("joining", "asks node1", false);
+            server.reportStatus("joining", "node1 answered 503", false);
             Await.until("the first answer, however starved the machine is", () -> answers(port));
             try (RawClient client = RawClient.connect(port)) {
                 for (String probe : new String[] {"/health", "/ready"}) {
@@ -69,7 +69,7 @@ final class StartupServerTest {
             List<Socket> callers = new CopyOnWriteArrayList<>();
             Thread calling;
             try (StartupServer server = new StartupServer(config, Optional.empty())) {
-                server.reportStatus("joining", "asks node1");
+                server.reportStatus("joining", "asks node1", false);
                 calling = DaemonThreads.start("calling", () -> connectUntilRefused(port, callers));
                 Await.until("some have connected", () -> !callers.isEmpty());
             }

@@ -156,7 +156,7 @@ class NodeStartupTest {
     @Test
     void shouldReportWhyRemovedNodeCannotRejoin() throws Exception {
         node.with("raft.bootstrap", "false").with("raft.join_addr", "node2:8080");
-        node.joinOutcome = new JoinOutcome.Refused("node1 was removed from this cluster: raftkvctl join node1");
+        node.joinOutcome = new JoinOutcome.Refused("node1 was removed from this cluster: raftkvctl join node1", false);
         assertRefused(node::start, "node1 was removed from this cluster: raftkvctl join node1");
     }
 

@@ -37,7 +37,7 @@ public final class StartingNode {
     final Map<String, Optional<InitStatus>> initStatuses = new HashMap<>();
     StartupWaitListener waitListener = StartupWaitListener.NONE;
     private Disk disk = new LocalDisk();
-    JoinOutcome joinOutcome = new JoinOutcome.Refused("nobody said that this node may join");
+    JoinOutcome joinOutcome = new JoinOutcome.Refused("nobody said that this node may join", false);
 
     public StartingNode(Path data, String id, String... more) throws IOException {
         this.data = data;

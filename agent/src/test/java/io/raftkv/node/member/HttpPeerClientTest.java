@@ -71,10 +71,10 @@ final class HttpPeerClientTest {
     void shouldFailWithReasonOnPermanentError(int response) {
         status = response;
         body = "{\"error\":\"never, because\",\"code\":\"X\"}";
-        assertThat(Await.result(join())).isEqualTo(new JoinOutcome.Refused(response + ": never, because"));
+        assertThat(Await.result(join())).isEqualTo(new JoinOutcome.Refused(response + ": never, because", false));
         body = "<html>a proxy</html>";
         assertThat(Await.result(join()))
-                .isEqualTo(new JoinOutcome.Refused(response + ": this is not a response from a RaftKV agent"));
+                .isEqualTo(new JoinOutcome.Refused(response + ": this is not a response from a RaftKV agent", false));
     }
 
     private java.util.concurrent.CompletableFuture<JoinOutcome> join() {

@@ -5,38 +5,32 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.RequestEffect;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.remedy.Remedy;
-import java.util.Optional;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
+import java.util.Map;
 
 /** Signals that an agent returned an error response. */
 public final class AgentException extends CtlException {
     private static final long serialVersionUID = 1L;
 
-    /** Matches the agent's advice for HTTP clients. The groups are the problem, the verb and a permitted prefix. */
-    private static final Pattern PREFIX_ADVICE =
-            Pattern.compile("(.*this token may (list|watch) only below .*): add prefix=(.+)");
-
     private final ErrorCode errorCode;
+    private final transient Map<String, String> details;
 
     AgentException(ErrorCode errorCode, String message) {
-        this(
-                errorCode,
-                message,
-                PREFIX_ADVICE
-                        .matcher(errorCode == ErrorCode.FORBIDDEN ? String.valueOf(message) : "")
-                        .results()
-                        .findFirst());
+        this(errorCode, message, Map.of());
     }
 
-    private AgentException(ErrorCode errorCode, String message, Optional<MatchResult> advice) {
+    /** A denial's details replace the advice that the agent gives to HTTP clients. */
+    AgentException(ErrorCode errorCode, String message, Map<String, String> details) {
         super(
                 ExitCode.of(errorCode),
-                advice.map(match -> match.group(1)).orElse(message),
-                advice.map(AgentException::prefixRemedy)
-                        .or(() -> RejoinAdvice.in(String.valueOf(message)).map(Remedy::text))
-                        .orElse(remedyFor(errorCode)));
+                details.getOrDefault("denial", message),
+                details.containsKey("prefix") ? prefixRemedy(details) : remedyFor(errorCode));
         this.errorCode = errorCode;
+        this.details = details;
+    }
+
+    /** Returns one of the error's machine-readable values, or an empty string. */
+    public String detail(String name) {
+        return details.getOrDefault(name, "");
     }
 
     public ErrorCode errorCode() {
@@ -78,9 +72,9 @@ public final class AgentException extends CtlException {
                 };
     }
 
-    private static String prefixRemedy(MatchResult advice) {
-        String prefix = advice.group(3);
-        return "raftkvctl kv " + advice.group(2) + " "
+    private static String prefixRemedy(Map<String, String> details) {
+        String prefix = details.get("prefix");
+        return "raftkvctl kv " + ("watch".equals(details.get("verb")) ? "watch " : "list ")
                 + (prefix.matches("[\\w./:@-]+") ? prefix : "'" + prefix.replace("'", "'\\''") + "'");
     }
 
@@ -91,14 +85,13 @@ public final class AgentException extends CtlException {
                 "raftkvctl login --host NODE, or provide a token with --token-file FILE or RAFTKVCTL_TOKEN_FILE";
             case FORBIDDEN -> "use a token whose role or key prefixes permit this request";
             case TOKEN_NOT_FOUND -> "raftkvctl token list; for a JWT, add --jwt";
-            case NO_LEADER -> "raftkvctl status   # shows which members are down";
+            case NO_LEADER, SUPERSEDED -> Remedy.DOCTOR.text();
             case NO_SPACE ->
                 "free disk space on the node, or delete keys (raftkvctl kv delete --prefix PREFIX);"
                         + " writes then resume automatically";
             case LEASE_HELD -> "raftkvctl lease show; once that operation has ended, retry this one";
             case LEASE_LOST -> "another operation acquired the lease; check what it changed before you continue";
             case OUTCOME_UNKNOWN -> "the change may have been applied; check before you retry";
-            case SUPERSEDED -> RejoinAdvice.of("ID").text();
             case UNKNOWN_PATH -> "this agent does not support the request; compare the versions: raftkvctl version";
             case BAD_REQUEST,
                     KEY_NOT_FOUND,

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 
 /**
  * Parses the sentences of released agents, which must never change. Versions 1.0 and 1.1 report health problems only as
- * text, and versions before 1.5 log no {@link StopCause}. Do not add patterns for new messages: give those a code.
+ * text, versions before 1.5 log no {@link StopCause}, and the errors of versions before 1.6 have no details. Do not add patterns for new messages: give those a code.
  */
 public final class LegacyMessageParser {
     /**
@@ -51,16 +51,8 @@ public final class LegacyMessageParser {
     private static final Pattern REVISIONS_UNSUPPORTED =
             Pattern.compile("unknown query parameter '(?:revision|pin_revision|previous_values)'.*");
 
-    private static final int EXIT_MESSAGE_LENGTH_MAX = 300;
-
-    private static final Pattern EXIT =
-            Pattern.compile("(?:^|\\]: )raftkv-agent: (?<start>.+?)(?:\\. Remedy: (?<startRemedy>.+))?$"
-                    + "|fatal error, the agent stops now error=\\\\?\"(?<fault>.+?)\\\\?\" remedy=\\\\?\"(?<faultRemedy>.+?)\\\\?\" at="
-                    + "|agent stopped reason=\\\\?\"(?<stop>[^\"\\\\]+)");
-
     /** The first pattern that occurs in an exit's message and remedy decides. Its group, if any, is the file. */
     private static final List<Map.Entry<Pattern, StopCause>> STOP_CAUSES = List.of(
-            Map.entry(Pattern.compile("^stopped "), StopCause.STOPPED),
             Map.entry(Pattern.compile("No space left on device"), StopCause.NO_SPACE),
             Map.entry(Pattern.compile("revert the configuration"), StopCause.IDENTITY_CHANGED),
             Map.entry(Pattern.compile("put this node's own data directory back"), StopCause.FOREIGN_DATA),
@@ -73,21 +65,17 @@ public final class LegacyMessageParser {
 
     private static final Pattern DATA_OWNER = Pattern.compile("this data directory is (\\S+) at ");
 
-    private static final Pattern REJOIN =
-            Pattern.compile("Remedy: (?:to add it back, )?run raftkvctl replace (\\w[\\w.-]*):");
+    private static final Pattern REJOIN = Pattern.compile("Remedy: run raftkvctl replace ");
 
     private static final Pattern LEASE_REJECTION = Pattern.compile("(.*?) holds lease (\\d{1,19}) for '(.*)'.*");
 
+    private static final Pattern PREFIX_DENIAL =
+            Pattern.compile("(.*this token may (list|watch) only below .*): add prefix=(.+)");
+
     private LegacyMessageParser() {}
 
-    /** Returns the reason for an exit, if the log line reports one. */
-    public static Optional<ExitReason> exit(String line) {
-        Matcher exit = EXIT.matcher(line);
-        if (!exit.find()) {
-            return Optional.empty();
-        }
-        String message = group(exit, "start", "fault").orElseGet(() -> "stopped by " + exit.group("stop"));
-        Optional<String> remedy = group(exit, "startRemedy", "faultRemedy");
+    /** Returns the reason for the exit of an agent that logged no cause. */
+    public static ExitReason exit(String message, Optional<String> remedy) {
         StopCause cause = StopCause.UNKNOWN;
         String file = "";
         for (Map.Entry<Pattern, StopCause> each : STOP_CAUSES) {
@@ -98,37 +86,16 @@ public final class LegacyMessageParser {
                 break;
             }
         }
-        return Optional.of(new ExitReason(
-                cause,
-                file,
-                firstGroup(DATA_OWNER, message),
-                message.length() > EXIT_MESSAGE_LENGTH_MAX
-                        ? message.substring(0, EXIT_MESSAGE_LENGTH_MAX) + "…"
-                        : message,
-                remedy));
+        return new ExitReason(cause, file, firstGroup(DATA_OWNER, message), message, remedy);
     }
 
-    /** Returns whether the log line reports that the agent has begun to serve. */
-    public static boolean isStart(String line) {
-        return line.contains(" agent started ") || line.contains("\"agent started ");
-    }
-
-    /** Returns the node that has to be rebuilt according to a fenced agent's error message. */
-    public static Optional<String> fencedNode(String message) {
-        return firstGroup(REJOIN, message);
-    }
-
-    /** Matches a leader's {@code LEASE_HELD} message. The groups are the holder, the lease's number and the operation. */
-    public static Matcher leaseRejection(String message) {
-        return LEASE_REJECTION.matcher(message);
+    /** Returns whether the message of a joining agent quotes a rejection that only a rebuild resolves. */
+    static boolean needsRebuild(String message) {
+        return REJOIN.matcher(message).find();
     }
 
     private static Optional<String> firstGroup(Pattern pattern, String text) {
         return pattern.matcher(text).results().findFirst().map(match -> match.group(1));
-    }
-
-    private static Optional<String> group(Matcher match, String one, String other) {
-        return Optional.ofNullable(match.group(one)).or(() -> Optional.ofNullable(match.group(other)));
     }
 
     /** Returns whether a TTL or session has ever been used in this agent's cluster, or the Consul API is enabled. */
@@ -138,7 +105,7 @@ public final class LegacyMessageParser {
     }
 
     /**
-     * Converts an error response to an exception. Legacy agents reject a TTL or revision as a bad request, which is mapped to the
+     * Converts an error response that has no details to an exception. Legacy agents reject a TTL or revision as a bad request, which is mapped to the
      * "too old" error of later agents.
      */
     static AgentException translateError(Endpoint endpoint, ErrorCode code, String message) {
@@ -150,7 +117,15 @@ public final class LegacyMessageParser {
                 return tooOld(endpoint, "the revision history");
             }
         }
-        return new AgentException(code, message);
+        Matcher lease = LEASE_REJECTION.matcher(code == ErrorCode.LEASE_HELD ? String.valueOf(message) : "");
+        Matcher denial = PREFIX_DENIAL.matcher(code == ErrorCode.FORBIDDEN ? String.valueOf(message) : "");
+        Map<String, String> details = Map.of();
+        if (lease.matches()) {
+            details = Map.of("holder", lease.group(1), "lease", lease.group(2), "operation", lease.group(3));
+        } else if (denial.find()) {
+            details = Map.of("denial", denial.group(1), "verb", denial.group(2), "prefix", denial.group(3));
+        }
+        return new AgentException(code, message, details);
     }
 
     private static AgentException tooOld(Endpoint endpoint, String feature) {

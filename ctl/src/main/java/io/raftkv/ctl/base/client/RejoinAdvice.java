@@ -4,7 +4,6 @@ import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
 
 import io.raftkv.api.HealthProblem;
 import io.raftkv.ctl.base.remedy.Remedy;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -21,19 +20,17 @@ public final class RejoinAdvice {
 
     private RejoinAdvice() {}
 
-    /** Returns the remedy for the node that a fenced agent's error message names, or empty for any other message. */
-    public static Optional<Remedy> in(String message) {
-        return LegacyMessageParser.fencedNode(message).map(RejoinAdvice::of);
+    /** Returns whether the problem is a join request that the cluster rejects until the node is rebuilt. */
+    public static boolean isRejectedJoin(HealthProblem problem) {
+        String reported = problem.details().get(HealthProblem.NEEDS_REBUILD);
+        return reported != null
+                ? Boolean.parseBoolean(reported)
+                : problem.code().equals(HealthProblem.STARTING) && LegacyMessageParser.needsRebuild(problem.message());
     }
 
-    /**
-     * Returns the remedy.
-     *
-     * @param id the node ID, or the placeholder {@code ID}
-     */
     public static Remedy of(String id) {
         return REBUILD.on(id)
-                .labeled("to add " + (id.equals("ID") ? "the node" : id) + " back to the cluster")
+                .labeled("to add " + id + " back to the cluster")
                 .or("its existing files are kept (see the replace runbook)");
     }
 

@@ -290,10 +290,11 @@ public final class RequestSender {
             return new NoResponseException(endpoint);
         }
         if (error.isPresent()) {
-            return LegacyMessageParser.translateError(
-                    endpoint,
-                    codeOf(error.get().code(), codeOf(status)),
-                    error.get().error());
+            ApiError body = error.get();
+            ErrorCode code = codeOf(body.code(), codeOf(status));
+            return body.details() == null
+                    ? LegacyMessageParser.translateError(endpoint, code, body.error())
+                    : new AgentException(code, body.error(), body.details());
         }
         Optional<HealthResponse> waiting =
                 health(reply).filter(body -> body.nodeId() != null && body.reasons() != null);
@@ -319,19 +320,30 @@ public final class RequestSender {
      * finds no key.
      */
     private static Optional<ApiError> apiError(HttpReply reply) {
-        Map<String, String> texts = new HashMap<>();
+        Map<String, Map<String, String>> objects = new HashMap<>();
         try (JsonParser json = new JsonFactory().createParser(reply.body())) {
-            if (json.nextToken() != JsonToken.START_OBJECT) {
-                return Optional.empty();
-            }
-            for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
-                texts.put(name, json.nextTextValue());
-                json.skipChildren();
-            }
+            Map<String, String> texts = json.nextToken() == JsonToken.START_OBJECT ? texts(json, objects) : Map.of();
+            return Optional.ofNullable(texts.get("code"))
+                    .map(code -> new ApiError(texts.get("error"), code, null, null, objects.get("details")));
         } catch (IOException e) {
             return Optional.empty();
         }
-        return Optional.ofNullable(texts.get("code")).map(code -> new ApiError(texts.get("error"), code, null, null));
+    }
+
+    /** Returns the current object's strings, and adds the strings of its nested objects to {@code objects}. */
+    private static Map<String, String> texts(JsonParser json, Map<String, Map<String, String>> objects)
+            throws IOException {
+        Map<String, String> texts = new HashMap<>();
+        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+            JsonToken value = json.nextToken();
+            if (value == JsonToken.VALUE_STRING) {
+                texts.put(name, json.getText());
+            } else if (value == JsonToken.START_OBJECT) {
+                objects.put(name, texts(json, new HashMap<>()));
+            }
+            json.skipChildren();
+        }
+        return texts;
     }
 
     private static Optional<HealthResponse> health(HttpReply reply) {

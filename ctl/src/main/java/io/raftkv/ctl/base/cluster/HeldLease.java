@@ -6,7 +6,6 @@ import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.Deadline;
-import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.DaemonThreads;
 import java.time.Duration;
@@ -16,7 +15,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
-import java.util.regex.Matcher;
 
 /**
  * Holds the operation lease, which grants the right to change a cluster, until closed. A failed renewal is retried at
@@ -127,14 +125,13 @@ public final class HeldLease implements AutoCloseable {
                 return client.acquireLease(new LeaseRequest(self, operation, TTL.toMillis(), takeOver))
                         .lease();
             } catch (AgentException e) {
-                Matcher held =
-                        LegacyMessageParser.leaseRejection(e.errorCode() == ErrorCode.LEASE_HELD ? e.getMessage() : "");
                 // This process is the holder if an earlier attempt succeeded, but its response was lost.
-                boolean ours = held.matches() && isOurs.test(held.group(1), held.group(3));
+                boolean ours = e.detail("lease").matches("\\d{1,18}")
+                        && isOurs.test(e.detail("holder"), e.detail("operation"));
                 if (attempt == ACQUIRE_ATTEMPTS_MAX || !(ours || e.errorCode() == ErrorCode.OUTCOME_UNKNOWN)) {
                     throw e;
                 }
-                takeOver = ours ? Long.valueOf(held.group(2)) : null;
+                takeOver = ours ? Long.valueOf(e.detail("lease")) : null;
             }
         }
     }

@@ -14,10 +14,17 @@ import java.util.stream.Stream;
 /** Finds the reason for an agent's last exit in the lines that the agent, its JVM and systemd have logged. */
 public final class ExitLogReader {
     private static final int TAIL_LINES = 50;
+    private static final int MESSAGE_LENGTH_MAX = 300;
 
     /** Matches the line that precedes an agent's exit message since version 1.5, in both log formats. */
     private static final Pattern CAUSE =
             Pattern.compile("agent exiting cause=(\\w+)(?: data_of=(\\S+))? file=(.*?)(?:\"})?$");
+
+    /** Matches the lines that have the message of a refusal or a fatal error, and the event of a requested stop. */
+    private static final Pattern EXIT =
+            Pattern.compile("(?:^|\\]: )raftkv-agent: (?<start>.+?)(?:\\. Remedy: (?<startRemedy>.+))?$"
+                    + "|fatal error, the agent stops now error=\\\\?\"(?<fault>.+?)\\\\?\" remedy=\\\\?\"(?<faultRemedy>.+?)\\\\?\" at="
+                    + "|agent stopped reason=\\\\?\"(?<stop>[^\"\\\\]+)");
 
     private static final Pattern CRASH = Pattern.compile(
             "(?<heap>Terminating due to java\\.lang\\.OutOfMemoryError.*)|(?<kernel>killed by the OOM killer)"
@@ -68,8 +75,8 @@ public final class ExitLogReader {
     private void accept(String line) {
         Matcher cause = CAUSE.matcher(line);
         Matcher exit = SYSTEMD_EXIT.matcher(line);
-        Optional<ExitReason> reason =
-                LegacyMessageParser.exit(line).map(this::withReportedCause).or(() -> crash(line));
+        Optional<ExitReason> reason = exit(line).or(() -> crash(line));
+        boolean started = line.contains(" agent started ") || line.contains("\"agent started ");
         if (cause.find()) {
             reported = cause.toMatchResult();
         } else if (reason.isPresent()) {
@@ -79,25 +86,40 @@ public final class ExitLogReader {
             last = ExitReason.of(
                     exit.group("killed") == null ? StopCause.UNKNOWN : StopCause.STOPPED,
                     "the process exited with " + exit.group(1));
-        } else if (line.contains("]: Starting ") || LegacyMessageParser.isStart(line)) {
+        } else if (line.contains("]: Starting ") || started) {
             // A start that has not succeeded yet may fail like the previous one.
-            boolean outdated = LegacyMessageParser.isStart(line) || (last != null && last.cause() == StopCause.STOPPED);
+            boolean outdated = started || (last != null && last.cause() == StopCause.STOPPED);
             last = outdated ? null : last;
             reported = null;
             explained = false;
         }
     }
 
-    private ExitReason withReportedCause(ExitReason parsed) {
-        if (reported == null || parsed.cause() == StopCause.STOPPED) {
-            return parsed;
+    private Optional<ExitReason> exit(String line) {
+        Matcher exit = EXIT.matcher(line);
+        if (!exit.find()) {
+            return Optional.empty();
+        }
+        String text = group(exit, "start", "fault").orElseGet(() -> "stopped by " + exit.group("stop"));
+        String message = text.length() > MESSAGE_LENGTH_MAX ? text.substring(0, MESSAGE_LENGTH_MAX) + "…" : text;
+        Optional<String> remedy = group(exit, "startRemedy", "faultRemedy");
+        if (text.startsWith("stopped ")) {
+            return Optional.of(ExitReason.of(StopCause.STOPPED, message));
+        }
+        if (reported == null) {
+            ExitReason legacy = LegacyMessageParser.exit(text, remedy);
+            return Optional.of(new ExitReason(legacy.cause(), legacy.file(), legacy.dataOwner(), message, remedy));
         }
         StopCause cause = Stream.of(StopCause.values())
                 .filter(known -> known.name().equals(reported.group(1)))
                 .findFirst()
                 .orElse(StopCause.UNKNOWN);
-        return new ExitReason(
-                cause, reported.group(3), Optional.ofNullable(reported.group(2)), parsed.message(), parsed.remedy());
+        return Optional.of(
+                new ExitReason(cause, reported.group(3), Optional.ofNullable(reported.group(2)), message, remedy));
+    }
+
+    private static Optional<String> group(Matcher match, String one, String other) {
+        return Optional.ofNullable(match.group(one)).or(() -> Optional.ofNullable(match.group(other)));
     }
 
     private static Optional<ExitReason> crash(String line) {

@@ -21,7 +21,6 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.service.rolling.QuorumSafetyCheck;
 import java.util.List;
-import java.util.Optional;
 
 /** Chooses the remedy for a node that does not respond, if no check of its host has found the reason. */
 record NodeDownAdvice(Situation situation, DataLoss loss) {
@@ -35,11 +34,8 @@ record NodeDownAdvice(Situation situation, DataLoss loss) {
                     : node.refusal().remedy().map(MANUAL::instruct).orElse(null);
         }
         // An agent whose join request is rejected is running, so starting it cannot help.
-        Optional<Remedy> rejoin = node.reasons().stream()
-                .flatMap(reason -> RejoinAdvice.in(reason).stream())
-                .findFirst();
-        if (rejoin.isPresent()) {
-            return rejoin.get();
+        if (node.problems().stream().anyMatch(RejoinAdvice::isRejectedJoin)) {
+            return RejoinAdvice.of(node.id());
         }
         if (situation.isHostUnreachable(node)) {
             return unreachableHost(node);
@@ -55,7 +51,7 @@ record NodeDownAdvice(Situation situation, DataLoss loss) {
             return ContextDrift.sync(status.name()).then(Remedy.DOCTOR);
         }
         return switch (situation.access(node.id())) {
-            case NOT_CHECKED -> Remedy.DOCTOR.comment("checks the node's host for the cause");
+            case NOT_CHECKED -> Remedy.DOCTOR;
             case NOT_CONFIGURED, FAILED, UNREACHABLE ->
                 REPAIR_HOST.instruct(
                         node.isHung()

@@ -674,9 +674,7 @@ final class DoctorChecksTest {
 
     /** Returns the reason that raftkvctl derives from the message of an agent before version 1.5. */
     private static ExitReason exit(String message, Optional<String> remedy) {
-        return LegacyMessageParser.exit("raftkv-agent: " + message
-                        + remedy.map(text -> ". Remedy: " + text).orElse(""))
-                .orElseThrow();
+        return LegacyMessageParser.exit(message, remedy);
     }
 
     private static List<DoctorFinding> nodeFindings(NodeFacts node) {
