@@ -3,6 +3,7 @@ package io.raftkv.main;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.Json;
+import io.raftkv.api.StopCause;
 import io.raftkv.config.ConfigLoader;
 import io.raftkv.config.ConfigProblem;
 import io.raftkv.config.ConfigSources;
@@ -134,7 +135,13 @@ final class AgentCommand implements Callable<Integer> {
                 // The problems quote the configuration, which callers with the monitor role may not read.
                 historyDirectory()
                         .ifPresent(cache -> new HistoryRecorder(cache, Optional.of(cache))
-                                .recordStartFailure(AgentExitCode.FAILURE, "the configuration is invalid"));
+                                .recordStartFailure(
+                                        AgentExitCode.FAILURE,
+                                        last.cause() == StopCause.FILE_UNREADABLE
+                                                ? "permission to read a configured file is denied"
+                                                : last.cause() == StopCause.CERTIFICATE_EXPIRED
+                                                        ? "a certificate has expired"
+                                                        : "the configuration is invalid"));
             }
             e.problems().forEach(problem -> err.println("raftkv-agent: " + problem));
             return AgentExitCode.FAILURE.value();

@@ -4,21 +4,18 @@ import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.ctl.service.history.ClusterRebuild;
 import io.raftkv.ctl.service.history.Incidents;
 import io.raftkv.ctl.service.history.LeaderlessPeriod;
+import io.raftkv.ctl.service.history.NodeEvent;
 import io.raftkv.ctl.service.history.NodeHistory;
 import io.raftkv.ctl.service.history.Outage;
 import io.raftkv.ctl.service.history.PlacementEventText;
 import io.raftkv.ctl.service.history.RecordedCorruption;
 import io.raftkv.ctl.service.history.RecordedProblem;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 
 /**
  * A node event that is relevant to a maintenance report.
@@ -27,16 +24,14 @@ import java.util.stream.Collectors;
  */
 record ReportEvent(Instant time, String node, ReportEventKind kind, String words) {
 
-    /** A failover takes less time, even on a busy host. */
-    private static final Duration OUTAGE_MIN = Duration.ofSeconds(15);
-
-    /** The members record the same election within this time. */
-    private static final Duration RECORDING_DELAY = Duration.ofSeconds(5);
-
     /** Returns the events of all nodes and of the whole cluster, in no particular order. */
     static List<ReportEvent> of(List<NodeHistory> histories) {
         List<ReportEvent> all = new ArrayList<>();
-        histories.forEach(history -> all.addAll(of(history)));
+        List<Outage> outages = Incidents.of(histories, List.of()).outages();
+        // A crash is recorded with the time of the node's last sample, and the leader's observation is more precise.
+        Map<NodeEvent, Instant> onsets = new HashMap<>();
+        outages.forEach(outage -> outage.cause().ifPresent(cause -> onsets.put(cause, outage.since())));
+        histories.forEach(history -> all.addAll(of(history, onsets)));
         List<LeaderlessPeriod> losses = LeaderlessPeriod.of(histories).stream()
                 .filter(LeaderlessPeriod::quorumLost)
                 .toList();
@@ -45,42 +40,15 @@ record ReportEvent(Instant time, String node, ReportEventKind kind, String words
         ClusterRebuild.notCoveredBy(losses, histories)
                 .forEach(rebuild ->
                         all.add(new ReportEvent(rebuild.time(), rebuild.node(), kindOf(rebuild), rebuild.describe())));
-        all.addAll(outages(histories, all));
-        all.addAll(Incidents.of(histories, List.of()).outages().stream()
+        LeaderlessPeriod.ofCluster(histories)
+                .forEach(period -> all.add(new ReportEvent(
+                        period.since(), period.node(), ReportEventKind.FAULT, "the cluster had no leader")));
+        all.addAll(outages.stream()
                 .filter(outage -> isUnexplainedSilence(outage, all))
                 .map(outage -> new ReportEvent(
                         outage.since(), outage.node(), ReportEventKind.FAULT, outage.node() + " stopped responding"))
                 .toList());
         return all;
-    }
-
-    /** Finds the long periods without a leader that an ordinary election ended, once for each such election. */
-    private static List<ReportEvent> outages(List<NodeHistory> histories, List<ReportEvent> events) {
-        NavigableSet<Instant> elections = events.stream()
-                .filter(event -> event.kind == ReportEventKind.LEADER)
-                .map(ReportEvent::time)
-                .collect(Collectors.toCollection(TreeSet::new));
-        NavigableSet<Instant> rebuilds = ClusterRebuild.of(histories).stream()
-                .map(ClusterRebuild::time)
-                .collect(Collectors.toCollection(TreeSet::new));
-        Map<Instant, ReportEvent> byElection = new TreeMap<>();
-        for (LeaderlessPeriod period : LeaderlessPeriod.of(histories)) {
-            Instant election = elections.ceiling(period.since());
-            if (election != null
-                    && period.until() != null
-                    && !period.quorumLost()
-                    && election.isAfter(period.since().plus(OUTAGE_MIN))
-                    && election.isBefore(period.until().plus(RECORDING_DELAY))
-                    && election.isAfter(period.until().minus(RECORDING_DELAY))
-                    && rebuilds.subSet(period.since(), election.plus(RECORDING_DELAY))
-                            .isEmpty()) {
-                byElection.putIfAbsent(
-                        election,
-                        new ReportEvent(
-                                period.since(), period.node(), ReportEventKind.FAULT, "the cluster had no leader"));
-            }
-        }
-        return List.copyOf(byElection.values());
     }
 
     private static ReportEventKind kindOf(ClusterRebuild rebuild) {
@@ -104,20 +72,25 @@ record ReportEvent(Instant time, String node, ReportEventKind kind, String words
                 && outage.isNewFailure()
                 && !outage.wasNeverReached()
                 && (outage.departure().isPresent()
-                        || until.isAfter(outage.since().plus(OUTAGE_MIN)))
+                        || until.isAfter(outage.since().plus(LeaderlessPeriod.OUTAGE_MIN)))
                 && events.stream()
                         .noneMatch(event -> event.kind == ReportEventKind.FAULT
                                 && event.node.equals(outage.node())
-                                && event.time.isAfter(outage.since().minus(OUTAGE_MIN))
+                                && event.time.isAfter(outage.since().minus(LeaderlessPeriod.OUTAGE_MIN))
                                 && event.time.isBefore(until));
     }
 
-    private static List<ReportEvent> of(NodeHistory nodeHistory) {
+    private static List<ReportEvent> of(NodeHistory nodeHistory, Map<NodeEvent, Instant> onsets) {
         List<ReportEvent> all = new ArrayList<>();
         String version = null;
         for (HistoryEvent event : nodeHistory.events()) {
-            BiConsumer<ReportEventKind, String> add = (kind, words) -> all.add(new ReportEvent(
-                    event.time().minus(nodeHistory.clockAhead()), nodeHistory.id(), kind, nodeHistory.id() + words));
+            NodeEvent recorded =
+                    new NodeEvent(nodeHistory.localTime(event), nodeHistory.id(), event.code(), event.details());
+            Instant time = recorded.is(HistoryEvent.VANISHED)
+                    ? onsets.getOrDefault(recorded, recorded.time())
+                    : recorded.time();
+            BiConsumer<ReportEventKind, String> add =
+                    (kind, words) -> all.add(new ReportEvent(time, nodeHistory.id(), kind, nodeHistory.id() + words));
             RecordedProblem problem = new RecordedProblem(event.details());
             switch (event.code()) {
                 case HistoryEvent.STARTED -> {

@@ -100,6 +100,7 @@ final class TimelineBuilder {
                                             .entries(allNodesReported && change.isComplete(incidents.lost()))));
         }
         problems.forEach(problem -> entries.add(problem.entry()));
+        LeaderlessPeriod.ofCluster(histories).forEach(period -> addClusterOutage(period, entries));
         List<LeaderlessPeriod> leaderless = LeaderlessPeriod.of(histories);
         for (LeaderlessPeriod period : leaderless) {
             if (period.quorumLost()
@@ -169,6 +170,22 @@ final class TimelineBuilder {
         return entries.stream()
                 .sorted(Comparator.comparing(position).thenComparing(TimelineEntry::kind))
                 .toList();
+    }
+
+    /** Adds an outage that no change of leader shows, because the old leader crashed or an operator caused the outage. */
+    private static void addClusterOutage(LeaderlessPeriod period, List<TimelineEntry> entries) {
+        TimeRange range = new TimeRange(period.since(), period.until());
+        if (entries.stream()
+                .noneMatch(entry ->
+                        entry.kind() == TimelineCategory.LEADER && entry.node() == null && entry.overlaps(range))) {
+            entries.add(TimelineEntry.at(
+                            period.since(),
+                            TimelineCategory.LEADER,
+                            TimelineSeverity.FAILURE,
+                            null,
+                            "the cluster had no leader")
+                    .withEnd(period.until()));
+        }
     }
 
     /** Returns whether the entries already show the node's outage, or those of the cluster and the silent members. */

@@ -6,6 +6,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * A period during which one node had no leader. Times are converted to this machine's clock.
@@ -19,6 +24,37 @@ public record LeaderlessPeriod(String node, Instant since, Instant until, List<S
     private static final Duration STARTUP_TIME = Duration.ofSeconds(30);
     /** A node records a requested stop within this time of giving up leadership. */
     private static final Duration SHUTDOWN_TIME = Duration.ofSeconds(5);
+
+    /** A failover takes less time, even on a busy host. */
+    public static final Duration OUTAGE_MIN = Duration.ofSeconds(15);
+
+    /** The members record the same election within this time. */
+    private static final Duration RECORDING_DELAY = Duration.ofSeconds(5);
+
+    /** Returns the long periods in which the whole cluster had no leader, once for each ordinary election that ended one. */
+    public static List<LeaderlessPeriod> ofCluster(List<NodeHistory> histories) {
+        NavigableSet<Instant> elections = NodeEvent.of(histories).stream()
+                .filter(event -> event.is(HistoryEvent.LEADER_WON))
+                .map(NodeEvent::time)
+                .collect(Collectors.toCollection(TreeSet::new));
+        NavigableSet<Instant> rebuilds = ClusterRebuild.of(histories).stream()
+                .map(ClusterRebuild::time)
+                .collect(Collectors.toCollection(TreeSet::new));
+        Map<Instant, LeaderlessPeriod> byElection = new TreeMap<>();
+        for (LeaderlessPeriod period : of(histories)) {
+            Instant election = elections.ceiling(period.since);
+            if (election != null
+                    && period.until != null
+                    && !period.quorumLost
+                    && election.isAfter(period.since.plus(OUTAGE_MIN))
+                    && Duration.between(election, period.until).abs().compareTo(RECORDING_DELAY) < 0
+                    && rebuilds.subSet(period.since, election.plus(RECORDING_DELAY))
+                            .isEmpty()) {
+                byElection.putIfAbsent(election, period);
+            }
+        }
+        return List.copyOf(byElection.values());
+    }
 
     /** Returns the periods of all nodes, oldest first. A quorum loss that several nodes recorded is listed once. */
     public static List<LeaderlessPeriod> of(List<NodeHistory> histories) {

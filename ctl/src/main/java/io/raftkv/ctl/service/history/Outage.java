@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -60,12 +61,32 @@ public final class Outage {
     /** Reconstructs the outages from the events. A start without a known preceding exit is an outage of zero length. */
     public static List<Outage> of(List<NodeEvent> events, List<LeadershipChange> changes, Set<String> members) {
         OutageTracker outageTracker = new OutageTracker(members);
-        events.forEach(outageTracker::accept);
+        NavigableMap<Instant, List<NodeEvent>> timeline =
+                events.stream().collect(Collectors.groupingBy(NodeEvent::time, TreeMap::new, Collectors.toList()));
+        events.stream()
+                .filter(event -> !event.is(HistoryEvent.MEMBER_SILENT) || !isFromIsolatedLeader(event, timeline))
+                .forEach(outageTracker::accept);
         outageTracker.advanceTo(Instant.MAX);
         NavigableMap<Instant, LeadershipChange> byTime = new TreeMap<>();
         changes.forEach(change -> byTime.put(change.time(), change));
         outageTracker.outages.forEach(outage -> outage.backdateToElection(byTime));
         return outageTracker.outages;
+    }
+
+    /** Returns whether the observer's successor had contact with the member, and not with the observer. */
+    private static boolean isFromIsolatedLeader(NodeEvent silence, NavigableMap<Instant, List<NodeEvent>> timeline) {
+        List<NodeEvent> later =
+                timeline.subMap(silence.time(), silence.time().plus(NEW_LEADER_DETECTION_WINDOW)).values().stream()
+                        .flatMap(List::stream)
+                        .filter(event -> !event.node().equals(silence.node()))
+                        .toList();
+        List<String> missed = later.stream()
+                .filter(event -> event.is(HistoryEvent.MEMBER_SILENT))
+                .map(NodeEvent::member)
+                .toList();
+        return later.stream().anyMatch(event -> event.is(HistoryEvent.LEADER_WON))
+                && missed.contains(silence.node())
+                && !missed.contains(silence.member());
     }
 
     /**

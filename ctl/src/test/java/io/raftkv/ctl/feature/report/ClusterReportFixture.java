@@ -188,6 +188,10 @@ final class ClusterReportFixture {
                 null);
     }
 
+    List<NodeHistory> histories() {
+        return NODES.stream().map(this::past).toList();
+    }
+
     private NodeHistory past(String id) {
         List<HistorySample> hours = new ArrayList<>();
         for (Instant time = HistoryResolution.HOUR.startOf(NOW.minus(age));

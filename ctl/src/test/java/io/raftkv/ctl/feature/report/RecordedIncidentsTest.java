@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.Json;
 import io.raftkv.api.access.AuditEntry;
 import io.raftkv.api.history.HistoryEvent;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,18 @@ final class RecordedIncidentsTest {
 
         assertThat(cluster.item(ChecklistItem.ERRORS).toString()).containsOnlyOnce("the cluster had no leader");
         assertThat(cluster.item(ChecklistItem.SPEED).toString()).contains("1 leader change");
+    }
+
+    @Test
+    void shouldDateACrashByTheLeadersLastContact() {
+        Instant crash = ago(3);
+        cluster.event("node3", crash.minusSeconds(55), HistoryEvent.VANISHED);
+        cluster.event("node1", crash, HistoryEvent.MEMBER_SILENT, "member", "node3");
+
+        assertThat(ReportEvent.of(cluster.histories()))
+                .filteredOn(event -> event.words().equals("node3 terminated unexpectedly"))
+                .extracting(ReportEvent::time)
+                .containsExactly(crash);
     }
 
     @Test

@@ -105,6 +105,35 @@ final class IncidentTimelineTest {
     }
 
     @Test
+    void shouldNotBlameTheMembersThatAnIsolatedLeaderMissed() {
+        cluster.event("00:30", "node1", HistoryEvent.LEADER_WON)
+                .event("01:00", "node1", HistoryEvent.MEMBER_SILENT, "member", "node2")
+                .event("01:00", "node1", HistoryEvent.MEMBER_SILENT, "member", "node3")
+                .event("01:00:10", "node1", HistoryEvent.LEADER_LOST)
+                .event("01:00:12", "node2", HistoryEvent.LEADER_WON)
+                .event("01:00:12", "node2", HistoryEvent.MEMBER_SILENT, "member", "node1")
+                .event("01:02", "node2", HistoryEvent.MEMBER_BACK, "member", "node1");
+
+        assertThat(cluster.reported())
+                .filteredOn(line -> line.contains("stopped responding"))
+                .singleElement()
+                .asString()
+                .contains("node1 stopped responding");
+    }
+
+    @Test
+    void shouldShowThatTheWholeClusterHadNoLeaderAfterItsLeaderCrashed() {
+        cluster.event("00:30", "node1", HistoryEvent.LEADER_WON).event("01:00", "node1", HistoryEvent.VANISHED);
+        for (String node : List.of("node2", "node3")) {
+            cluster.event("01:00:05", node, HistoryEvent.NO_LEADER, "silent", "node1,")
+                    .event("01:01:25", node, HistoryEvent.LEADER_FOUND);
+        }
+        cluster.event("01:01:25", "node2", HistoryEvent.LEADER_WON);
+
+        assertThat(cluster.reported()).containsOnlyOnce("01:00:05-01:01:25 the cluster had no leader");
+    }
+
+    @Test
     void shouldShowWhenADiskWasSlow() {
         cluster.event("01:00:07", "node1", HistoryEvent.FSYNC_SLOW, "threshold_ms", "100")
                 .event("01:03:07", "node1", HistoryEvent.FSYNC_NORMAL);
