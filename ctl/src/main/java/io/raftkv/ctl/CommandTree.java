@@ -91,7 +91,7 @@ final class CommandTree {
     /** Maximum command depth, as in {@code backup schedule install}. */
     private static final int DEPTH_MAX = 3;
 
-    private static final ExtensionRegistry REGISTRY = new ExtensionRegistry(
+    static final ExtensionRegistry REGISTRY = new ExtensionRegistry(
             PlaygroundHostService::of,
             invocation -> List.of(
                     new RestoreOperation(invocation),

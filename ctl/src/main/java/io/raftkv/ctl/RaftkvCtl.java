@@ -176,7 +176,7 @@ public final class RaftkvCtl {
 
     private int reportFailure(Exception problem) {
         if (problem instanceof CtlException known) {
-            errors.print(known.exitStatus(), known.code(), known.getMessage(), known.remedy());
+            errors.print(known.exitStatus(), known.code(), known.getMessage(), known.remedySteps());
             return known.exitStatus();
         }
         if (problem instanceof StdoutWriteException lost) {
@@ -264,7 +264,8 @@ public final class RaftkvCtl {
                 return;
             }
             print(palette.paint("error:", TextStyle.BAD), message);
-            remedy.ifPresent(text -> print("  " + palette.paint("try:", TextStyle.FAINT), text));
+            remedy.ifPresent(
+                    text -> print("  " + palette.paint("try:", TextStyle.FAINT), text.replace("\n", "\n       ")));
         }
 
         private void print(String label, String text) {
@@ -278,7 +279,7 @@ public final class RaftkvCtl {
             error.put("error", message);
             error.put("code", code);
             error.put("exit_code", exitStatus);
-            remedy.ifPresent(text -> error.put("remedy", text));
+            remedy.ifPresent(text -> error.put("remedy", text.replace("\n", "; ")));
             return Json.text(error);
         }
     }

@@ -7,6 +7,7 @@ import java.util.Optional;
  * Classifies the files in a data directory for the start rules. The text components give the operator details and file
  * names.
  *
+ * @param owner the node ID that the directory was written with
  * @param wal the WAL's status relative to the snapshot that {@code snapshots} describes
  * @param movedAway the location to which a restore moved this node's data; looked up only if the data directory has no
  *     data
@@ -16,6 +17,7 @@ import java.util.Optional;
 record DataDirectoryFindings(
         RaftDirStatus raft,
         String raftText,
+        Optional<String> owner,
         WalFilesStatus wal,
         String walText,
         SnapshotDirStatus snapshots,

@@ -93,6 +93,7 @@ record DataDirectoryScan(
         DataDirectoryFindings files = new DataDirectoryFindings(
                 raft.found,
                 raft.text(raftConfig, identityChange),
+                raft.identity.map(StoredIdentity::nodeId),
                 wal(log, manifest, raft.identity),
                 log.map(WalSummary::describe).orElse("no *.wal"),
                 StartupSnapshotSelector.classify(choice, raft.identity.isPresent(), store.unexpectedFiles()),

@@ -10,6 +10,6 @@ public final class ReplaceRemedy {
     public static String of(String nodeId) {
         return "run raftkvctl replace " + nodeId
                 + ": the node receives a fresh copy of the data (raftkvctl runbook"
-                + " show replace; in containers: raftkvctl runbook show containers)";
+                + " show replace; in containers: raftkvctl runbook show containers). If that is refused, run raftkvctl doctor";
     }
 }

@@ -81,7 +81,11 @@ final class StartRules {
                         StopCause.IDENTITY_CHANGED,
                         files.raftText() + ". The other voters know this node by its old settings",
                         "revert the configuration if this directory is the node's own. If it is a copy of another node's, empty it and join the cluster (raftkvctl runbook show join). To move the node, "
-                                + ReplaceRemedy.of(nodeId));
+                                + files.owner()
+                                        .filter(owner -> !owner.equals(nodeId))
+                                        .map(owner ->
+                                                "empty it and run raftkvctl replace " + owner + " " + nodeId + " HOST")
+                                        .orElse(ReplaceRemedy.of(nodeId)));
         };
     }
 

@@ -7,8 +7,9 @@ import java.util.Optional;
  * The result of {@link StartRules} for a modeled node, for tests outside this package.
  *
  * @param cause present if the start is refused
+ * @param remedy the refusal's remedy, or an empty string
  */
-public record ModeledStart(Result result, Optional<StopCause> cause) {
+public record ModeledStart(Result result, Optional<StopCause> cause, String remedy) {
     public enum Result {
         RESUMES,
         JOINS,
@@ -33,6 +34,7 @@ public record ModeledStart(Result result, Optional<StopCause> cause) {
         DataDirectoryFindings findings = new DataDirectoryFindings(
                 empty ? RaftDirStatus.ABSENT : RaftDirStatus.WHOLE,
                 "",
+                Optional.empty(),
                 empty
                         ? WalFilesStatus.ABSENT
                         : files == Files.CORRUPT_LOG ? WalFilesStatus.DAMAGED : WalFilesStatus.CONTIGUOUS,
@@ -55,12 +57,13 @@ public record ModeledStart(Result result, Optional<StopCause> cause) {
                         : BootstrapCheckResult.none(),
                 "node");
         if (decision instanceof StartDecision.Refuse refusal) {
-            return new ModeledStart(Result.REFUSED, Optional.of(refusal.cause()));
+            return new ModeledStart(Result.REFUSED, Optional.of(refusal.cause()), refusal.remedy());
         }
         return new ModeledStart(
                 decision instanceof StartDecision.Resume
                         ? Result.RESUMES
                         : decision instanceof StartDecision.Join ? Result.JOINS : Result.BOOTSTRAPS,
-                Optional.empty());
+                Optional.empty(),
+                "");
     }
 }

@@ -294,6 +294,24 @@ class StartRulesTest {
                 .contains("--new-cluster-id");
     }
 
+    @Test
+    void shouldNameTheDataOwnerInTheAdviceForAMove() {
+        StartDecision decision = StartRules.decide(
+                files(
+                        RaftDirStatus.WHOLE,
+                        WalFilesStatus.CONTIGUOUS,
+                        SnapshotDirStatus.VALID,
+                        IdentityChangeKind.CHANGED_AMONG_OTHERS,
+                        false),
+                new StartSettings(true, false, true),
+                BootstrapCheckResult.none(),
+                "node3");
+
+        assertThat(decision.text())
+                .contains("raftkvctl replace node2 node3 HOST")
+                .doesNotContain("replace node3");
+    }
+
     private static StartDecision decide(Combination c) {
         return StartRules.decide(
                 files(c.raft, c.wal, c.snapshots, c.situation, c.movedAway),
@@ -322,6 +340,7 @@ class StartRulesTest {
         return new DataDirectoryFindings(
                 raft,
                 "raft text",
+                Optional.of("node2"),
                 wal,
                 "wal text",
                 snapshots,

@@ -71,7 +71,7 @@ record ClusterProtection(Optional<String> requiredName, List<String> notes) {
         LearnedClusterIds learned = LearnedClusterIds.of(invocation.environment());
         List<Context> candidates = stored.stream()
                 .filter(Context::isProtected)
-                .map(each -> each.withClusterId(each.clusterId().or(() -> learned.find(each))))
+                .map(each -> each.withClusterId(learned.expected(each)))
                 .toList();
         Set<String> addresses = authorities(target.endpoints().stream());
         List<String> byAddress = candidates.stream()

@@ -473,10 +473,13 @@ public final class Invocation implements Closeable {
     public void warnIfContextOutdated() {
         ClusterStatus status = lastStatus;
         if (status != null && !driftReported) {
-            status.drift().describe(status.name()).ifPresent(text -> {
-                driftReported = true;
-                output.warnUnlessQuiet(text + ". To update the context: " + ContextDrift.remedy(status.name()));
-            });
+            status.drift()
+                    .unknownTo(OperatorIdentity.of(environment()).account())
+                    .describe(status.name())
+                    .ifPresent(text -> {
+                        driftReported = true;
+                        output.warnUnlessQuiet(text + ". To update the context: " + ContextDrift.remedy(status.name()));
+                    });
         }
     }
 

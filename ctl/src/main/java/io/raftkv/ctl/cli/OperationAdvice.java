@@ -112,26 +112,26 @@ public record OperationAdvice(Invocation invocation) {
                 ExitCode.REFUSED,
                 description + " was interrupted and is not finished; nothing was changed",
                 withoutHosts(other, unreachableHosts(other))
-                        .map(Remedy::text)
-                        .orElseGet(() -> nextStep(other).text()
-                                + (reversible
-                                        ? ", or raftkvctl op abort " + other.id()
-                                                + "; if both fail: raftkvctl runbook show interrupted"
-                                        : "")));
+                        .orElseGet(() -> nextStep(other)
+                                .or((reversible ? "or: raftkvctl op abort " + other.id() + "\n" : "")
+                                        + "if that fails: raftkvctl doctor"))
+                        .steps());
     }
 
     /**
      * Returns a failure with another remedy if the operation needs a host that is unreachable or was reinstalled, because a
      * retry must then fail too.
+     *
+     * @param local false if this user has yet to take the operation over
      */
-    Optional<CtlException> explainLostHost(Operation operation, Exception failure) {
+    Optional<CtlException> explainLostHost(Operation operation, boolean local, Exception failure) {
         if (operation.ended().isPresent()
                 || !(failure instanceof CtlException known)
                 || known.exitCode() == ExitCode.INTERRUPTED
                 || known.exitCode() == ExitCode.LOCKED) {
             return Optional.empty();
         }
-        KnownOperation own = new KnownOperation(operation, operation.state(false), true);
+        KnownOperation own = new KnownOperation(operation, operation.state(false), local);
         Optional<Remedy> remedy;
         if (known instanceof OutdatedOperationException outdated) {
             remedy = Optional.of(ABANDON.on(own.id()).then(outdated.next()));
@@ -140,7 +140,7 @@ public record OperationAdvice(Invocation invocation) {
         } else {
             remedy = withoutHosts(own, unreachableHosts(own));
         }
-        return remedy.map(advice -> new LostHostException(known, advice.text()));
+        return remedy.map(advice -> new LostHostException(known, advice.steps()));
     }
 
     /** Treats a reinstalled host as permanently lost, because the operation does not configure it again. */

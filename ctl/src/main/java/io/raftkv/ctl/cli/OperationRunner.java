@@ -124,7 +124,10 @@ public final class OperationRunner {
         try {
             return check.run();
         } catch (CtlException e) {
-            throw new OperationAdvice(invocation).explainLostHost(operation, e).orElse(e);
+            boolean local = store.list().stream().anyMatch(stored -> stored.id().equals(operation.id()));
+            throw new OperationAdvice(invocation)
+                    .explainLostHost(operation, local, e)
+                    .orElse(e);
         }
     }
 
@@ -231,7 +234,7 @@ public final class OperationRunner {
         return Optional.of(new CtlException(
                 ExitCode.ROLLED_BACK,
                 ErrorMessages.of(cause) + "; all changes were rolled back",
-                cause instanceof CtlException known ? known.remedy().orElse(null) : null,
+                cause instanceof CtlException known ? known.remedySteps().orElse(null) : null,
                 cause));
     }
 
@@ -299,7 +302,7 @@ public final class OperationRunner {
         if (operation.ended().isPresent() || CtlException.exitCodeOf(cause) != ExitCode.LOCKED) {
             publisher.publish(operation);
         }
-        Optional<CtlException> lostHost = new OperationAdvice(invocation).explainLostHost(operation, cause);
+        Optional<CtlException> lostHost = new OperationAdvice(invocation).explainLostHost(operation, true, cause);
         if (lostHost.isPresent()) {
             output.info("operation " + operation.id() + (aborting ? " is not rolled back" : " is not finished"));
             throw lostHost.get();

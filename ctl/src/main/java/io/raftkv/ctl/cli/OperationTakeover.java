@@ -81,7 +81,7 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
                                     ? "the cluster has been restored or recovered"
                                     : "many other operations have run")
                             + " since it began; nothing was changed",
-                    OperationAdvice.abandon(operation).text());
+                    OperationAdvice.abandon(operation).steps());
         }
     }
 
@@ -234,7 +234,7 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
                         "operation " + recorded.id() + " (" + recorded.begun().title()
                                 + ") can be resumed or rolled back only by "
                                 + recorded.begun().operator().describe(),
-                        OperationAdvice.abandon(recorded).text()));
+                        OperationAdvice.abandon(recorded).steps()));
     }
 
     private CtlException conflict(Operation recorded) {
@@ -282,7 +282,7 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
                         ExitCode.REFUSED,
                         "operation " + recorded.id() + " (" + recorded.begun().title()
                                 + ") was started on another machine, so you have to name its inputs yourself; nothing was changed",
-                        (recorded.aborting() ? OperationAdvice.abandon(recorded) : missing.get()).text());
+                        (recorded.aborting() ? OperationAdvice.abandon(recorded) : missing.get()).steps());
             }
             return recorded.adoptedAs(
                     kind.rebuild(recorded.withParameters(adoption.parameters(recorded))),
@@ -293,7 +293,7 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
                             e.problem(),
                             e.getMessage(),
                             "if the host is permanently lost: raftkvctl op abort --as-it-stands " + recorded.id()
-                                    + ", then raftkvctl doctor; otherwise, bring the host back")
+                                    + "\nthen: raftkvctl doctor\notherwise, bring the host back")
                     : e;
         } catch (CtlException e) {
             throw e;

@@ -19,14 +19,12 @@ import java.util.function.Function;
 public record SituationReader(Invocation invocation, ClusterStatus status) {
     /** Diagnoses the status's own findings. This needs neither SSH nor an admin token. */
     public List<DiagnosedFinding> diagnoseStatus() {
-        return Diagnosis.of(
-                read(
-                        Map.of(),
-                        new OperationCatalog(invocation).list(),
-                        status.findings(),
-                        Optional.empty(),
-                        known -> List.of()),
-                status.findings());
+        return Diagnosis.ofStatus(read(
+                Map.of(),
+                new OperationCatalog(invocation).list(),
+                status.findings(),
+                Optional.empty(),
+                known -> List.of()));
     }
 
     /**

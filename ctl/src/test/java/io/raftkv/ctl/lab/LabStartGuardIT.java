@@ -61,8 +61,8 @@ final class LabStartGuardIT {
 
             assertThat(operator.ctl("doctor", "--fix", "--yes").output())
                     .doesNotContain("start the service of node3")
-                    .containsSubsequence("NOT_CONFIGURED", "raftkvctl remove node3", "raftkvctl replace node3");
-            run("remove node3 --yes");
+                    .containsSubsequence("NOT_CONFIGURED", "try: raftkvctl replace node3");
+            lab.run("exec", "node3", "systemctl start --no-block raftkv");
             run("replace node3 --yes");
 
             assertThat(operator.succeed("node", "start", "node3")).contains("service running  agent up");
@@ -85,7 +85,7 @@ final class LabStartGuardIT {
                     .isNotZero();
             assertThat(operator.end(ExitCode.UNHEALTHY, "doctor"))
                     .containsSubsequence(
-                            "FAIL NOT_CONFIGURED node3", "systemctl disable --now", "raftkvctl remove node3");
+                            "FAIL NOT_CONFIGURED node3", "systemctl disable --now", "raftkvctl replace node3");
 
             lab.require("exec", "node1", "systemctl stop raftkv");
             lab.require("exec", "node2", "systemctl stop raftkv");
@@ -97,7 +97,6 @@ final class LabStartGuardIT {
             run("wait --for=leader");
             assertThat(lab.run("exec", "node3", "systemctl is-active raftkv").output())
                     .contains("inactive");
-            run("remove node3 --yes");
             run("replace node3 --yes");
             run("wait --for=healthy");
             assertThat(operator.keys()).containsExactly("kept");

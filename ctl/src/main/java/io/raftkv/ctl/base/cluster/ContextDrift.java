@@ -43,6 +43,16 @@ public record ContextDrift(List<FormerMember> removed, List<String> missing, Lis
                                 entry -> Endpoint.parse(entry.http()).toString().equals(node.id()));
     }
 
+    /** Omits the nodes that this account has removed. Their entries stay so that it can still stop, wipe or rebuild them. */
+    public ContextDrift unknownTo(String account) {
+        return new ContextDrift(
+                removed.stream()
+                        .filter(former -> !former.account().equals(Optional.of(account)))
+                        .toList(),
+                missing,
+                moved);
+    }
+
     /** Describes the differences, or returns empty if there are none. */
     public Optional<String> describe(String context) {
         Set<String> details = new LinkedHashSet<>();

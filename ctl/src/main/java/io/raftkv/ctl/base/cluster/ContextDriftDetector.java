@@ -83,7 +83,11 @@ final class ContextDriftDetector {
         return removedMillis
                 .or(() -> record.map(ClusterRecord::updatedMs))
                 .map(millis -> new FormerMember(
-                        id, node, Instant.ofEpochMilli(millis), record.map(ContextDriftDetector::operator)));
+                        id,
+                        node,
+                        Instant.ofEpochMilli(millis),
+                        record.map(ContextDriftDetector::operator),
+                        record.map(removal -> removal.value().removedBy())));
     }
 
     /** Prefers the authenticated name to the account that the operator's machine reported. */

@@ -12,8 +12,10 @@ import java.util.Optional;
  *
  * @param node the node's status, whose ID is a URL if the context lists only the endpoint
  * @param removedBy empty if the operator was not recorded or the caller may not read the record
+ * @param account the operator's account, as the operator's machine reported it
  */
-public record FormerMember(String id, NodeStatus node, Instant removed, Optional<String> removedBy) {
+public record FormerMember(
+        String id, NodeStatus node, Instant removed, Optional<String> removedBy, Optional<String> account) {
     String describe() {
         ZonedDateTime time = removed.atZone(ZoneId.systemDefault());
         LocalDate day = time.toLocalDate();

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -52,14 +51,10 @@ public record HostRecorder(Cluster cluster, AgentClientProvider agents, Operator
                                                 Optional.ofNullable(stored.get(id))
                                                         .map(ClusterRecord::value),
                                                 member,
-                                                account())))));
+                                                operator.account())))));
         T result = removal.get();
         recordRemoved(id);
         return result;
-    }
-
-    private String account() {
-        return Objects.requireNonNullElse(operator.sudoUser(), operator.user()) + "@" + operator.host();
     }
 
     private void recordRemoved(String id) {
@@ -91,7 +86,7 @@ public record HostRecorder(Cluster cluster, AgentClientProvider agents, Operator
                     Optional<HostRecord> previous =
                             Optional.ofNullable(stored.get(id)).map(ClusterRecord::value);
                     Optional<String> http = status.node(id).map(NodeStatus::http);
-                    records.put(id, HostRecord.removal(previous, http, account(), lostInEpoch.apply(status)));
+                    records.put(id, HostRecord.removal(previous, http, operator.account(), lostInEpoch.apply(status)));
                 }
             }
             records.pruneRemovals();

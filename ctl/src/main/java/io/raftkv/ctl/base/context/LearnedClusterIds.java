@@ -29,6 +29,11 @@ public record LearnedClusterIds(Path directory) {
         return Collections.disjoint(lines, context.endpoints()) ? Optional.empty() : Optional.of(lines.get(0));
     }
 
+    /** Returns the context's own cluster ID, or else the learned ID. */
+    public Optional<String> expected(Context context) {
+        return context.clusterId().or(() -> find(context));
+    }
+
     /** Records the ID in place of any other. */
     public void learn(Context context, String clusterId) {
         String text = clusterId + "\n" + String.join("\n", context.endpoints());

@@ -3,6 +3,7 @@ package io.raftkv.ctl.base.journal;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPEAT;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.TerminalEscaper;
 import io.raftkv.ctl.base.remedy.Remedy;
@@ -24,17 +25,22 @@ public interface Adoption {
 
     /**
      * Returns what the administrator has to do instead, if the operation needs an input that was not named. Sends no
-     * requests. The result must contain no text from the record except the ID.
+     * requests. Text from the record may appear only as an {@link #argument}.
      */
     default Optional<Remedy> missingInput(Operation recorded) {
         return Optional.empty();
     }
 
-    /** Returns the advice to repeat a command, whose arguments are placeholders. */
+    /** Quotes a recorded value for a shell, or returns the placeholder if the value could be an option or hide other text. */
+    static String argument(String value, String placeholder) {
+        return value != null && value.matches("(?!-)[ -~]{0,200}") ? PosixQuoting.argument(value) : placeholder;
+    }
+
+    /** Returns the advice to repeat a command. */
     static Optional<Remedy> repeat(String command, Operation recorded) {
         return Optional.of(REPEAT.run("raftkvctl " + command)
-                .labeled("repeat the command that started it")
-                .comment("its parameters: raftkvctl op show " + recorded.id() + " -o json"));
+                .labeled("repeat the command if these recorded arguments are right")
+                .or("for its other parameters: raftkvctl op show " + recorded.id() + " -o json"));
     }
 
     /**

@@ -3,8 +3,8 @@ package io.raftkv.ctl.base.journal;
 /**
  * An operation on a cluster, as far as this machine knows it from its own journal or from the shared record.
  *
- * @param local whether the information is from this user's journal. Otherwise, it is untrusted, and only the ID may
- *     become part of an advised command.
+ * @param local whether the information is from this user's journal. Otherwise, it is untrusted; see
+ *     {@link Adoption#argument}.
  */
 public record KnownOperation(Operation operation, OperationState state, boolean local) {
     public String id() {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
@@ -42,5 +43,10 @@ public record OperatorIdentity(String user, String sudoUser, String host, String
     public String describe() {
         return user + (sudoUser == null ? "" : " (sudo by " + sudoUser + ")") + " on " + host
                 + (from == null ? "" : " from " + from);
+    }
+
+    /** Returns the person's account as {@code user@host}. */
+    public String account() {
+        return Objects.requireNonNullElse(sudoUser, user) + "@" + host;
     }
 }

@@ -30,7 +30,7 @@ public class CtlException extends RuntimeException {
         this(exitCode, message, remedy, null);
     }
 
-    /** @param remedy the suggested fix, preferably a command line; may be {@code null} */
+    /** @param remedy the suggested fix, preferably a command line, with one step per line; may be {@code null} */
     public CtlException(ExitCode exitCode, String message, String remedy, Throwable cause) {
         super(message, cause);
         this.exitCode = exitCode;
@@ -49,7 +49,12 @@ public class CtlException extends RuntimeException {
         return exitCode.value();
     }
 
+    /** Returns the remedy on one line, for JSON and logs. */
     public Optional<String> remedy() {
+        return remedySteps().map(steps -> steps.replace("\n", "; "));
+    }
+
+    public Optional<String> remedySteps() {
         return Optional.ofNullable(remedy);
     }
 

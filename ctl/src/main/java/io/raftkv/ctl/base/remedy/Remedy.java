@@ -87,6 +87,11 @@ public record Remedy(List<Action> actions, LostHosts ifLost, List<String> option
         return String.join("; ", lines());
     }
 
+    /** Returns the remedy for an error, with one step per line. */
+    public String steps() {
+        return String.join("\n", lines());
+    }
+
     /** Returns one line for each step or option. */
     public List<String> lines() {
         List<String> lines = lines("", actions);

@@ -205,7 +205,7 @@ record TokenOffboarding(
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the token that you specified would become invalid during the offboarding",
-                    "omit --token-file, and unset RAFTKVCTL_TOKEN_FILE and RAFTKVCTL_TOKEN; then: raftkvctl login"
+                    "omit --token-file, and unset RAFTKVCTL_TOKEN_FILE and RAFTKVCTL_TOKEN\nthen: raftkvctl login"
                             + " --host " + node);
         }
         return new OffboardingTask("log in again as " + name + ", because your own token is affected", () -> {

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.config;
 
+import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.RecordCheck;
 import io.raftkv.ctl.base.context.Context;
@@ -7,6 +8,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.remedy.Remedy;
+import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.rolling.NodeFile;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import java.util.List;
@@ -31,7 +33,21 @@ record ConfigApplyAdoption(
     public Optional<Remedy> missingInput(Operation recorded) {
         return isRequested.isPresent() || recorded.aborting()
                 ? Optional.empty()
-                : Adoption.repeat("config apply --set KEY=VALUE", recorded);
+                : Adoption.repeat(command(recorded.parameters(ConfigApplyParameters.class)), recorded);
+    }
+
+    private String command(ConfigApplyParameters change) {
+        StringBuilder command = new StringBuilder("config apply");
+        for (ConfigEdit edit : change.edits()) {
+            String key = Adoption.argument(edit.key(), "KEY");
+            String value = ConfigFile.isSecret(edit.key()) ? "VALUE" : Adoption.argument(edit.value(), "VALUE");
+            command.append(edit.value() == null ? " --unset " + key : " --set " + key + "=" + value);
+        }
+        List<String> ids = change.rolling().ids();
+        if (!context.nodes().stream().allMatch(node -> ids.contains(node.id()))) {
+            ids.forEach(id -> command.append(" --node ").append(Adoption.argument(id, "ID")));
+        }
+        return command.toString();
     }
 
     @Override

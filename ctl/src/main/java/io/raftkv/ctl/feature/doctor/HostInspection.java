@@ -7,7 +7,9 @@ import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.client.ExitReason;
 import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.context.LearnedClusterIds;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.DataIdentity;
 import io.raftkv.ctl.base.host.ExitLogReader;
 import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.host.HostConnector;
@@ -104,11 +106,19 @@ record HostInspection(
         // The inventory may name the wrong directory, and an edited configuration may still be a standalone node's.
         Optional<ConfigResponse> settings =
                 NodeStarter.settings(invocation.cluster().node(entry));
-        return settings.flatMap(config -> config.value("storage.data_dir"))
+        Optional<Path> configured = settings.flatMap(config -> config.value("storage.data_dir"))
                 .map(Path::of)
-                .filter(directory -> directory.isAbsolute() && !directory.equals(entry.dataDirectory()))
+                .filter(directory -> directory.isAbsolute() && !directory.equals(entry.dataDirectory()));
+        DataIdentity data = DataIdentity.read(hosts.host(entry), configured.orElse(entry.dataDirectory()));
+        return configured
                 .map(directory -> HostFacts.collect(hosts, entry, directory, ports(entry, node)))
                 .orElse(facts)
+                .with(
+                        "other_store",
+                        LearnedClusterIds.of(invocation.environment())
+                                .expected(invocation.context())
+                                .filter(data::isOtherStandaloneStore)
+                                .isPresent())
                 .with(
                         "default_config",
                         settings.flatMap(config -> config.value("raft.enabled")).equals(Optional.of("false")));

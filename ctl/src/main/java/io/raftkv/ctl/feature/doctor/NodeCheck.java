@@ -4,7 +4,6 @@ import static io.raftkv.ctl.base.remedy.ActionKind.FIX_CONFIG;
 import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
 import static io.raftkv.ctl.base.remedy.ActionKind.LOGS;
 import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
-import static io.raftkv.ctl.base.remedy.ActionKind.REMOVE;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
 import static io.raftkv.ctl.base.remedy.ActionKind.START;
 
@@ -85,8 +84,7 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
                             "restore the node's package and configuration (see the ServiceDown runbook); its data is still in place")
                     .then(START.on(id));
         } else {
-            Remedy rebuild = REBUILD.on(id).comment("sets the host up like the other members, and adds it again");
-            remedy = node.status().isMember() ? REMOVE.on(id).then(rebuild) : rebuild;
+            remedy = REBUILD.on(id).comment("sets the host up like the other members, and adds it again");
             // A service that keeps restarting would serve an empty store as soon as the cluster stops calling it.
             if (node.service().filter(service -> !service.isDown()).isPresent()) {
                 remedy = node.disableService().then(remedy);
@@ -238,6 +236,7 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
     /** The data of a standalone node does not count for a member. */
     private boolean lacksData() {
         return node.has("no_member_data")
+                || node.has("other_store")
                 || (node.host().isEmpty() && isRefusedAsStandalone())
                 || (node.has("standalone_data") && !isSingleNode());
     }

@@ -51,7 +51,7 @@ record CheckedSetAsideStep(SetAsideStep step) implements Step {
                     ExitCode.REFUSED,
                     step.node().id() + " has no start guard of operation " + operation + ", so "
                             + step.location().aside().orElseThrow() + " may be older data, and was not put back",
-                    "raftkvctl op abort --as-it-stands " + operation + ", then raftkvctl doctor");
+                    "raftkvctl op abort --as-it-stands " + operation + "\nthen: raftkvctl doctor");
         }
         MemberChangePlanner.requireQuorumToStop(step.cluster(), step.node());
         return step.undo(listener);

@@ -147,12 +147,17 @@ public class JoinCommand extends CtlCommand {
 
     private ExitCode install(Invocation invocation, ClusterStatus status, String address) throws IOException {
         if (new MemberChangeOperation(invocation)
-                .finishUnfinished(MemberChangeRequest.join(machine.named(id, address, http)), change)) {
+                .finishUnfinished(
+                        MemberChangeRequest.join(machine.named(invocation.context(), id, address, http)), change)) {
             return ExitCode.OK;
         }
         JoiningNode joiningNode = new MemberChangePlanner(invocation, status)
                 .planJoin(
-                        machine.entry(id, address, http), address, nonvoter, machine.agentPackage(), Optional.empty());
+                        machine.entry(invocation.context(), id, address, http),
+                        address,
+                        nonvoter,
+                        machine.agentPackage(),
+                        Optional.empty());
         List<String> remarks = new ArrayList<>();
         placement(address).zoneWarning(status, Optional.empty()).ifPresent(remarks::add);
         if (status.member(id).filter(NodeStatus::isVoter).isEmpty()) {

@@ -60,7 +60,7 @@ record LostNodeRemedy(Operation operation, MemberChangeParameters change, Cluste
                 || change.arrivals().stream()
                         .anyMatch(node -> node.outfit() != null
                                 && id.equals(node.outfit().source())
-                                && status.member(node.id()).isEmpty());
+                                && (node.comesBack() || status.member(node.id()).isEmpty()));
     }
 
     /** Returns whether the other voters, including those that have yet to join, keep quorum without the node. */

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.member;
 
 import io.raftkv.ctl.base.cluster.Cluster;
+import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.RecordCheck;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -37,16 +38,22 @@ record MemberChangeAdoption(
     @Override
     public Optional<Remedy> missingInput(Operation recorded) {
         MemberChangeParameters change = recorded.parameters(MemberChangeParameters.class);
-        if (namedHost().isEmpty() && change.arrivals().stream().anyMatch(node -> !node.comesBack())) {
-            boolean wipes = change.departures().stream().anyMatch(node -> node.place() != null);
+        Optional<JoiningNode> added =
+                change.arrivals().stream().filter(node -> !node.comesBack()).findFirst();
+        Optional<LeavingNode> leaving = change.departures().stream().findFirst();
+        String old = leaving.map(node -> Adoption.argument(node.id(), "ID")).orElse("");
+        if (namedHost().isEmpty() && added.isPresent()) {
+            JoiningNode node = added.get();
+            String host = Adoption.argument(node.id(), "NEW_ID") + " " + Adoption.argument(node.address(), "HOST")
+                    + " --http " + Adoption.argument(node.place().http(), "URL");
             return Adoption.repeat(
-                    change.departures().isEmpty()
-                            ? "join ID HOST --install"
-                            : "replace ID NEW_ID HOST" + (wipes ? " --wipe" : ""),
+                    leaving.isEmpty()
+                            ? "join " + host + " --install"
+                            : "replace " + old + " " + host + (leaving.get().place() == null ? "" : " --wipe"),
                     recorded);
         }
-        return request.isEmpty() && change.departures().stream().anyMatch(LeavingNode::deletes)
-                ? Adoption.repeat("remove ID --wipe --delete-data", recorded)
+        return request.isEmpty() && leaving.filter(LeavingNode::deletes).isPresent()
+                ? Adoption.repeat("remove " + old + " --wipe --delete-data", recorded)
                 : Optional.empty();
     }
 
@@ -82,6 +89,7 @@ record MemberChangeAdoption(
         check.require(
                 namedHost().isPresent()
                         || check.recorded().aborting()
+                        || (node.outfit() != null && isMemberAt(node))
                         || raftAddress.apply(entry).equals(node.address()),
                 "the address " + node.address());
         String aside = check.setAsidePath(entry, node.aside());
@@ -94,7 +102,7 @@ record MemberChangeAdoption(
                 node.nonvoter(),
                 node.comesBack(),
                 node.bytes(),
-                node.outfit() == null ? null : installation(node.outfit(), entry, replaced, check),
+                node.outfit() == null ? null : installation(node, entry, replaced, check),
                 node.emptyMount());
     }
 
@@ -105,14 +113,19 @@ record MemberChangeAdoption(
                         .orElseGet(() -> NodeArgument.all(context).get(0)));
     }
 
+    /** A reinstalled host has no configuration yet. */
+    private boolean isMemberAt(JoiningNode node) {
+        return cluster.status().member(node.id()).map(NodeStatus::address).equals(Optional.of(node.address()));
+    }
+
     private AgentInstallSpec installation(
-            AgentInstallSpec recorded, NodeEntry entry, Optional<String> replaced, RecordCheck check)
-            throws IOException {
-        check.require(namedHost().isPresent(), "an installation");
-        NamedHost named = namedHost().get();
+            JoiningNode node, NodeEntry entry, Optional<String> replaced, RecordCheck check) throws IOException {
+        AgentInstallSpec recorded = node.outfit();
         String before = check.word(recorded.before());
         AgentInstallSpec planned = planner.plan(
-                new NamedHost(entry, named.address(), named.agent()), replaced, check.word(recorded.mark()));
+                new NamedHost(entry, check.word(node.address()), namedHost().flatMap(NamedHost::agent)),
+                replaced,
+                check.word(recorded.mark()));
         // Another package must not be installed under an agent that may already be running.
         check.require(
                 planned.mark().equals(recorded.mark())

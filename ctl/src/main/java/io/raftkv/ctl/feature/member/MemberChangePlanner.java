@@ -21,6 +21,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentBinaryReport;
 import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.host.AgentPackage;
+import io.raftkv.ctl.base.host.DataIdentity;
 import io.raftkv.ctl.base.host.ExitLogReader;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostException;
@@ -153,9 +154,16 @@ final class MemberChangePlanner {
             NodeEntry entry, String address, boolean nonvoter, Optional<AgentPackage> agent, Optional<String> replaced)
             throws IOException {
         Optional<NodeStatus> existing = status.member(entry.id());
-        if (existing.isPresent()) {
-            return planCompletion(existing.get(), entry, address, nonvoter, replaced);
-        }
+        return existing.isPresent()
+                ? planCompletion(existing.get(), entry, address, nonvoter, replaced)
+                : planInstallation(entry, address, nonvoter, agent, replaced);
+    }
+
+    /** Like {@link #planJoin}, but a member with the entry's ID is removed and added again, because its host was reinstalled. */
+    JoiningNode planInstallation(
+            NodeEntry entry, String address, boolean nonvoter, Optional<AgentPackage> agent, Optional<String> replaced)
+            throws IOException {
+        boolean member = status.member(entry.id()).isPresent();
         List<NodeStatus> peers = peers(replaced);
         TemplateNode template = template(peers);
         NodeEntry complete = complete(entry, template.entry());
@@ -165,7 +173,7 @@ final class MemberChangePlanner {
         Host templateHost = invocation.hosts().host(template.entry());
         ManagedNode node = invocation.cluster().node(complete);
         HostPreflightChecks preflight = new HostPreflightChecks(host);
-        boolean oldAgentRuns = runsOldAgent(complete);
+        boolean oldAgentRuns = member || runsOldAgent(complete);
         long bytes;
         AgentInstallSpec installation;
         try (ProgressBar progress = invocation.output().waiting("checking " + complete.id())) {
@@ -196,7 +204,7 @@ final class MemberChangePlanner {
             installation = installation(node.service().software(), template, agent, edits);
         }
         String aside = setAsidePath(node).orElse(null);
-        if (oldAgentRuns && aside == null) {
+        if (oldAgentRuns && !member && aside == null) {
             preflight.requireIdle(node.service()); // no step would stop the agent
         }
         return new JoiningNode(
@@ -204,9 +212,9 @@ final class MemberChangePlanner {
                 address,
                 UUID.randomUUID().toString(),
                 aside,
-                oldAgentRuns,
+                oldAgentRuns && !member,
                 nonvoter,
-                false,
+                member,
                 bytes,
                 installation,
                 aside != null && !hasData(node));
@@ -240,6 +248,17 @@ final class MemberChangePlanner {
         return RemovedHost.list(invocation.agentOf(status.require(status.leader())), status).stream()
                 .filter(host -> host.id().equals(id))
                 .findFirst();
+    }
+
+    /** Returns the host of a former member that the inventory no longer lists, if that host still has the node's data. */
+    Optional<NodeEntry> retiredHost(String id) {
+        Context context = invocation.context();
+        return context.node(id).isPresent()
+                ? Optional.empty()
+                : removedHost(id)
+                        .map(host -> host.entry(context))
+                        .filter(entry -> DataIdentity.read(invocation.hosts().host(entry), entry.dataDirectory())
+                                .belongsTo(status.clusterId(), id));
     }
 
     /** Returns whether the host still runs this node's agent from before its removal, which is safe to stop. */
@@ -577,7 +596,7 @@ final class MemberChangePlanner {
             return new LeavingNode(id, null, null, false, false);
         }
         status.requireCurrentHost(id);
-        NodeEntry entry = NodeArgument.entry(invocation.context(), id);
+        NodeEntry entry = retiredHost(id).orElseGet(() -> NodeArgument.entry(invocation.context(), id));
         ManagedNode node = invocation.cluster().node(entry);
         if (reports(id, HealthProblem.DISK_STALLED)) {
             return skipWipe(entry, "has a stalled disk", remarks);
@@ -618,7 +637,7 @@ final class MemberChangePlanner {
                     ExitCode.REFUSED,
                     "the cluster would lose quorum while " + id + " is stopped: it needs " + quorum.majority()
                             + " of its " + quorum.voters() + " voters",
-                    "remove the node while it is running: raftkvctl remove " + id + "; then: raftkvctl replace " + id);
+                    "remove the node while it is running: raftkvctl remove " + id + "\nthen: raftkvctl replace " + id);
         }
     }
 

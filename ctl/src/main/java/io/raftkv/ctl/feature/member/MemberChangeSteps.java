@@ -109,13 +109,21 @@ record MemberChangeSteps(
 
     /** Returns the step that installs the agent. The step that starts the node must lift the start guard. */
     Step install(JoiningNode joiningNode, Purpose purpose) {
+        ManagedNode node = cluster.node(joiningNode.place().entry());
+        Runnable stopOldAgent = () -> {
+            if (joiningNode.comesBack() && joiningNode.outfit().before() != null) {
+                MemberChangePlanner.requireQuorumToStop(cluster, node);
+                node.service().stop(cluster.timeouts().stop());
+            }
+        };
         return new InstallStep(
                 joiningNode.id() + ": install raftkv-agent "
                         + joiningNode.outfit().version(),
-                cluster.node(joiningNode.place().entry()),
+                node,
                 joiningNode.outfit(),
                 setups.apply(joiningNode),
-                new StartGuard(purpose, operation));
+                new StartGuard(purpose, operation),
+                stopOldAgent);
     }
 
     /** Returns the steps that destroy a cluster. No data is moved until all nodes have stopped. */
@@ -151,11 +159,6 @@ record MemberChangeSteps(
                                     ? ": stop the service and move the old data to " + joiningNode.aside()
                                     : ": prepare the empty data directory")));
         }
-        if (installation != null) {
-            steps.add(
-                    new ConfigureStep(id + ": configure it like " + installation.source(), node, location, setup, true)
-                            .describedAs(id + ": copy the configuration from " + installation.source()));
-        }
         if (joiningNode.comesBack()) {
             steps.add(new RemoveForRejoinStep(
                     "take " + id + " out of the cluster: its old data is fenced from here on",
@@ -163,6 +166,11 @@ record MemberChangeSteps(
                     node,
                     location,
                     setup));
+        }
+        if (installation != null) {
+            steps.add(
+                    new ConfigureStep(id + ": configure it like " + installation.source(), node, location, setup, true)
+                            .describedAs(id + ": copy the configuration from " + installation.source()));
         }
         JoinRequest request = new JoinRequest(
                 id,
@@ -240,7 +248,12 @@ record MemberChangeSteps(
 
     /** Installs the agent on a new host, which must not start it yet, even if the package was already installed. */
     record InstallStep(
-            String name, ManagedNode node, AgentInstallSpec installation, NodeProvisioner setup, StartGuard guard)
+            String name,
+            ManagedNode node,
+            AgentInstallSpec installation,
+            NodeProvisioner setup,
+            StartGuard guard,
+            Runnable stopOldAgent)
             implements Step {
         @Override
         public boolean isComplete() {
@@ -253,6 +266,7 @@ record MemberChangeSteps(
         @Override
         public void execute(ProgressListener listener) {
             node.service().setStartGuard(guard);
+            stopOldAgent.run();
             install(installation.mark());
         }
 

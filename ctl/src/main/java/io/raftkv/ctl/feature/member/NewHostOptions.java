@@ -2,12 +2,15 @@ package io.raftkv.ctl.feature.member;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.context.SshDestination;
 import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.OptionValueParser;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -25,7 +28,8 @@ final class NewHostOptions {
     @Option(
             names = "--ssh",
             paramLabel = "TARGET",
-            description = "SSH destination of the new host (default: HOST). The SSH user needs sudo.")
+            description =
+                    "SSH destination of the new host (default: HOST, with the other hosts' SSH user). The SSH user needs sudo.")
     private String ssh;
 
     boolean isGiven() {
@@ -37,14 +41,22 @@ final class NewHostOptions {
     }
 
     /** @param http the HTTP address, or {@code null} for the host's default port */
-    NodeEntry entry(String id, String address, String http) {
+    NodeEntry entry(Context context, String id, String address, String http) {
         String host = address.substring(0, address.lastIndexOf(':'));
-        String target = ssh == null ? host.replaceAll("[\\[\\]]", "") : ssh;
+        List<String> users = context.nodes().stream()
+                .flatMap(node -> node.ssh().stream())
+                .map(destination -> SshDestination.parse(destination).user())
+                .distinct()
+                .toList();
+        String target = ssh != null
+                ? ssh
+                : new SshDestination(users.size() == 1 ? users.get(0) : null, host.replaceAll("[\\[\\]]", ""), null)
+                        .toString();
         return entry(id, Endpoint.parse(http == null ? host : http), target);
     }
 
-    NamedHost named(String id, String address, String http) throws IOException {
-        return new NamedHost(entry(id, address, http), address, agentPackage());
+    NamedHost named(Context context, String id, String address, String http) throws IOException {
+        return new NamedHost(entry(context, id, address, http), address, agentPackage());
     }
 
     /** Creates an inventory entry that uses sudo, which is skipped if the SSH user is root. */

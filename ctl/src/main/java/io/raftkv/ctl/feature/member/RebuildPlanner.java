@@ -115,14 +115,15 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
     /** Sets up a reinstalled or half-installed host like a new host. */
     private JoiningNode planReinstallation(NodeEntry entry) throws IOException {
         String id = entry.id();
-        if (status.member(id).isPresent()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    id + " cannot be rebuilt, because its host has no agent that is configured for this cluster",
-                    "raftkvctl remove " + id + "; then: raftkvctl replace " + id);
-        }
-        String address = NewHostOptions.raftAddress(Endpoint.parse(entry.http()).host());
-        return members.planJoin(entry, address, members.returnsAsSpare(id), Optional.empty(), Optional.empty());
+        Optional<NodeStatus> member = status.member(id);
+        return members.planInstallation(
+                entry,
+                member.map(NodeStatus::address)
+                        .orElseGet(() -> NewHostOptions.raftAddress(
+                                Endpoint.parse(entry.http()).host())),
+                member.map(members::staysNonvoter).orElseGet(() -> members.returnsAsSpare(id)),
+                Optional.empty(),
+                Optional.of(id));
     }
 
     /** Checks, before the irreversible removal, that the node will start, find the cluster and have space for its data. */

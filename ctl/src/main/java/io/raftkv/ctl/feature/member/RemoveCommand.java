@@ -108,7 +108,8 @@ public class RemoveCommand extends CtlCommand {
         if (new MemberChangeOperation(invocation).finishUnfinished(MemberChangeRequest.wipe(id, deleteData), change)) {
             return ExitCode.OK;
         }
-        if (invocation.context().node(id).isEmpty()) {
+        MemberChangePlanner planner = new MemberChangePlanner(invocation, status);
+        if (invocation.context().node(id).isEmpty() && planner.retiredHost(id).isEmpty()) {
             MemberChangePlanner.member(status, id);
         }
         List<String> remarks = new ArrayList<>();
@@ -117,8 +118,7 @@ public class RemoveCommand extends CtlCommand {
             MemberChangePlanner.zoneWarning(status, id, false).ifPresent(remarks::add);
             remarks.add(MemberChangePlanner.describeQuorumChange(status, -1));
         });
-        LeavingNode leavingNode =
-                new MemberChangePlanner(invocation, status).planRemoval(id, true, deleteData, remarks);
+        LeavingNode leavingNode = planner.planRemoval(id, true, deleteData, remarks);
         MemberChangeParameters requested =
                 new MemberChangeParameters(status.name(), status.clusterId(), List.of(), List.of(leavingNode), remarks);
         return new MemberChangeOperation(invocation).executeAndWipe(requested, change, () -> {});

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Rebuild a node from the other members, or replace it with a new host.",
             "With only ID, the node's old data is set aside and the node receives a fresh copy from"
-                    + " the cluster. Use this form if the disk was lost or the agent rejects its data directory,"
+                    + " the cluster. Use this form if the disk was lost, the host was reinstalled or the agent rejects its data directory,"
                     + " or to add a former member back.",
             "With NEW_ID and HOST, the new node is installed and added first. The old node is then"
                     + " removed, whether it is running or not.",
@@ -86,7 +86,8 @@ public final class ReplaceCommand extends CtlCommand {
         MemberChangeOperation kind = new MemberChangeOperation(invocation);
         MemberChangeRequest request = newId == null
                 ? MemberChangeRequest.rebuild(id)
-                : MemberChangeRequest.replace(id, machine.named(newId, NewHostOptions.raftAddress(host), http), wipe);
+                : MemberChangeRequest.replace(
+                        id, machine.named(invocation.context(), newId, NewHostOptions.raftAddress(host), http), wipe);
         if (kind.finishUnfinished(request, change)) {
             return ExitCode.OK;
         }
@@ -98,7 +99,7 @@ public final class ReplaceCommand extends CtlCommand {
         boolean nonvoter = planner.staysNonvoter(MemberChangePlanner.member(status, id));
         NewMemberPlacement placement = new NewMemberPlacement(
                 newId, NewHostOptions.raftAddress(host), nonvoter, status.isSpare(id), newZone(invocation, status));
-        MemberChangeParameters requested = planReplacement(status, planner, placement, remarks);
+        MemberChangeParameters requested = planReplacement(invocation.context(), status, planner, placement, remarks);
         Runnable save = () -> placement.save(invocation.client());
         return wipe ? kind.executeAndWipe(requested, change, save) : kind.execute(requested, change, save);
     }
@@ -159,7 +160,11 @@ public final class ReplaceCommand extends CtlCommand {
                         ? "there is no data on its disk; if its volume is not mounted, mount it instead"
                         : "its old data is kept in " + joiningNode.aside());
         MemberChangePlanner.zoneWarning(status, id, !joiningNode.nonvoter()).ifPresent(remarks::add);
-        remarks.add("it joins through the current members; an outdated raft.join_addr is updated");
+        remarks.add(
+                joiningNode.outfit() == null
+                        ? "it joins through the current members; an outdated raft.join_addr is updated"
+                        : "its host has no agent for this cluster, and is set up like "
+                                + joiningNode.outfit().source());
         return new MemberChangeParameters(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);
     }
 
@@ -190,9 +195,13 @@ public final class ReplaceCommand extends CtlCommand {
     }
 
     private MemberChangeParameters planReplacement(
-            ClusterStatus status, MemberChangePlanner planner, NewMemberPlacement placement, List<String> remarks)
+            Context context,
+            ClusterStatus status,
+            MemberChangePlanner planner,
+            NewMemberPlacement placement,
+            List<String> remarks)
             throws IOException {
-        NodeEntry entry = machine.entry(newId, placement.address(), http);
+        NodeEntry entry = machine.entry(context, newId, placement.address(), http);
         JoiningNode joiningNode = planner.planJoin(
                 entry, placement.address(), placement.nonvoter(), machine.agentPackage(), Optional.of(id));
         if (placement.spare()) {

@@ -11,6 +11,7 @@ import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.LearnedClusterIds;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.DataIdentity;
 import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.host.ServiceState;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -60,6 +62,7 @@ final class NodeStartCommand extends CtlCommand {
             invocation.info("the service of " + node.id() + " is already running" + unresponsiveHint(invocation));
         } else {
             requireNoEmptyStore(invocation, managed);
+            requireNoOtherStore(invocation, entry);
         }
         if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan(invocation, entry, before))) {
             return ExitCode.OK;
@@ -94,11 +97,21 @@ final class NodeStartCommand extends CtlCommand {
         }
     }
 
+    private static void requireNoOtherStore(Invocation invocation, NodeEntry entry) {
+        Optional<String> expected =
+                LearnedClusterIds.of(invocation.environment()).expected(invocation.context());
+        if (expected.isPresent()
+                && DataIdentity.read(invocation.hosts().host(entry), entry.dataDirectory())
+                        .isOtherStandaloneStore(expected.get())) {
+            throw new ReinstalledMemberException(
+                    entry.id(), "its data is a standalone store, and not that of cluster " + expected.get());
+        }
+    }
+
     /** Returns false only if the cluster has never responded to this machine, and no host has a member's data. */
     private static boolean mayExist(Invocation invocation) {
         Context context = invocation.context();
-        return context.clusterId().isPresent()
-                || LearnedClusterIds.of(invocation.environment()).find(context).isPresent()
+        return LearnedClusterIds.of(invocation.environment()).expected(context).isPresent()
                 || invocation.clusterProbe().collect().verdict() != ClusterVerdict.UNREACHABLE
                 || Parallel.map(
                                 context.nodes(),

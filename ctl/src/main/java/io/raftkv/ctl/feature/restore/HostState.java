@@ -1,12 +1,10 @@
 package io.raftkv.ctl.feature.restore;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.Json;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.DataIdentity;
 import io.raftkv.ctl.base.host.HostConnector;
-import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.host.StartGuard;
-import java.io.IOException;
 import java.nio.file.Path;
 
 /**
@@ -24,23 +22,11 @@ record HostState(long epoch, String instance, int bootstraps, String guard) {
     }
 
     static HostState read(HostConnector hosts, NodeEntry node, Path dataDirectory) {
-        JsonNode identity = new RemoteFile(
-                        hosts.host(node), dataDirectory.resolve("raft/identity").toString())
-                .bytesIfExists()
-                .map(HostState::identity)
-                .orElseGet(Json.mapper()::missingNode);
+        JsonNode identity = DataIdentity.read(hosts.host(node), dataDirectory).fields();
         return new HostState(
                 identity.path("epoch").asLong(),
                 identity.path("instance_id").asText(null),
                 identity.path("foundings").size(),
                 hosts.service(node).startGuard().map(StartGuard::operation).orElse(null));
-    }
-
-    private static JsonNode identity(byte[] file) {
-        try {
-            return Json.mapper().readTree(file).path("identity");
-        } catch (IOException corrupt) {
-            return Json.mapper().missingNode(); // corrupt data must remain restorable
-        }
     }
 }

@@ -141,6 +141,6 @@ record HostStateCheck(Invocation invocation, String operation, List<RestoreDesti
                 ExitCode.REFUSED,
                 "the hosts have changed since operation " + operation + " was planned: " + place.node() + " "
                         + difference,
-                "raftkvctl op abort --as-it-stands " + operation + ", then raftkvctl doctor");
+                "raftkvctl op abort --as-it-stands " + operation + "\nthen: raftkvctl doctor");
     }
 }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Takes over another administrator's {@code recover cluster}. The hosts, the package, the kit and the backup all come from
@@ -32,9 +33,16 @@ record RebuildAdoption(Context context, Cluster cluster, Optional<Planner> plann
 
     @Override
     public Optional<Remedy> missingInput(Operation recorded) {
+        RebuildParameters first = recorded.parameters(RebuildParameters.class);
+        String hosts = first.restore().nodes().stream()
+                .map(id -> Adoption.argument(
+                        context.node(id).flatMap(NodeEntry::ssh).orElse(id), "HOST"))
+                .collect(Collectors.joining(" "));
+        String options =
+                (first.kit() == null ? "" : " --kit FILE") + (first.requiresTokens() ? "" : " --access unsecured");
         return planner.isPresent()
                 ? Optional.empty()
-                : Adoption.repeat("recover cluster HOST... --kit FILE --package FILE", recorded);
+                : Adoption.repeat("recover cluster " + hosts + options + " --package FILE", recorded);
     }
 
     @Override

@@ -40,7 +40,7 @@ record ReturnedMemberCheck(Invocation invocation, List<String> lost) {
                     "the lost members are back and serving clients, with " + status.leader()
                             + " as their leader; this recovery would discard their writes",
                     "stop the writers, and save those writes with raftkvctl backup create; then stop "
-                            + String.join(", ", lost) + "; then: raftkvctl op resume " + operation);
+                            + String.join(", ", lost) + "\nthen: raftkvctl op resume " + operation);
         }
     }
 

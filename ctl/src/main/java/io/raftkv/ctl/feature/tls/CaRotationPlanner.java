@@ -160,7 +160,7 @@ final class CaRotationPlanner {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "this context trusts " + file.get() + ", which lacks the new CA",
-                    "cat " + authority.certificateFile() + " >>" + file.get() + "; then: "
+                    "cat " + authority.certificateFile() + " >>" + file.get() + "\nthen: "
                             + CaRotationOperation.CONTINUE_COMMAND);
         }
     }
@@ -186,6 +186,6 @@ final class CaRotationPlanner {
                 "this context's client certificate, " + certificateFile
                         + ", is from the old CA, which the nodes would no longer trust",
                 "raftkvctl tls add --client operator --out " + next + " && " + split + "mv " + next + " " + key
-                        + "; then: " + CaRotationOperation.CONTINUE_COMMAND);
+                        + "\nthen: " + CaRotationOperation.CONTINUE_COMMAND);
     }
 }

@@ -83,7 +83,7 @@ final class TlsInitCommand extends CtlCommand {
                     ExitCode.NOT_FOUND,
                     "there is no CA to replace: neither " + caRotation.directory() + " nor a node has one",
                     Files.exists(caRotation.directory())
-                            ? "move that directory away; then: raftkvctl tls init"
+                            ? "move that directory away\nthen: raftkvctl tls init"
                             : "raftkvctl tls init");
         }
         boolean creates = former.size() > known.size() || !isUsable(invocation);

@@ -32,7 +32,14 @@ record UpgradeAdoption(Context context, Cluster cluster, Optional<AgentPackage> 
     public Optional<Remedy> missingInput(Operation recorded) {
         return agent.isPresent() || recorded.aborting() || isRollback(recorded)
                 ? Optional.empty()
-                : Adoption.repeat("upgrade run --package FILE", recorded);
+                : Adoption.repeat("upgrade run --package FILE", recorded)
+                        .map(repeat -> repeat.or("FILE is the package of version "
+                                + Adoption.argument(
+                                        recorded.parameters(UpgradeParameters.class)
+                                                .exchanges()
+                                                .get(0)
+                                                .version(),
+                                        "VERSION")));
     }
 
     /** Returns whether {@code upgrade rollback} started the operation. */

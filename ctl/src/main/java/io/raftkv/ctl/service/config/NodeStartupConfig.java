@@ -75,7 +75,7 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
             throw new CtlException(
                     ExitCode.REFUSED,
                     node.id() + " would not start with its configuration: " + problem,
-                    "correct " + file + ", or the file that it names, on the node's host; then: raftkvctl doctor");
+                    "correct " + file + ", or the file that it names, on the node's host\nthen: raftkvctl doctor");
         });
     }
 

@@ -2,6 +2,8 @@ package io.raftkv.ctl.service.diagnosis;
 
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.FindingCode;
+import io.raftkv.ctl.base.remedy.ActionKind;
+import io.raftkv.ctl.base.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,6 +33,25 @@ public final class Diagnosis {
     /** Returns all given findings and those for unfinished operations, with causes before their consequences. */
     public static List<DiagnosedFinding> of(Situation situation, List<ClusterFinding> findings) {
         return new Diagnosis(situation, findings).ordered();
+    }
+
+    /** Diagnoses only the status's findings. The first remedy is {@code doctor} if its further checks could change that remedy. */
+    public static List<DiagnosedFinding> ofStatus(Situation situation) {
+        List<DiagnosedFinding> result =
+                new ArrayList<>(of(situation, situation.status().findings()));
+        if (!result.isEmpty()
+                && result.get(0).remedy() != null
+                && needsDoctor(situation, result.get(0).remedy())) {
+            result.set(0, new DiagnosedFinding(result.get(0).original(), FindingRole.ACTIONABLE, Remedy.DOCTOR));
+        }
+        return List.copyOf(result);
+    }
+
+    private static boolean needsDoctor(Situation situation, Remedy first) {
+        return situation.status().nodes().stream()
+                .anyMatch(node -> (node.isChanging() && first.first().kind() != ActionKind.WAIT)
+                        || (situation.access(node.id()) == HostAccess.NOT_CHECKED
+                                && (node.isStandalone() || !(node.isUp() || node.hasRejectedProbe()))));
     }
 
     private List<DiagnosedFinding> ordered() {

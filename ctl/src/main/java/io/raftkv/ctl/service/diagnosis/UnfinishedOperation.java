@@ -60,6 +60,10 @@ public record UnfinishedOperation(
         String caveat = status.verdict() == ClusterVerdict.UNREACHABLE && changesCluster(begun)
                 ? "; no node could confirm this, so another administrator may have finished it"
                 : "";
+        if (status.members().stream().anyMatch(node -> node.isVoter() && !node.isUp())
+                && !status.placementOrDefault().spares().isEmpty()) {
+            caveat += "; no spare replaces a voter until the operation is finished or abandoned";
+        }
         ClusterFinding finding = known.isInterrupted()
                 ? warning(
                         FindingCode.OPERATION_INTERRUPTED,

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.rolling.NodeFile;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
@@ -80,7 +81,11 @@ final class ConfigApplyAdoptionTest {
     void shouldFinishAfterEachStepAndRestartEachNodeOnce() {
         forEachLoss(3, loss -> {
             try (TwoAdministrators team = interrupted(loss)) {
-                assertThatThrownBy(team::resumeAsSecond).hasMessageContaining("name its inputs");
+                assertThatThrownBy(team::resumeAsSecond)
+                        .isInstanceOfSatisfying(
+                                CtlException.class,
+                                refusal -> assertThat(refusal.remedySteps().orElseThrow())
+                                        .contains("raftkvctl config apply --set cache.max_size=2\n"));
 
                 repeat(team);
 

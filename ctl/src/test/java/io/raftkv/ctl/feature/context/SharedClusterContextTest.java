@@ -18,8 +18,10 @@ import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
 import io.raftkv.ctl.testing.FakeHosts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -60,6 +62,44 @@ final class SharedClusterContextTest {
     }
 
     @Test
+    void shouldWipeARetiredHostOnlyIfItStillHasTheNodesData() throws IOException {
+        for (int n = 1; n <= 4; n++) {
+            succeed(
+                    "alice",
+                    "context set --node id=node%d,http=%s,ssh=host%d,data_dir=%s"
+                            .formatted(n, cluster.node(n).url(), n, hosts.data(4)));
+        }
+        hosts.start(4, "inactive");
+        Path identity = Files.createDirectory(hosts.data(4).resolve("raft")).resolve("identity");
+        String text = "{\"identity\":{\"cluster_id\":\"%s\",\"node_id\":\"node4\"}}";
+        succeed("alice", "remove node4 --yes");
+        cluster.records()
+                .put(
+                        "host/node4",
+                        Map.of(
+                                "address",
+                                "host4:7000",
+                                "host",
+                                "host4",
+                                "service",
+                                "raftkv",
+                                "data_dir",
+                                hosts.data(4).toString(),
+                                "http",
+                                "http://host4:8080",
+                                "removed_by",
+                                "alice"));
+        succeed("alice", "context set --remove-node node4");
+
+        Files.writeString(identity, text.formatted("another"));
+        assertThat(run("alice", "remove node4 --wipe --dry-run").err()).contains("there is no member");
+
+        Files.writeString(identity, text.formatted(cluster.clusterId()));
+        assertThat(succeed("alice", "remove node4 --wipe --dry-run"))
+                .contains("node4: move the data to " + hosts.data(4));
+    }
+
+    @Test
     void shouldReportRemovedNodeWithoutRaisingAlarm() throws IOException {
         succeed("alice", "remove node4 --yes");
         assertThat(succeed("bob", "health")).contains("node4 was removed by alice at");
@@ -68,6 +108,7 @@ final class SharedClusterContextTest {
 
         assertThat(succeed("bob", "status")).contains("HEALTHY", "node4 was removed by alice at", "context sync prod");
         assertThat(succeed("bob", "remove node3 --dry-run")).contains("context prod is out of date");
+        assertThat(succeed("alice", "remove node3 --dry-run")).doesNotContain("out of date");
         succeed("bob", "doctor --fix --yes");
         assertThat(hosts.calls()).doesNotContain("start");
 
@@ -332,6 +373,7 @@ final class SharedClusterContextTest {
 
     private CtlRun run(String user, String line) {
         return CtlRun.with(home.resolve(user))
+                .environment("SUDO_USER", user)
                 .environment("RAFTKVCTL_SSH", hosts.ssh())
                 .run(line.split(" "));
     }

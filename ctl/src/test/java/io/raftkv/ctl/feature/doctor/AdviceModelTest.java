@@ -7,6 +7,7 @@ import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.remedy.Action;
 import io.raftkv.ctl.base.remedy.ActionKind;
+import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.feature.doctor.ModelCluster.Work;
 import io.raftkv.ctl.feature.doctor.ModelNode.Condition;
 import io.raftkv.ctl.feature.doctor.ModelNode.Role;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +32,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Follows the first action of {@code doctor} from every combination of three nodes' conditions, until the cluster is
  * healthy. No state may repeat, no action may be refused, no node may begin to serve an empty store, and no data may be
- * given up while a lossless way exists. The operations campaign checks this model on real hosts.
+ * given up while a lossless way exists. In each state, {@code status} and {@code health} must give the same first action
+ * or point to {@code doctor}, and no agent may advise discarding its own data. The operations campaign checks this model on real hosts.
  */
 @Tag("slow")
 final class AdviceModelTest {
@@ -197,6 +200,8 @@ final class AdviceModelTest {
                 advice = findings.get(0).code();
                 Action action = operator.choose(findings.get(0));
                 advice += " " + action.kind();
+                requireSameAdviceFromStatus(observer.diagnoseWithoutHosts(status), findings.get(0));
+                requireSafeAdviceFromAgents(cluster);
                 if (!operator.apply(action, findings.get(0).node())) {
                     break;
                 }
@@ -212,6 +217,29 @@ final class AdviceModelTest {
                             + printed.stream()
                                     .map(each -> each.code() + " " + each.node() + ": " + each.remedy())
                                     .toList());
+        }
+    }
+
+    private static void requireSameAdviceFromStatus(List<ClusterFinding> ofStatus, ClusterFinding ofDoctor) {
+        Remedy remedy = ofStatus.isEmpty() ? null : ofStatus.get(0).advice();
+        Action expected = ofDoctor.advice().first();
+        if (remedy != null
+                && !remedy.equals(Remedy.DOCTOR)
+                && !(remedy.first().kind() == expected.kind()
+                        && Objects.equals(remedy.first().target(), expected.target()))) {
+            throw new WrongAdvice("status advises " + ofStatus.get(0).code() + " "
+                    + remedy.first().kind());
+        }
+    }
+
+    /** An agent cannot know whether a rebuild is possible, so a refusal is acceptable if its message also names {@code doctor}. */
+    private static void requireSafeAdviceFromAgents(ModelCluster cluster) {
+        for (ModelNode node : cluster.members()) {
+            String remedy = node.start(cluster.calls(node)).remedy();
+            if (remedy.matches("(in a cluster, )?run raftkvctl replace .*")
+                    && (node.data == ModelNode.Data.OWN || !remedy.contains("raftkvctl doctor"))) {
+                throw new WrongAdvice("an agent advises: " + remedy);
+            }
         }
     }
 

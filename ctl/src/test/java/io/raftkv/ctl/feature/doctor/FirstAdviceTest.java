@@ -80,11 +80,8 @@ final class FirstAdviceTest {
         stop(1, 2, 3);
         interrupt("rebuild", "Rebuild prod", "install");
 
-        for (String command : List.of("status", "health", "doctor")) {
-            assertThat(remedies(command))
-                    .startsWith(RESUME)
-                    .containsOnly(RESUME, "finish or abort operation 9f2c first");
-        }
+        assertThat(remedies("doctor")).startsWith(RESUME).containsOnly(RESUME, "finish or abort operation 9f2c first");
+        assertThat(remedies("status")).startsWith("raftkvctl doctor");
         run("doctor --fix --yes");
         assertThat(hosts.calls()).doesNotContain(" start ");
     }
@@ -364,7 +361,24 @@ final class FirstAdviceTest {
     esac
     """.formatted(loadState));
 
-        assertThat(remedies("doctor").get(0)).startsWith("raftkvctl remove node2; then: raftkvctl replace node2");
+        assertThat(remedies("doctor").get(0)).startsWith("raftkvctl replace node2");
+        run("doctor --fix --yes");
+        assertThat(hosts.calls()).doesNotContain(" start ");
+    }
+
+    @Test
+    void shouldNotStartTheEmptyStoreOfAReinstalledSingleNodeThatHasBooted() throws IOException {
+        createCluster(1);
+        succeed("context set --cluster-id " + cluster.clusterId());
+        stop(1);
+        String identity = "{\"identity\":{\"cluster_id\":\"%s\",\"raft_enabled\":false}}";
+        Files.writeString(hosts.data(1).resolve("raft/identity"), identity.formatted(cluster.clusterId()));
+        assertThat(remedies("doctor").get(0)).isEqualTo("raftkvctl node start node1");
+
+        Files.writeString(hosts.data(1).resolve("raft/identity"), identity.formatted(UUID.randomUUID()));
+
+        assertThat(remedies("doctor").get(0)).contains("recover from a backup");
+        assertThat(run("node start node1 --yes").err()).contains("not that of cluster " + cluster.clusterId());
         run("doctor --fix --yes");
         assertThat(hosts.calls()).doesNotContain(" start ");
     }

@@ -48,6 +48,7 @@ import io.raftkv.ctl.feature.member.MembershipRules;
 import io.raftkv.ctl.service.diagnosis.DiagnosedFinding;
 import io.raftkv.ctl.service.diagnosis.Diagnosis;
 import io.raftkv.ctl.service.diagnosis.FindingRole;
+import io.raftkv.ctl.service.diagnosis.HostAccess;
 import io.raftkv.ctl.service.diagnosis.Situation;
 import io.raftkv.ctl.service.diagnosis.UnfinishedOperation;
 import java.util.ArrayList;
@@ -304,8 +305,24 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
         ClusterFacts facts = new ClusterFacts(status, nodes, Optional.empty(), List.of(), hosts, List.of());
         List<ClusterFinding> findings = new AvailabilityChecks(facts)
                 .findings().stream().map(DoctorFinding::finding).toList();
-        Situation idle = new Situation(status, facts.hostAccess(), List.of());
-        return Diagnosis.of(new Situation(status, facts.hostAccess(), operations(idle, findings)), findings).stream()
+        return printed(Diagnosis.of(situation(status, facts.hostAccess(), findings), findings));
+    }
+
+    /** Returns the findings that {@code status} and {@code health} print, which connect to no host. */
+    List<ClusterFinding> diagnoseWithoutHosts(ClusterStatus status) {
+        Map<String, HostAccess> hosts = new TreeMap<>();
+        if (access != Access.CONTAINERS) {
+            cluster.nodes.forEach(node -> hosts.put(node.id, HostAccess.NOT_CHECKED));
+        }
+        return printed(Diagnosis.ofStatus(situation(status, hosts, status.findings())));
+    }
+
+    private Situation situation(ClusterStatus status, Map<String, HostAccess> hosts, List<ClusterFinding> findings) {
+        return new Situation(status, hosts, operations(new Situation(status, hosts, List.of()), findings));
+    }
+
+    private static List<ClusterFinding> printed(List<DiagnosedFinding> diagnosis) {
+        return diagnosis.stream()
                 .filter(each -> each.role() != FindingRole.SYMPTOM)
                 .map(DiagnosedFinding::finding)
                 .toList();

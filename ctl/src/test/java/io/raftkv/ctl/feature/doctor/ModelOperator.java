@@ -174,7 +174,6 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
 
     private void rebuild(ModelNode node) {
         require(node.power == Power.ON && node.fault != Fault.DISK_FULL, "refused: the host is unusable");
-        require(!node.member || node.config == Config.MEMBER, "refused: the member's host is not configured");
         require(!node.keepsData(), "intact data is discarded");
         MembershipRules.requireRebuildable(status, node.id);
         join(node);

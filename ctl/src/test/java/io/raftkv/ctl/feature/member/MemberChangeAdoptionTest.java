@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.Adoption;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.testing.SimulatedCluster;
@@ -176,6 +177,63 @@ final class MemberChangeAdoptionTest {
                 assertThat(cluster.violations).isEmpty();
             }
         });
+    }
+
+    @Test
+    void shouldFinishTheRebuildOfAReinstalledMemberAfterEachStep() {
+        forEachLoss(7, loss -> {
+            try (TwoAdministrators team = team()) {
+                NodeEntry node = team.inventory().get(1);
+                JoiningNode reinstalled = new JoiningNode(
+                        MemberLocation.of(node),
+                        "node2:7000",
+                        "b2",
+                        aside(node),
+                        false,
+                        false,
+                        true,
+                        0,
+                        new AgentInstallSpec("1", "1.4.0", "1", "node1", "/etc/raftkv/config.yaml", List.of()));
+                team.interrupt(
+                        new MemberChangeParameters(
+                                FIRST, SimulatedCluster.ID, List.of(reinstalled), List.of(), List.of()),
+                        loss);
+
+                team.resumeAsSecond();
+
+                team.assertFinished(7);
+                assertThat(cluster.node("node2").isVoter()).isTrue();
+                assertThat(cluster.node("node2").data.content()).isEqualTo(SimulatedData.Content.JOINED);
+                assertThat(cluster.violations).isEmpty();
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "new:7000 | new:7000",
+                "new:7000; reboot | 'new:7000; reboot'",
+                "--wipe | HOST",
+                "new\\u001b[2K | HOST"
+            })
+    void shouldAdviseASecondAdministratorToRepeatTheRealCommand(String address, String printed) throws IOException {
+        try (TwoAdministrators team = team()) {
+            team.interrupt(replacement(team), new Loss(1, false));
+            team.alterRecord("new:7000", address);
+
+            assertThatThrownBy(team::resumeAsSecond)
+                    .isInstanceOfSatisfying(
+                            CtlException.class,
+                            refusal -> assertThat(
+                                            refusal.remedySteps().orElseThrow().lines())
+                                    .first()
+                                    .asString()
+                                    .endsWith(": raftkvctl replace node2 new " + printed
+                                            + " --http http://new:8080 --wipe"));
+        }
     }
 
     @Test

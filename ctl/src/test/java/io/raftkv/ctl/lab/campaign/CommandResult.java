@@ -29,7 +29,7 @@ record CommandResult(String command, int exitCode, String output) {
     }
 
     Optional<String> advice() {
-        return find("^ *try: (.*)");
+        return find("^ *try: (.*(?:\\n {7}\\S.*)*)").map(steps -> steps.replaceAll("\\n +", "; "));
     }
 
     /** Returns the first command in an error's advice, as an operator would paste it. Only findings have typed actions. */
