@@ -79,6 +79,8 @@ final class PrefixPermissionsTest {
                 .asText();
 
         assertThat(refusal(client.get("/keys", billing))).endsWith("add prefix=billing/");
+        assertThat(client.get("/keys", billing).json().at("/details/prefix").asText())
+                .isEqualTo("billing/");
         refusal(client.get("/keys?prefix=billing", billing));
         refusal(client.get("/keys?start=billing/", billing));
         refusal(client.get("/keys?cursor=" + cursor, billing));

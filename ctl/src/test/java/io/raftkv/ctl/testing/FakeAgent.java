@@ -498,7 +498,8 @@ public final class FakeAgent {
     }
 
     private static void fail(HttpExchange exchange, ErrorCode code, String message, Long revision) throws IOException {
-        answer(exchange, code.httpStatus(), new ApiError(message, code.name(), "r-1", revision));
+        // As in agents before version 1.6, the error has no details.
+        answer(exchange, code.httpStatus(), new ApiError(message, code.name(), "r-1", revision, null));
     }
 
     static final class FakeFailure extends RuntimeException {

@@ -110,7 +110,8 @@ final class DegradedMembershipTest {
     void shouldNotStopVoterThatTheQuorumNeeds() throws IOException {
         cluster.node(1).stopReplicating(HealthProblem.DISK_STALLED);
 
-        assertThat(run(ExitCode.REFUSED, "replace node4 --dry-run")).contains("raftkvctl remove node4; then");
+        assertThat(run(ExitCode.REFUSED, "replace node4 --dry-run"))
+                .contains("raftkvctl remove node4\n       then: raftkvctl replace node4\n");
         assertThat(hosts.calls()).isEmpty();
     }
 
