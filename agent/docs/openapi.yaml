@@ -348,6 +348,35 @@ paths:
         '507': {$ref: '#/components/responses/NoSpace'}
         default: {$ref: '#/components/responses/Error'}
 
+  /batch/get:
+    post:
+      operationId: batchGet
+      tags: [keys]
+      summary: Read several keys at one revision
+      description: >-
+        Fails with 413 above 1,000 keys, or if the response exceeds 8 MiB before its last key. Fails with 403 unless the
+        caller may read every key.
+      security: [{bearer: [read]}]
+      parameters:
+        - $ref: '#/components/parameters/Consistency'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/BatchGetRequest'}
+      responses:
+        '200':
+          description: The keys, in the order of the request.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/BatchGetResponse'}
+        default: {$ref: '#/components/responses/Error'}
+
   /sessions:
     get:
       operationId: getSessions
@@ -2783,6 +2812,25 @@ components:
           format: int64
           description: The cluster's revision after the batch.
         results: {type: array, items: {$ref: '#/components/schemas/BatchResult'}}
+
+    BatchGetRequest:
+      type: object
+      required: [keys]
+      additionalProperties: false
+      properties:
+        keys: {type: array, minItems: 1, maxItems: 1000, items: {type: string}}
+        key_encoding: {$ref: '#/components/schemas/Encoding'}
+
+    BatchGetResponse:
+      type: object
+      required: [keys, revision]
+      properties:
+        keys:
+          description: A key that does not exist is null.
+          type: array
+          items:
+            oneOf: [{$ref: '#/components/schemas/KeyValue'}, {type: 'null'}]
+        revision: {type: integer, format: int64}
 
     BatchResult:
       type: object

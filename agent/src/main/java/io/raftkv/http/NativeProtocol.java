@@ -27,7 +27,7 @@ enum NativeProtocol implements ApiProtocol {
     @Override
     public boolean isData(Route route) {
         String template = route.template();
-        return template.startsWith("/keys") || template.equals("/batch") || template.equals(RoutePaths.SESSIONS);
+        return template.startsWith("/keys") || template.startsWith("/batch") || template.equals(RoutePaths.SESSIONS);
     }
 
     @Override

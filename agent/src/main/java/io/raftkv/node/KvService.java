@@ -26,6 +26,9 @@ public interface KvService {
 
     CompletableFuture<ListPage> list(Client client, ListQuery query, ReadConsistency consistency);
 
+    /** Runs a query of named keys on a view, without waiting behind scans. */
+    <T> CompletableFuture<T> lookUp(ReadConsistency consistency, Function<KeySpaceReader, T> query);
+
     /** Runs a query that may read many keys on a view, which is valid only during the call. */
     <T> CompletableFuture<T> scan(Client client, ReadConsistency consistency, Function<KeySpaceReader, T> query);
 }

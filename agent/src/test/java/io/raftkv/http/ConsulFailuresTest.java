@@ -69,6 +69,18 @@ final class ConsulFailuresTest {
     }
 
     @Test
+    void shouldReadNamedKeysInATransactionWhileListsFail() throws IOException {
+        start();
+        server.transactions.set("a", "1");
+        server.transactions.beforeScan = () -> failure(ErrorCode.OVERLOADED);
+
+        assertThat(client.put("/v1/txn", READ_TRANSACTION.replace("get-tree", "get"))
+                        .status())
+                .isEqualTo(200);
+        assertThat(client.put("/v1/txn", READ_TRANSACTION).status()).isEqualTo(500);
+    }
+
+    @Test
     void shouldReportTimeoutsAs500() throws IOException {
         server.limits(1 << 20, 64, Duration.ofMillis(200), 0);
         server.kv.before = CompletableFuture::new;

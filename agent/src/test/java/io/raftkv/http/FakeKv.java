@@ -105,6 +105,11 @@ public final class FakeKv implements KvService, WatchBackend {
         return views.scan(client, consistency, query);
     }
 
+    @Override
+    public <T> CompletableFuture<T> lookUp(ReadConsistency consistency, Function<KeySpaceReader, T> query) {
+        return views.lookUp(consistency, query);
+    }
+
     public synchronized Optional<StoredValue> find(Bytes key) {
         return Optional.ofNullable(values.get(key));
     }

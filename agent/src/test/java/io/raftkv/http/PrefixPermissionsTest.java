@@ -103,6 +103,17 @@ final class PrefixPermissionsTest {
     }
 
     @Test
+    void shouldReadSeveralKeysOnlyIfAllAreReadable() throws IOException {
+        server.kv.views = server.transactions;
+
+        assertThat(client.post("/batch/get", "{\"keys\":[\"billing/a\",\"shared/a\"]}", billing)
+                        .status())
+                .isEqualTo(200);
+        assertThat(refusal(client.post("/batch/get", "{\"keys\":[\"billing/a\",\"wages/a\"]}", billing)))
+                .startsWith("keys[1]: ");
+    }
+
+    @Test
     void shouldAllowExactlyWhatSomeGrantAllows() throws IOException {
         long seed = Campaign.of("random grants", 1, 1).firstSeed();
         System.out.println("seed " + seed);

@@ -14,6 +14,7 @@ import io.raftkv.http.endpoint.InstrumentedKvService;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.TransactionService;
 import io.raftkv.node.expiry.SessionService;
+import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.StoredValue;
 import io.raftkv.statemachine.Tombstones;
 import io.raftkv.statemachine.TransactionEvaluator;
@@ -71,11 +72,11 @@ final class AuthorizingConsulService {
             ReadConsistency consistency,
             BiFunction<CommandResult, Long, T> mapper) {
         requirePermitted(exchange.caller(), steps);
-        return views.scan(
-                exchange.client(),
-                consistency,
-                view -> mapper.apply(
-                        TransactionEvaluator.read(view, steps), view.header().revision()));
+        Function<KeySpaceReader, T> query = view -> mapper.apply(
+                TransactionEvaluator.read(view, steps), view.header().revision());
+        return steps.stream().anyMatch(step -> step.type().coversPrefix())
+                ? views.scan(exchange.client(), consistency, query)
+                : views.lookUp(consistency, query);
     }
 
     CompletableFuture<CommandResult> submit(Exchange exchange, List<TransactionStep> steps) {

@@ -26,11 +26,13 @@ import io.raftkv.node.watch.WatchSink;
 import io.raftkv.node.watch.WatchSubscription;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.statemachine.HistoryGrowth;
+import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.RevisionsRecord;
 import io.raftkv.statemachine.StoredValue;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Authorizes every key access by an endpoint. Permissions are checked before a key is looked up, so a denial reveals
@@ -57,6 +59,17 @@ public final class AuthorizingKvService {
             Caller caller, Bytes key, ReadConsistency consistency, RequestTrace trace) {
         requireReadable(caller, key);
         return kv.get(key, consistency, trace);
+    }
+
+    /** Runs a query on one view. The query must read only the given keys. */
+    <T> CompletableFuture<T> getAll(
+            Caller caller, List<Bytes> keys, ReadConsistency consistency, Function<KeySpaceReader, T> query) {
+        for (int i = 0; i < keys.size(); i++) {
+            if (!permits(caller, Role.READ, keys.get(i))) {
+                throw forbidden(caller, "keys[" + i + "]: ", Role.READ, "read", "");
+            }
+        }
+        return kv.lookUp(consistency, query);
     }
 
     /** Reads a key as of a revision. The future fails as {@link RevisionReader#at} does. */

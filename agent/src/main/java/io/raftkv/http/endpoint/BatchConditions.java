@@ -59,7 +59,7 @@ final class BatchConditions {
                     field + ".revision must be a revision, or 0 if the key must not exist. A condition must have"
                             + " exactly one of 'revision', 'exists' and 'value'");
         }
-        Bytes key = BatchFieldDecoder.key(requested.key(), requested.keyEncoding(), field, keySizeBytesMax);
+        Bytes key = BatchFieldDecoder.key(requested.key(), requested.keyEncoding(), field + ".key", keySizeBytesMax);
         if (requested.value() != null) {
             Bytes value = BatchFieldDecoder.bytes(requested.value(), requested.encoding(), field + ".value");
             return new ParsedCondition(requested.key(), new Condition.Exists(key), value);

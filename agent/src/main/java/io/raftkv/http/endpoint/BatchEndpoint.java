@@ -103,8 +103,7 @@ public final class BatchEndpoint {
                         ErrorCode.CONDITION_FAILED,
                         message,
                         unmet.revision(),
-                        stored.map(now -> ListEndpoint.item(
-                                        new ListItem(key, now.revision(), now.value(), now.expiry(), now.flags()), kv))
+                        stored.map(now -> ListEndpoint.item(ListItem.of(key, now), kv))
                                 .orElse(null)));
     }
 
@@ -123,7 +122,8 @@ public final class BatchEndpoint {
             if (operation == null || operation.op() == null) {
                 throw badRequest(field + ".op is missing: put or delete");
             }
-            Bytes key = BatchFieldDecoder.key(operation.key(), operation.keyEncoding(), field, keySizeBytesMax);
+            Bytes key =
+                    BatchFieldDecoder.key(operation.key(), operation.keyEncoding(), field + ".key", keySizeBytesMax);
             ExpiryPolicy ttl = ExpiryParameterParser.of(
                     Optional.ofNullable(operation.ttl()), Optional.ofNullable(operation.session()), field + ".%s");
             switch (operation.op()) {

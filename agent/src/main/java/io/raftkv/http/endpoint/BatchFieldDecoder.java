@@ -9,11 +9,11 @@ final class BatchFieldDecoder {
 
     static Bytes key(String text, String encoding, String field, int keySizeBytesMax) {
         if (text == null || text.isEmpty()) {
-            throw QueryParameters.badRequest(field + ".key is missing");
+            throw QueryParameters.badRequest(field + " is missing");
         }
-        Bytes key = bytes(text, encoding, field + ".key");
+        Bytes key = bytes(text, encoding, field);
         if (key.isEmpty()) {
-            throw QueryParameters.badRequest(field + ".key is empty");
+            throw QueryParameters.badRequest(field + " is empty");
         }
         KeySizeValidator.check(key, keySizeBytesMax);
         return key;

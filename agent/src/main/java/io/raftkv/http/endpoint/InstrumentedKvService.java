@@ -127,6 +127,11 @@ public final class InstrumentedKvService implements KvService {
         return recordList(() -> kv.scan(client, consistency, query));
     }
 
+    @Override
+    public <T> CompletableFuture<T> lookUp(ReadConsistency consistency, Function<KeySpaceReader, T> query) {
+        return recordList(() -> kv.lookUp(consistency, query));
+    }
+
     /** Runs a read of one key that bypasses the read cache, and records its metrics. */
     public <T> CompletableFuture<T> recordUncachedGet(Supplier<CompletableFuture<T>> read) {
         long start = System.nanoTime();

@@ -175,7 +175,7 @@ public final class ListEndpoint {
         return text.toString();
     }
 
-    private static void writeItem(JsonGenerator json, ListItem item, AuthorizingKvService kv) throws IOException {
+    static void writeItem(JsonGenerator json, ListItem item, AuthorizingKvService kv) throws IOException {
         json.writeStartObject();
         Optional<String> key = TextOrBase64Codec.text(item.key());
         json.writeStringField("key", key.isPresent() ? key.get() : TextOrBase64Codec.base64(item.key()));

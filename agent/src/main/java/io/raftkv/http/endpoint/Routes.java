@@ -5,6 +5,7 @@ import static io.raftkv.http.EndpointExecutionMode.PROBE;
 
 import io.raftkv.api.Role;
 import io.raftkv.api.event.EventRecords;
+import io.raftkv.api.kv.BatchGetRequest;
 import io.raftkv.config.AuthConfig;
 import io.raftkv.http.EndpointExecutionMode;
 import io.raftkv.http.Route;
@@ -34,7 +35,8 @@ public final class Routes {
 
     private Routes() {}
 
-    public static List<Route> data(KeyEndpoints keys, ListEndpoint list, BatchEndpoint batch, WatchEndpoint watch) {
+    public static List<Route> data(
+            KeyEndpoints keys, ListEndpoint list, BatchEndpoint batch, BatchGetEndpoint batchGet, WatchEndpoint watch) {
         return Stream.of(
                         Route.of("GET", "/keys/{key}", Role.READ, keys::get)
                                 .withParameters("consistency", "wait", "type", "revision"),
@@ -76,7 +78,10 @@ public final class Routes {
                                         "previous_values"),
                         Route.of("POST", "/batch", Role.WRITE, batch::batch)
                                 .withBody()
-                                .writing())
+                                .writing(),
+                        Route.of("POST", BatchGetRequest.PATH, Role.READ, batchGet::get)
+                                .withParameters("consistency")
+                                .withBody())
                 .map(Route::perKey)
                 .toList();
     }

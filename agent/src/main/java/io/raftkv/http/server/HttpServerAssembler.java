@@ -38,6 +38,7 @@ import io.raftkv.http.endpoint.AuthorizingKvService;
 import io.raftkv.http.endpoint.BackupEndpoint;
 import io.raftkv.http.endpoint.BackupPositionEndpoints;
 import io.raftkv.http.endpoint.BatchEndpoint;
+import io.raftkv.http.endpoint.BatchGetEndpoint;
 import io.raftkv.http.endpoint.ClusterEndpoints;
 import io.raftkv.http.endpoint.ConfigEndpoint;
 import io.raftkv.http.endpoint.DrainEndpoints;
@@ -300,6 +301,7 @@ final class HttpServerAssembler {
                 new KeyEndpoints(authorizingKv, writeScheduler, keySizeBytesMax),
                 new ListEndpoint(authorizingKv),
                 new BatchEndpoint(authorizingKv, keySizeBytesMax),
+                new BatchGetEndpoint(authorizingKv, keySizeBytesMax),
                 new WatchEndpoint(authorizingKv, writeScheduler, watchMetrics, keySizeBytesMax)));
         SessionEndpoints sessionEndpoints = new SessionEndpoints(sessions);
         sessionEndpoints.register(metrics);

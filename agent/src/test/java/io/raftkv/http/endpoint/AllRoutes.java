@@ -21,6 +21,7 @@ public final class AllRoutes {
                 new KeyEndpoints(null, null, 0),
                 new ListEndpoint(null),
                 new BatchEndpoint(null, 0),
+                new BatchGetEndpoint(null, 0),
                 new WatchEndpoint(null, null, null, 0)));
         routes.addAll(Routes.sessions(new SessionEndpoints(null)));
         routes.addAll(new ConsulRoutes(
