@@ -257,7 +257,7 @@ public final class FakeAgent {
             ErrorCode failure = nextFailure(path);
             if (failure != null) {
                 fail(exchange, failure, "made to fail with " + failure, null);
-            } else if (path.startsWith("/keys") || path.equals("/batch")) {
+            } else if (path.startsWith("/keys") || path.startsWith("/batch")) {
                 new FakeKeys(cluster).handle(exchange, path, body);
             } else if (path.equals("/metrics") && !stats.isEmpty()) {
                 send(exchange, 200, stats.remove().getBytes(StandardCharsets.UTF_8));

@@ -7,6 +7,8 @@ import com.sun.net.httpserver.HttpExchange;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.kv.BatchCondition;
+import io.raftkv.api.kv.BatchGetRequest;
+import io.raftkv.api.kv.BatchGetResponse;
 import io.raftkv.api.kv.BatchOperation;
 import io.raftkv.api.kv.BatchOperationResult;
 import io.raftkv.api.kv.BatchRequest;
@@ -51,6 +53,8 @@ final class FakeKeys {
         }
         if (path.equals("/batch")) {
             FakeAgent.answer(exchange, 200, batch(Json.mapper().readValue(body, BatchRequest.class)));
+        } else if (path.equals(BatchGetRequest.PATH)) {
+            FakeAgent.answer(exchange, 200, batchGet(Json.mapper().readValue(body, BatchGetRequest.class)));
         } else if (path.equals("/keys")) {
             FakeAgent.answer(exchange, 200, page(exchange.getRequestURI().getRawQuery()));
         } else {
@@ -154,6 +158,16 @@ final class FakeKeys {
             results.add(new BatchOperationResult("put", revision, false));
         }
         return new BatchResponse(cluster.revision, results);
+    }
+
+    private BatchGetResponse batchGet(BatchGetRequest request) {
+        List<JsonNode> keys = new ArrayList<>();
+        for (String name : request.keys()) {
+            byte[] key = decode(name, request.keyEncoding());
+            StoredEntry entry = cluster.data.get(Bytes.wrap(key));
+            keys.add(entry == null ? null : new KeyRecord(key, entry.value(), entry.revision(), entry.life()).toJson());
+        }
+        return new BatchGetResponse(keys, cluster.revision);
     }
 
     private static byte[] decode(String text, String encoding) {

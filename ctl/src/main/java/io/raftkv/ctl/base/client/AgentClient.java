@@ -26,6 +26,8 @@ import io.raftkv.api.cluster.TransferResponse;
 import io.raftkv.api.event.EventLogResponse;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.history.HistoryResponse;
+import io.raftkv.api.kv.BatchGetRequest;
+import io.raftkv.api.kv.BatchGetResponse;
 import io.raftkv.api.kv.BatchRequest;
 import io.raftkv.api.kv.BatchResponse;
 import io.raftkv.api.kv.KeyFlags;
@@ -50,6 +52,7 @@ import java.io.Closeable;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -464,6 +467,16 @@ public final class AgentClient implements Closeable {
                 .flatMap(KeyFlags::parse)
                 .orElse(0L);
         return new StoredEntry(reply.body(), revision(reply), keyTtl, flags);
+    }
+
+    /** Reads several keys at one revision. Agents before 1.6.0 fail with {@code UNKNOWN_PATH}. */
+    public BatchGetResponse readAll(List<byte[]> keys, boolean stale) {
+        List<String> encoded =
+                keys.stream().map(Base64.getEncoder()::encodeToString).toList();
+        return post(
+                BatchGetRequest.PATH + (stale ? "?consistency=stale" : ""),
+                Json.bytes(new BatchGetRequest(encoded, "base64")),
+                BatchGetResponse.class);
     }
 
     /** Writes a key and returns its new revision. */

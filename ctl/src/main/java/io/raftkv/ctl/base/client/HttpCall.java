@@ -1,5 +1,6 @@
 package io.raftkv.ctl.base.client;
 
+import io.raftkv.api.kv.BatchGetRequest;
 import java.util.Map;
 
 /**
@@ -17,6 +18,6 @@ record HttpCall(String method, String target, Map<String, String> headers, byte[
 
     /** Returns whether the request is read-only and therefore safe to retry. */
     boolean isRead() {
-        return method.equals("GET") || method.equals("HEAD");
+        return method.equals("GET") || method.equals("HEAD") || target.startsWith(BatchGetRequest.PATH);
     }
 }

@@ -23,6 +23,11 @@ final class KeyArgument {
         return decode(key, base64);
     }
 
+    /** Decodes another key of the same command. */
+    byte[] decode(String other) {
+        return decode(other, base64);
+    }
+
     static byte[] decode(String key, boolean base64) {
         if (key.isEmpty()) {
             throw new CtlException(ExitCode.USAGE, "the key is empty");

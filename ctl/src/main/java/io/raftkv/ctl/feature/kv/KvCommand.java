@@ -41,6 +41,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -71,10 +72,12 @@ public final class KvCommand extends GroupCommand {
                 "Print a key's value to stdout, byte for byte.",
                 "With '-o wide', the command shows the key's revision, size, flags, and remaining TTL or session"
                         + " instead. With '-o json' or '-o yaml', the value is base64-encoded.",
-                "Exits with code 4 if the key does not exist."
+                "Up to 1000 keys are read at one revision. Several keys need '-o json', '-o yaml' or '-o wide'.",
+                "Exits with code 4 if a key does not exist."
             },
             footer = {
                 "raftkvctl kv get config/color",
+                "raftkvctl kv get config/color config/size -o json",
                 "raftkvctl kv get config/color -o wide",
                 "raftkvctl kv get config/color --revision 4294967310",
                 "raftkvctl kv get images/logo --to logo.png"
@@ -82,6 +85,9 @@ public final class KvCommand extends GroupCommand {
     static final class KvGetCommand extends CtlCommand {
         @Mixin
         private KeyArgument key;
+
+        @Parameters(index = "1..*", paramLabel = "KEY", description = "Further keys to read.")
+        private List<String> furtherKeys = new ArrayList<>();
 
         @Option(
                 names = "--stale",
@@ -94,7 +100,7 @@ public final class KvCommand extends GroupCommand {
         @Option(names = "--to", paramLabel = "FILE", description = "Write the value to this file.")
         private Path file;
 
-        /** @param expiresInMs rounded up to a second */
+        /** @param expiresInMs rounded up to a second if the key was read alone */
         private record Value(
                 String key,
                 String value,
@@ -104,10 +110,29 @@ public final class KvCommand extends GroupCommand {
                 Long expiresInMs,
                 String session,
                 String holder,
-                String flags) {}
+                String flags) {
+            static Value of(String key, StoredEntry entry) {
+                return new Value(
+                        key,
+                        Base64.getEncoder().encodeToString(entry.value()),
+                        "base64",
+                        entry.revision(),
+                        entry.value().length,
+                        entry.life() instanceof KeyTtl.Timed timed ? timed.leftMillis() : null,
+                        entry.life() instanceof KeyTtl.OfSession bound ? bound.id() : null,
+                        entry.life() instanceof KeyTtl.Held held ? held.session() : null,
+                        KeyFlags.format(entry.flags()));
+            }
+        }
+
+        /** @param revision {@code null} if the keys were not read at one revision */
+        private record Values(List<Value> keys, List<String> missing, Long revision) {}
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
+            if (!furtherKeys.isEmpty()) {
+                return getSeveral(invocation);
+            }
             StoredEntry entry = revision.value()
                     .map(exact -> invocation.client().readAt(key.bytes(), exact, stale))
                     .orElseGet(() -> invocation.client().read(key.bytes(), stale));
@@ -124,26 +149,50 @@ public final class KvCommand extends GroupCommand {
                 writeRaw(invocation, entry.value());
                 return ExitCode.OK;
             }
-            String base64 = Base64.getEncoder().encodeToString(entry.value());
-            KeyTtl keyTtl = entry.life();
-            Long remainingMillis = keyTtl instanceof KeyTtl.Timed timed ? timed.leftMillis() : null;
-            String session = keyTtl instanceof KeyTtl.OfSession bound ? bound.id() : null;
-            String holder = keyTtl instanceof KeyTtl.Held held ? held.session() : null;
             Table table = new KeyTable()
-                    .add(key.text(), entry.revision(), size, keyTtl, entry.flags())
+                    .add(key.text(), entry.revision(), size, entry.life(), entry.flags())
                     .build(Column.left("REVISION"), Column.left("SIZE"));
-            Value value = new Value(
-                    key.text(),
-                    base64,
-                    "base64",
-                    entry.revision(),
-                    size,
-                    remainingMillis,
-                    session,
-                    holder,
-                    KeyFlags.format(entry.flags()));
-            invocation.print(CommandReport.of("KeyValue", value).table(table).name(key.text()));
+            invocation.print(CommandReport.of("KeyValue", Value.of(key.text(), entry))
+                    .table(table)
+                    .name(key.text()));
             return ExitCode.OK;
+        }
+
+        private ExitCode getSeveral(Invocation invocation) {
+            if (file != null || invocation.output().format() == OutputFormat.TABLE) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "the values of several keys cannot be written as raw bytes",
+                        "use -o json, -o yaml or -o wide, without --to");
+            }
+            List<String> names =
+                    Stream.concat(Stream.of(key.text()), furtherKeys.stream()).toList();
+            NamedKeys read = NamedKeys.read(
+                    invocation.client(), names.stream().map(key::decode).toList(), revision.value(), stale);
+            if (read.revision().isEmpty()) {
+                invocation.warn(
+                        "this agent is older than 1.6.0, so the keys were read one by one, not at one revision");
+            }
+            Values values = new Values(
+                    new ArrayList<>(), new ArrayList<>(), read.revision().orElse(null));
+            KeyTable table = new KeyTable();
+            for (int i = 0; i < names.size(); i++) {
+                String name = names.get(i);
+                read.entries()
+                        .get(i)
+                        .ifPresentOrElse(
+                                entry -> {
+                                    values.keys().add(Value.of(name, entry));
+                                    table.add(
+                                            name, entry.revision(), entry.value().length, entry.life(), entry.flags());
+                                },
+                                () -> values.missing().add(name));
+            }
+            invocation.print(CommandReport.of("KeyValueList", values)
+                    .table(table.build(Column.left("REVISION"), Column.left("SIZE")))
+                    .names(values.keys().stream().map(Value::key).toList()));
+            values.missing().forEach(name -> invocation.warn("no such key: " + name));
+            return values.missing().isEmpty() ? ExitCode.OK : ExitCode.NOT_FOUND;
         }
 
         /** Writes the raw value. On a terminal, adds a missing newline so that the prompt starts on a new line. */

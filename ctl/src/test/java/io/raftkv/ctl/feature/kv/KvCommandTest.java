@@ -63,6 +63,46 @@ final class KvCommandTest {
     }
 
     @Test
+    void shouldReadSeveralKeysAtOneRevision() throws Exception {
+        setup().run("kv", "put", "a", "1");
+        setup().run("kv", "put", "b", "2");
+
+        CtlRun run = setup().run("kv", "get", "Yg==", "YQ==", "--key-base64", "-o", "json");
+
+        JsonNode document = Json.mapper().readTree(run.outBytes());
+        assertThat(run.code()).isEqualTo(ExitCode.OK);
+        assertThat(document.path("keys").findValuesAsText("value")).containsExactly("Mg==", "MQ==");
+        assertThat(document.path("revision").asLong()).isEqualTo(2);
+        assertThat(run.err()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldPrintExistingKeysAndExitFourIfAnotherIsMissing(boolean oldAgent) throws Exception {
+        setup().run("kv", "put", "a", "1");
+        if (oldAgent) {
+            cluster.node(1).failNext(ErrorCode.UNKNOWN_PATH);
+        }
+
+        CtlRun run = setup().run("kv", "get", "absent", "a", "-o", "json");
+
+        JsonNode document = Json.mapper().readTree(run.outBytes());
+        assertThat(run.code()).isEqualTo(ExitCode.NOT_FOUND);
+        assertThat(document.path("keys").findValuesAsText("key")).containsExactly("a");
+        assertThat(document.path("missing")).hasToString("[\"absent\"]");
+        assertThat(document.hasNonNull("revision")).isEqualTo(!oldAgent);
+        assertThat(run.err().contains("not at one revision")).isEqualTo(oldAgent);
+    }
+
+    @Test
+    void shouldRefuseToPrintSeveralRawValues() {
+        CtlRun run = setup().run("kv", "get", "a", "b");
+
+        assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains("-o json");
+    }
+
+    @Test
     void shouldExitFourForMissingKey() {
         CtlRun run = setup().run("kv", "get", "nothing");
 
