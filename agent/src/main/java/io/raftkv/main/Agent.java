@@ -393,6 +393,11 @@ final class Agent {
         }
 
         @Override
+        public void writeThrottled() {
+            metrics.snapshots().writeThrottled();
+        }
+
+        @Override
         public void automaticSnapshotFailed() {
             metrics.snapshots().failed(SnapshotTrigger.AUTO);
             if (!snapshotsFailing.getAndSet(true)) {

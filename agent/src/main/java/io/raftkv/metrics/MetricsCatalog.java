@@ -162,6 +162,10 @@ public enum MetricsCatalog {
             "raftkv_snapshot_last_failure_timestamp_seconds",
             GAUGE,
             "Unix time at which a snapshot last failed; 0 if none has failed since startup."),
+    SNAPSHOT_LAST_THROTTLE(
+            "raftkv_snapshot_last_throttle_timestamp_seconds",
+            GAUGE,
+            "Unix time at which a slow snapshot last throttled a write; 0 if none has since startup."),
     SNAPSHOT_LAST_INDEX("raftkv_snapshot_last_index", GAUGE, "Last log index in the newest snapshot."),
 
     SCRUB_BYTES("raftkv_scrub_bytes_total", COUNTER, "Snapshot bytes verified by the daily background scrub."),

@@ -15,6 +15,7 @@ public final class SnapshotMetrics {
     private final LongAdder scrubbedBytes;
     private final LongAdder scrubErrors;
     private final AtomicLong lastFailureMillis = new AtomicLong();
+    private final AtomicLong lastThrottleMillis = new AtomicLong();
 
     SnapshotMetrics(Metrics metrics) {
         for (SnapshotTrigger trigger : SnapshotTrigger.values()) {
@@ -27,6 +28,7 @@ public final class SnapshotMetrics {
         scrubbedBytes = metrics.counter(MetricsCatalog.SCRUB_BYTES);
         scrubErrors = metrics.counter(MetricsCatalog.SCRUB_ERRORS);
         metrics.gauge(MetricsCatalog.SNAPSHOT_LAST_FAILURE, () -> lastFailureMillis.get() / 1000.0);
+        metrics.gauge(MetricsCatalog.SNAPSHOT_LAST_THROTTLE, () -> lastThrottleMillis.get() / 1000.0);
     }
 
     public void created(SnapshotTrigger trigger, long nanos) {
@@ -37,6 +39,10 @@ public final class SnapshotMetrics {
     public void failed(SnapshotTrigger trigger) {
         lastFailureMillis.set(System.currentTimeMillis());
         failed.get(trigger).increment();
+    }
+
+    public void writeThrottled() {
+        lastThrottleMillis.set(System.currentTimeMillis());
     }
 
     /** Records a scrub of the newest snapshot. */

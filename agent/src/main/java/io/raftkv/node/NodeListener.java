@@ -18,6 +18,9 @@ public interface NodeListener extends ProposerListener, PlacementListener {
 
     default void automaticSnapshotFailed() {}
 
+    /** Called when a data write is delayed or rejected because the running snapshot cannot keep up. */
+    default void writeThrottled() {}
+
     /** Reports whether this node's state differs from other members' at the same index, with no majority sharing it. */
     default void divergenceChanged(boolean active) {}
 

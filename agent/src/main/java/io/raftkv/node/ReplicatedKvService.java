@@ -13,6 +13,7 @@ import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.write.CommandSubmitter;
 import io.raftkv.node.write.RequestPhase;
 import io.raftkv.node.write.RequestTrace;
+import io.raftkv.node.write.WriteThrottle;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.statemachine.KeySpace;
 import io.raftkv.statemachine.KeySpaceReader;
@@ -21,9 +22,11 @@ import io.raftkv.statemachine.StoredValue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -35,6 +38,7 @@ import java.util.function.Supplier;
  */
 final class ReplicatedKvService implements KvService, TransactionService {
     private final CommandSubmitter writer;
+    private final WriteThrottle throttle;
     private final KeySpace keySpace;
     private final ReadCache cache;
     private final Supplier<Optional<ApiException>> servingError;
@@ -55,6 +59,7 @@ final class ReplicatedKvService implements KvService, TransactionService {
     public ReplicatedKvService(
             RaftEngine engine,
             CommandSubmitter writer,
+            WriteThrottle throttle,
             KeySpace keySpace,
             ReadCache cache,
             Supplier<Optional<ApiException>> servingError,
@@ -65,6 +70,7 @@ final class ReplicatedKvService implements KvService, TransactionService {
             Function<Client, Executor> scanners,
             Duration requestTimeout) {
         this.writer = writer;
+        this.throttle = throttle;
         this.keySpace = keySpace;
         this.cache = cache;
         this.servingError = servingError;
@@ -104,7 +110,7 @@ final class ReplicatedKvService implements KvService, TransactionService {
         if (rejection.isPresent()) {
             return CompletableFuture.failedFuture(new StacklessRejection(rejection.get()));
         }
-        return writer.submit(new Command.Write(KeyNamespace.DATA, conditions, mutations), trace);
+        return submit(new Command.Write(KeyNamespace.DATA, conditions, mutations), trace);
     }
 
     @Override
@@ -150,7 +156,23 @@ final class ReplicatedKvService implements KvService, TransactionService {
         if (rejection.isPresent()) {
             return CompletableFuture.failedFuture(new StacklessRejection(rejection.get()));
         }
-        return writer.submit(command, trace);
+        return submit(command, trace);
+    }
+
+    private CompletableFuture<CommandResult> submit(Command command, RequestTrace trace) {
+        OptionalLong delayNanos = throttle.admit(command);
+        if (delayNanos.isEmpty()) {
+            return CompletableFuture.failedFuture(new ApiException(
+                    ErrorCode.OVERLOADED,
+                    "writes are throttled until the leader's snapshot ends: nothing was written"));
+        }
+        if (delayNanos.getAsLong() == 0) {
+            return writer.submit(command, trace);
+        }
+        trace.add(RequestPhase.QUEUE, delayNanos.getAsLong());
+        return new CompletableFuture<Command>()
+                .completeOnTimeout(command, delayNanos.getAsLong(), TimeUnit.NANOSECONDS)
+                .thenCompose(due -> writer.submit(due, trace));
     }
 
     private <T> CompletableFuture<T> readView(

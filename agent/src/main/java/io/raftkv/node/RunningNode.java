@@ -75,6 +75,7 @@ import io.raftkv.node.token.ReplicatedTokenStore;
 import io.raftkv.node.token.TokenService;
 import io.raftkv.node.watch.WatchHub;
 import io.raftkv.node.write.CommandSubmitter;
+import io.raftkv.node.write.WriteThrottle;
 import io.raftkv.raft.BatchLimit;
 import io.raftkv.raft.EngineOptions;
 import io.raftkv.raft.EngineRole;
@@ -379,13 +380,15 @@ public final class RunningNode implements AutoCloseable {
                 helloHandler::localHello,
                 helloHandler::onResponse,
                 System::nanoTime);
+        WriteThrottle throttle = new WriteThrottle(timeout, System::nanoTime, listener::writeThrottled);
         snapshots = new SnapshotScheduler(
                 engine,
                 state,
                 options.snapshots(self.nodeId()),
                 reserve,
                 parts.wal().wal()::deletableBytes,
-                parts.wal().wal()::bytesAfter,
+                parts.wal().wal()::recordBytes,
+                throttle,
                 listener);
         SnapshotScrubber scrub = new SnapshotScrubber(
                 parts.disk(), parts.snapshots(), state::newestSnapshot, listener, System::nanoTime);
@@ -407,6 +410,7 @@ public final class RunningNode implements AutoCloseable {
                 servingError -> new ReplicatedKvService(
                         engine,
                         writer,
+                        throttle,
                         parts.state(),
                         cache,
                         servingError,

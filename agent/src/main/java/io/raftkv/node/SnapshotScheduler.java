@@ -2,6 +2,8 @@ package io.raftkv.node;
 
 import io.raftkv.command.Command;
 import io.raftkv.command.StateHeader;
+import io.raftkv.node.write.ReplayLimit;
+import io.raftkv.node.write.WriteThrottle;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.PeerProgress;
 import io.raftkv.raft.RaftEngine;
@@ -11,29 +13,31 @@ import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.LongBinaryOperator;
 import java.util.function.LongSupplier;
-import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes snapshots so that the log can be compacted, according to the policy or when the log has filled the disk.
- * {@link #check} is called about once per second from a single thread.
+ * Takes snapshots so that the log can be compacted, according to the policy, at the {@link ReplayLimit}, or when the log
+ * has filled the disk. {@link #check} is called about once per second from a single thread.
  */
 final class SnapshotScheduler {
     private static final Logger log = LoggerFactory.getLogger(SnapshotScheduler.class);
 
-    /** This much new WAL triggers a snapshot, however few operations it holds. */
-    static final long WAL_BYTES_MAX = 256L << 20;
+    /** A member that has been silent for this long is down rather than catching up. */
+    static final long SILENCE_MILLIS_MAX = 10_000;
 
     private final RaftEngine engine;
     private final ReplicatedStateMachine state;
     private final SnapshotPolicy policy;
     private final DiskReserveGuard reserve;
     private final LongSupplier deletableLogBytes;
-    private final LongUnaryOperator logBytesAfter;
+    private final LongBinaryOperator logBytesBetween;
+    private final WriteThrottle throttle;
     private final NodeListener listener;
     private volatile boolean running;
+    private volatile boolean lastFailed;
     private volatile long lastEndNanos = System.nanoTime();
     private volatile Duration lastDuration = Duration.ZERO;
 
@@ -44,14 +48,16 @@ final class SnapshotScheduler {
             SnapshotPolicy policy,
             DiskReserveGuard reserve,
             LongSupplier deletableLogBytes,
-            LongUnaryOperator logBytesAfter,
+            LongBinaryOperator logBytesBetween,
+            WriteThrottle throttle,
             NodeListener listener) {
         this.engine = engine;
         this.state = state;
         this.policy = policy;
         this.reserve = reserve;
         this.deletableLogBytes = deletableLogBytes;
-        this.logBytesAfter = logBytesAfter;
+        this.logBytesBetween = logBytesBetween;
+        this.throttle = throttle;
         this.listener = listener;
     }
 
@@ -63,13 +69,21 @@ final class SnapshotScheduler {
             engine.compactLog();
         }
         long startNanos = System.nanoTime();
-        if (!isDue(Duration.ofNanos(startNanos - lastEndNanos))) {
+        long snapshotIndex =
+                state.newestSnapshot().map(newest -> newest.manifest().index()).orElse(0L);
+        long appliedIndex = state.header().applied().index();
+        double backlog = ReplayLimit.fraction(
+                logBytesBetween.applyAsLong(snapshotIndex, appliedIndex), operationsSinceSnapshot());
+        if (!isDue(Duration.ofNanos(startNanos - lastEndNanos), snapshotIndex, backlog)) {
             return;
         }
         running = true;
+        throttle.snapshotStarted(backlog);
         engine.snapshot().whenComplete((manifest, failure) -> {
             lastEndNanos = System.nanoTime();
             lastDuration = Duration.ofNanos(lastEndNanos - startNanos);
+            lastFailed = failure != null;
+            throttle.snapshotEnded();
             running = false;
             if (failure != null) {
                 listener.automaticSnapshotFailed();
@@ -80,10 +94,7 @@ final class SnapshotScheduler {
         });
     }
 
-    private boolean isDue(Duration sinceLast) {
-        long operations = operationsSinceSnapshot();
-        long snapshotIndex =
-                state.newestSnapshot().map(newest -> newest.manifest().index()).orElse(0L);
+    private boolean isDue(Duration sinceLast, long snapshotIndex, double backlog) {
         // A write whose condition fails takes space in the log, but no revision.
         long entries = state.header().applied().index() - snapshotIndex;
         boolean canSnapshotEarly = policy.afterAnyOperation().isDue(entries, sinceLast, lastDuration);
@@ -91,9 +102,21 @@ final class SnapshotScheduler {
             // A snapshot would unblock writes. While they are blocked, the operation threshold may never be reached.
             return canSnapshotEarly;
         }
-        boolean logIsLarge = logBytesAfter.applyAsLong(snapshotIndex) >= WAL_BYTES_MAX;
-        return (logIsLarge ? canSnapshotEarly : policy.isDue(operations, sinceLast, lastDuration))
-                && !isSendingSnapshot();
+        boolean due = backlog >= 1
+                ? canSnapshotEarly || !(lastFailed || isMemberCatchingUpTo(snapshotIndex))
+                : policy.isDue(operationsSinceSnapshot(), sinceLast, lastDuration);
+        return due && !isSendingSnapshot();
+    }
+
+    /**
+     * Returns whether a member still needs entries that the next snapshot would delete. Snapshots then keep their usual
+     * pause, or a member that has just received a snapshot would soon need another transfer.
+     */
+    private boolean isMemberCatchingUpTo(long snapshotIndex) {
+        return engine.progress().values().stream()
+                .anyMatch(peer -> peer.matchIndex() < snapshotIndex
+                        && peer.lastContactMillis() >= 0
+                        && peer.lastContactMillis() < SILENCE_MILLIS_MAX);
     }
 
     /**

@@ -4,7 +4,7 @@ import io.raftkv.util.Check;
 import java.time.Duration;
 
 /**
- * Decides when a node takes an automatic snapshot: after enough operations, but never so often that snapshots take more
+ * Decides when a node takes a routine snapshot: after enough operations, but never so often that snapshots take more
  * than a tenth of the time. Has no side effects.
  *
  * @param everyOperations the number of mutations since the latest snapshot that triggers another

@@ -42,6 +42,7 @@ final class ReadQueuesTest {
         return new ReplicatedKvService(
                 new RaftEngineStub(),
                 null,
+                null,
                 new MemoryKeySpace(),
                 new ReadCache(true, 10, 1000, Duration.ZERO),
                 Optional::empty,

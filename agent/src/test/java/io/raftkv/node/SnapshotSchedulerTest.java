@@ -2,9 +2,15 @@ package io.raftkv.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Command;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
+import io.raftkv.node.write.ReplayLimit;
+import io.raftkv.node.write.WriteThrottle;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
@@ -14,16 +20,19 @@ import io.raftkv.raft.RaftEngineStub;
 import io.raftkv.raft.ReplicatedStateMachine;
 import io.raftkv.raft.SnapshotPolicy;
 import io.raftkv.snapshot.SnapshotManifest;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A snapshot lets the log go, but a member that is receiving the one before it has to begin again. */
 final class SnapshotSchedulerTest {
     private static final long RESERVE = 1_000;
     private static final long ENOUGH_OPERATIONS = 100;
@@ -34,6 +43,11 @@ final class SnapshotSchedulerTest {
     private long entries = 1;
     private boolean sending;
     private boolean logShortened;
+    private Duration pause = Duration.ZERO;
+    private long memberIndex;
+    private long memberSilenceMillis;
+    private CompletableFuture<SnapshotManifest> snapshot;
+    private final WriteThrottle throttle = new WriteThrottle(Duration.ofSeconds(10), () -> 0, () -> {});
 
     @Test
     void shouldFollowThePolicy() {
@@ -56,7 +70,7 @@ final class SnapshotSchedulerTest {
     @Test
     void shouldSnapshotAfterFewButLargeWrites() {
         operations = 1;
-        deletableLog = SnapshotScheduler.WAL_BYTES_MAX;
+        deletableLog = ReplayLimit.BYTES;
         assertThat(isSnapshotMade()).isTrue();
 
         deletableLog--;
@@ -66,7 +80,7 @@ final class SnapshotSchedulerTest {
     @Test
     void shouldSnapshotWhenOnlyFailedWritesFillTheLog() {
         operations = 0;
-        deletableLog = SnapshotScheduler.WAL_BYTES_MAX;
+        deletableLog = ReplayLimit.BYTES;
         assertThat(isSnapshotMade()).isTrue();
 
         deletableLog = RESERVE;
@@ -77,7 +91,7 @@ final class SnapshotSchedulerTest {
         assertThat(isSnapshotMade()).isFalse();
     }
 
-    /** Nobody can write, so there would never be enough operations. */
+    /** Writes are blocked, so the operation threshold would never be reached. */
     @Test
     void shouldSnapshotToFreeWalSpaceBelowDiskReserve() {
         free = RESERVE / 2;
@@ -95,8 +109,53 @@ final class SnapshotSchedulerTest {
         assertThat(isSnapshotMade()).isFalse();
     }
 
+    @Test
+    void shouldSkipThePauseAtTheReplayLimitExceptDuringATransfer() {
+        pause = Duration.ofHours(1);
+        assertThat(isSnapshotMade()).isFalse();
+        operations = ReplayLimit.CHANGES;
+        assertThat(isSnapshotMade()).isTrue();
+        operations = 1;
+        deletableLog = ReplayLimit.BYTES;
+        assertThat(isSnapshotMade()).isTrue();
+        sending = true;
+        assertThat(isSnapshotMade()).isFalse();
+    }
+
+    @Test
+    void shouldKeepThePauseWhileALiveMemberCatchesUp() {
+        pause = Duration.ofHours(1);
+        deletableLog = ReplayLimit.BYTES;
+        memberIndex = -1; // below the index of the missing snapshot
+        assertThat(isSnapshotMade()).isFalse();
+        memberSilenceMillis = SnapshotScheduler.SILENCE_MILLIS_MAX;
+        assertThat(isSnapshotMade()).isTrue();
+    }
+
+    @Test
+    void shouldThrottleOnlyDuringASnapshotAndPauseAfterItFails() {
+        pause = Duration.ofHours(1);
+        deletableLog = ReplayLimit.BYTES;
+        Mutation put = new Mutation.Put(Bytes.utf8("k"), Bytes.wrap(new byte[1 << 20]));
+        Command large = new Command.Write(KeyNamespace.DATA, List.of(), Collections.nCopies(200, put));
+        SnapshotScheduler scheduler = scheduler();
+
+        scheduler.check();
+        assertThat(Stream.generate(() -> throttle.admit(large)).limit(3)).contains(OptionalLong.empty());
+        snapshot.completeExceptionally(new IOException("read-only directory"));
+        scheduler.check();
+
+        assertThat(snapshot).as("no new attempt").isDone();
+        assertThat(throttle.admit(large)).hasValue(0);
+    }
+
     private boolean isSnapshotMade() {
-        boolean[] made = new boolean[1];
+        snapshot = null;
+        scheduler().check();
+        return snapshot != null;
+    }
+
+    private SnapshotScheduler scheduler() {
         RaftEngineStub engine = new RaftEngineStub() {
             @Override
             public EngineStatus status() {
@@ -106,13 +165,14 @@ final class SnapshotSchedulerTest {
 
             @Override
             public Map<PeerAddress, PeerProgress> progress() {
-                return Map.of(PeerAddress.parse("node2:7000"), new PeerProgress(0, 0, sending));
+                return Map.of(
+                        PeerAddress.parse("node2:7000"), new PeerProgress(memberIndex, memberSilenceMillis, sending));
             }
 
             @Override
             public CompletableFuture<SnapshotManifest> snapshot() {
-                made[0] = true;
-                return new CompletableFuture<>();
+                snapshot = new CompletableFuture<>();
+                return snapshot;
             }
 
             @Override
@@ -128,11 +188,16 @@ final class SnapshotSchedulerTest {
                 new StateHeader(new LogPosition(entries, entries), operations, 0, empty.epoch(), 0, 0, empty.hash());
         ReplicatedStateMachine state =
                 answering(ReplicatedStateMachine.class, Map.of("header", header, "newestSnapshot", Optional.empty()));
-        SnapshotPolicy policy = new SnapshotPolicy(ENOUGH_OPERATIONS, Duration.ZERO, Duration.ZERO);
-        new SnapshotScheduler(
-                        engine, state, policy, reserve, () -> deletableLog, index -> deletableLog, NodeListener.NONE)
-                .check();
-        return made[0];
+        SnapshotPolicy policy = new SnapshotPolicy(ENOUGH_OPERATIONS, pause, Duration.ZERO);
+        return new SnapshotScheduler(
+                engine,
+                state,
+                policy,
+                reserve,
+                () -> deletableLog,
+                (after, last) -> deletableLog,
+                throttle,
+                NodeListener.NONE);
     }
 
     /** @param responses by the names of the methods; no other may be called */

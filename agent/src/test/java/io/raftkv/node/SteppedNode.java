@@ -54,6 +54,7 @@ import io.raftkv.node.member.PlacementTask;
 import io.raftkv.node.member.PromoteProcedure;
 import io.raftkv.node.member.RemoveProcedure;
 import io.raftkv.node.write.CommandSubmitter;
+import io.raftkv.node.write.WriteThrottle;
 import io.raftkv.raft.BatchLimit;
 import io.raftkv.raft.EngineListener;
 import io.raftkv.raft.Proposer;
@@ -240,6 +241,7 @@ public final class SteppedNode {
         keyValues = new ReplicatedKvService(
                 engine,
                 writer,
+                new WriteThrottle(LONG, clockNanos, () -> {}),
                 keySpace,
                 cache,
                 gate::rejection,

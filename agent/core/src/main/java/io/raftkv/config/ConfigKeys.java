@@ -58,12 +58,12 @@ final class ConfigKeys {
             "storage.snapshot_every",
             "10000",
             count(1, Long.MAX_VALUE),
-            "number of writes between automatic snapshots; 256MiB of new WAL also triggers a snapshot");
+            "number of writes between automatic snapshots; 256MiB of new WAL or 1.5 million writes trigger one at once");
     static final ConfigKey<Duration> SNAPSHOT_MIN_INTERVAL = key(
             "storage.snapshot_min_interval",
             "30s",
             duration(Duration.ZERO, DAY),
-            "minimum time between automatic snapshots");
+            "minimum time between snapshots that `storage.snapshot_every` triggers");
     static final ConfigKey<Integer> SNAPSHOTS_KEEP = key(
             "storage.snapshots_keep",
             "3",

@@ -87,6 +87,12 @@ final class Segment {
         return (long) offsets[(int) (index - header.firstIndex())] * RecordHeader.ALIGNMENT_BYTES;
     }
 
+    /** Returns an entry's offset, or the start or end of the records if the entry is in another segment. */
+    long nearestOffset(long index) {
+        long nearest = Math.max(index, firstIndex());
+        return nearest > lastIndex() ? endOffset : offset(nearest);
+    }
+
     int recordBytes(long index) {
         long end = index == lastIndex() ? endOffset : offset(index + 1);
         return Math.toIntExact(end - offset(index));

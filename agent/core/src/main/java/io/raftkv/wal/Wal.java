@@ -417,6 +417,11 @@ public final class Wal implements Closeable {
         return index.bytesBetween(entryIndex + 1, Long.MAX_VALUE);
     }
 
+    /** Returns the size of the records after {@code entryIndex}, up to and including {@code lastIndex}. */
+    public long recordBytes(long entryIndex, long lastIndex) {
+        return index.recordBytes(entryIndex + 1, lastIndex + 1);
+    }
+
     private void requireOpen() throws WalClosedException {
         if (closed != null) {
             throw new WalClosedException(closed.getMessage(), closed.getCause());

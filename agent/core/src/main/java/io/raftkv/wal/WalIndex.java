@@ -196,6 +196,13 @@ final class WalIndex {
                 .sum());
     }
 
+    /** Returns the size of the records from {@code firstIndex} to just below {@code endIndex}. */
+    long recordBytes(long firstIndex, long endIndex) {
+        return withReadLock(() -> segments.stream()
+                .mapToLong(segment -> segment.nearestOffset(endIndex) - segment.nearestOffset(firstIndex))
+                .sum());
+    }
+
     void truncateActive() {
         withWriteLock(() -> segments.get(segments.size() - 1).dropAfter(lastIndex));
     }

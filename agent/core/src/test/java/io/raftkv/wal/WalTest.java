@@ -77,6 +77,19 @@ class WalTest {
     }
 
     @Test
+    void shouldMeasureARangeOfRecordsRegardlessOfSegmentBoundaries() throws IOException {
+        try (Wal wal = fixture().open().wal()) {
+            appendOneByOne(wal, entries(1, 1, 60, 400));
+            long recordBytes = RecordHeader.recordBytes(400);
+
+            for (int after = 0; after <= 60; after++) {
+                assertThat(wal.recordBytes(after, 99)).isEqualTo((60 - after) * recordBytes);
+                assertThat(wal.recordBytes(0, after)).isEqualTo(after * recordBytes);
+            }
+        }
+    }
+
+    @Test
     void shouldRollIntoNewSegmentsWithinTheConfiguredSize() throws IOException {
         try (Wal wal = fixture().open().wal()) {
             appendOneByOne(wal, entries(1, 1, 60, 400));

@@ -4,7 +4,7 @@ package io.raftkv.node.write;
 public enum RequestPhase {
     /** The round trip to the leader. */
     FORWARD("forward"),
-    /** Waiting to enter a group commit because earlier groups were full. */
+    /** Waiting to enter a group commit because earlier groups were full, or writes are throttled. */
     QUEUE("queue"),
     /** Waiting for the group to fill, within {@code wal.batch_wait_time}. */
     BATCH_WAIT("batch_wait"),

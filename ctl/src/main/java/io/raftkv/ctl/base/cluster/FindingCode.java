@@ -87,6 +87,7 @@ public enum FindingCode {
     VOTERS_NOT_SPREAD(Rank.OTHER, "VotersNotSpread"),
     VOTER_SWAPPED(Rank.OTHER, "spares"),
     WRITES_FAIL(Rank.OTHER, "ProposalsFailing"),
+    WRITES_THROTTLED(Rank.OTHER, "HighWriteLatency"),
     WRITE_LATENCY(Rank.OTHER, "HighWriteLatency");
 
     /** The order of repair. Each rank can cause the later ranks' problems, or make their remedies fail. */

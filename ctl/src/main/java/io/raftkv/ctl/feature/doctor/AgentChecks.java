@@ -41,6 +41,7 @@ final class AgentChecks {
     private static final int SEGMENTS_MAX = 100;
     private static final int ENTRIES_MAX = 50_000;
     private static final Duration HANG_REPORT_WINDOW = Duration.ofDays(1);
+    private static final Duration THROTTLE_REPORT_WINDOW = Duration.ofMinutes(5);
     private static final int FSYNCS_MIN = 5;
     private static final double SLOW_FSYNC_SECONDS = 0.1;
     private static final int HEARTBEATS_MIN = 3;
@@ -65,6 +66,7 @@ final class AgentChecks {
         node.config().ifPresent(checks::checkSettings);
         node.metrics().ifPresent(checks::checkFsyncLatency);
         node.metrics().ifPresent(checks::checkWal);
+        node.metrics().ifPresent(checks::checkThrottling);
         node.metrics().ifPresent(checks::checkFaults);
         node.metrics().ifPresent(checks::checkConnections);
         return checks.findings;
@@ -241,6 +243,18 @@ final class AgentChecks {
                             + " ago",
                     "the WAL grows until a snapshot succeeds",
                     snapshot()));
+        }
+    }
+
+    private void checkThrottling(MetricsSample metrics) {
+        Instant last = Instant.ofEpochSecond((long) metrics.sum("raftkv_snapshot_last_throttle_timestamp_seconds"));
+        if (last.plus(THROTTLE_REPORT_WINDOW).isAfter(Instant.now())) {
+            findings.add(DoctorFinding.warning(
+                    FindingCode.WRITES_THROTTLED,
+                    id,
+                    "writes were throttled in the last five minutes, because snapshots could not keep up",
+                    "data writes are delayed or rejected during a snapshot, so that a restart stays short",
+                    MANUAL.instruct("lower the write rate, or give the node a faster disk or more CPUs")));
         }
     }
 

@@ -226,6 +226,10 @@ final class DoctorChecksTest {
                 .isEmpty();
         assertThat(agent("hang_timestamp_seconds 0.0", "hang_timestamp_seconds " + (now - 60)))
                 .containsExactly("HUNG");
+        String throttled = "raftkv_snapshot_last_throttle_timestamp_seconds ";
+        assertThat(agent("raftkv_scrub_errors_total 0.0", throttled + (now - 600)))
+                .isEmpty();
+        assertThat(agent("raftkv_scrub_errors_total 0.0", throttled + now)).containsExactly("WRITES_THROTTLED");
         assertThat(agent("\"timeout\"} 0.0", "\"timeout\"} 1.0")).containsExactly("WRITES_FAIL");
         assertThat(agent("\"cache_hit\"} 900.0", "\"cache_hit\"} 10.0")).isEmpty(); // too few reads to judge
         assertThat(agent("\"cache_miss\"} 100.0", "\"cache_miss\"} 9000.0")).containsExactly("CACHE_HIT_RATE");
