@@ -1,5 +1,5 @@
-// Builds the body of an atomic request with several puts, in each target's format. The keys are distinct, because etcd
-// rejects a transaction that puts the same key twice.
+// Builds the body of an atomic request with several puts or gets, in each target's format. The puts have distinct keys,
+// because etcd rejects a transaction that puts the same key twice.
 #include <string.h>
 
 #include "load.h"
@@ -54,20 +54,34 @@ static char *grpc_put(char *target, const char *key, const char *value) {
     return target + value_bytes;
 }
 
+static char *json_get(char *target, const char *key) {
+    *target++ = '"';
+    memcpy(target, key, KEY_BYTES);
+    return text(target + KEY_BYTES, "\"");
+}
+
+// Encodes a RangeRequest inside RequestOp.request_range (field 1) inside TxnRequest.success (field 2).
+static char *grpc_get(char *target, const char *key) {
+    const char head[] = {0x12, 4 + KEY_BYTES, 0x0a, 2 + KEY_BYTES, 0x0a, KEY_BYTES};
+    memcpy(target, head, sizeof head);
+    memcpy(target + sizeof head, key, KEY_BYTES);
+    return target + sizeof head + KEY_BYTES;
+}
+
 size_t batch_body(struct client *client, char *target) {
-    char *end = text(target, settings.target == TARGET_HTTP ? "{\"operations\":[" : "");
-    for (uint32_t i = 0; i < BATCH_PUTS; i++) {
+    char *end = text(target, settings.target != TARGET_HTTP ? "" : client->is_put ? "{\"operations\":[" : "{\"keys\":[");
+    for (uint32_t i = 0; i < settings.batch_keys; i++) {
         char key[KEY_BYTES];
-        key_text((client->key + i) % settings.keys, key);
+        key_text((uint32_t)((client->is_put ? client->key + i : next_random(&client->seed)) % settings.keys), key);
         const char *value = value_material(&client->seed);
         if (settings.target == TARGET_ETCD_GRPC) {
-            end = grpc_put(end, key, value);
+            end = client->is_put ? grpc_put(end, key, value) : grpc_get(end, key);
             continue;
         }
         if (i > 0) {
             *end++ = ',';
         }
-        end = json_put(end, key, value);
+        end = client->is_put ? json_put(end, key, value) : json_get(end, key);
     }
     if (settings.target != TARGET_ETCD_GRPC) {
         end = text(end, "]}");

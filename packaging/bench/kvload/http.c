@@ -48,8 +48,8 @@ static void send_batch(struct client *client) {
     size_t body_length = batch_body(client, body);
     char head[REQUEST_BYTES];
     int length = snprintf(head, sizeof head,
-                          "POST /batch HTTP/1.1\r\n%sContent-Type: application/json\r\nContent-Length: %zu\r\n\r\n",
-                          common_headers, body_length);
+                          "POST /batch%s HTTP/1.1\r\n%sContent-Type: application/json\r\nContent-Length: %zu\r\n\r\n",
+                          client->is_put ? "" : "/get", common_headers, body_length);
     buffer_put(out, head, (size_t)length);
     buffer_put(out, body, body_length);
 }
@@ -119,12 +119,12 @@ bool http_receive(struct connection *connection) {
         return true;
     }
     struct client *client = connection->clients;
-    bool ok = (status >= 200 && status < 300) || (status == 404 && !client->is_put);
+    bool ok = (status >= 200 && status < 300) || (status == 404 && !client->is_put && !sends_batches());
     if (!ok) {
         size_t skipped = body_length ? head_length : 0; // The body names the error code.
         note_error(in->bytes + skipped, end - skipped);
     }
-    bool found = status != 404 && body_length >= (size_t)settings.value_bytes;
+    bool found = status != 404 && body_length >= (size_t)settings.value_bytes * (sends_batches() ? settings.batch_keys : 1);
     memmove(in->bytes, in->bytes + end, in->length - end);
     in->length -= end;
     if (!client->waiting) {

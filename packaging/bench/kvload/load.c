@@ -13,9 +13,10 @@
 enum phase { WARMING_UP, MEASURING };
 enum { ERROR_TEXT_BYTES = 300, GRPC_CLIENTS_PER_CONNECTION = 16, RATE_MAX = 100000 };
 enum { VALUE_BYTES_MAX = 100000, VALUE_BYTES_MAX_ELSEWHERE = 4000 }; // the lower limit applies to batches and gRPC
+enum { BATCH_OVERHEAD_BYTES = 64 }; // an upper bound of the bytes that a batch needs for each key besides its value
 static const uint64_t FILL_LIMIT_NANOS = 300ull * 1000 * 1000 * 1000;
 static const char *const TARGETS[] = {"http", "etcd-grpc"};
-static const char *const OPERATIONS[] = {"put", "get", "mixed", "batch", "fill"};
+static const char *const OPERATIONS[] = {"put", "get", "mixed", "batch", "fill", "batch-get"};
 
 struct settings settings = {.target = TARGET_HTTP,
                             .operation = OPERATION_PUT,
@@ -24,6 +25,7 @@ struct settings settings = {.target = TARGET_HTTP,
                             .clients = 1,
                             .keys = 100000,
                             .value_bytes = 256,
+                            .batch_keys = 10,
                             .read_percent = 90,
                             .warmup_seconds = 2,
                             .seconds = 5};
@@ -93,11 +95,11 @@ void client_start(struct client *client) {
         }
         if (!client->repeat) {
             client->key = fill_next;
-            fill_next += BATCH_PUTS;
+            fill_next += settings.batch_keys;
         }
         client->is_put = true;
     } else {
-        bool reads = settings.operation == OPERATION_GET ||
+        bool reads = settings.operation == OPERATION_GET || settings.operation == OPERATION_BATCH_GET ||
                      (settings.operation == OPERATION_MIXED &&
                       next_random(&client->seed) % 100 < (uint64_t)settings.read_percent);
         client->is_put = !reads;
@@ -113,7 +115,9 @@ void client_start(struct client *client) {
     }
 }
 
-bool sends_batches(void) { return settings.operation == OPERATION_BATCH || settings.operation == OPERATION_FILL; }
+bool sends_batches(void) {
+    return settings.operation == OPERATION_BATCH || settings.operation == OPERATION_FILL || settings.operation == OPERATION_BATCH_GET;
+}
 
 void count_error(void) { statistics.errors += phase == MEASURING; }
 
@@ -129,7 +133,7 @@ void client_finish(struct client *client, bool ok, bool found) {
         client->connection->leaving |= settings.port_count > 1;
     } else {
         client->waiting = false;
-        fill_done += BATCH_PUTS;
+        fill_done += settings.batch_keys;
         if (phase == MEASURING && (!settings.pace_nanos || client->due_nanos >= phase_started_nanos)) {
             // Measuring from the schedule avoids coordinated omission: a stall also delays the requests behind it.
             statistics_add(settings.pace_nanos ? client->due_nanos : client->started_nanos, now_nanos());
@@ -188,7 +192,7 @@ static void report(void) {
 }
 
 static void usage(void) {
-    fprintf(stderr, "usage: kv-load --target http|etcd-grpc --port PORT --operation put|get|mixed|batch|fill\n"
+    fprintf(stderr, "usage: kv-load --target http|etcd-grpc --port PORT --operation put|get|mixed|batch|batch-get|fill\n"
                     "  --clients N (1)  --seconds S (5)  --warmup S (2)  --keys N (100000)  --value BYTES (256)\n"
                     "  --read-percent N (90, for mixed)  --prefix PATH (/keys/)  --pid PID (server process to measure, repeatable)\n"
                     "  --get-query TEXT (appended to the path of each get, such as ?consistent)\n"
@@ -198,7 +202,8 @@ static void usage(void) {
                     "With several --port options, clients are spread over the ports in groups of 16 (singly with --rate),\n"
                     "and switch ports after a failure.\n"
                     "SIGTERM stops the run early and prints the results.\n"
-                    "batch sends 10 puts in one atomic request, which counts as one operation. fill writes each key once, in batches.\n"
+                    "batch puts --batch-keys N (10) keys in one atomic request, and batch-get reads as many random keys.\n"
+                    "Each request counts as one operation. fill writes each key once, in batches.\n"
                     "Prints one line of JSON to stdout. Exits with status 1 if no operation succeeded.\n");
     exit(2);
 }
@@ -246,16 +251,18 @@ static void parse(int count, char **arguments) {
         {"target", 1, 0, 't'},  {"port", 1, 0, 'p'},   {"operation", 1, 0, 'o'}, {"clients", 1, 0, 'c'},
         {"seconds", 1, 0, 's'}, {"warmup", 1, 0, 'w'}, {"keys", 1, 0, 'k'},      {"value", 1, 0, 'v'},
         {"prefix", 1, 0, 'x'},  {"pid", 1, 0, 'i'},    {"read-percent", 1, 0, 'r'}, {"get-query", 1, 0, 'q'},
-        {"ca", 1, 0, 'a'},      {"token-file", 1, 0, 'f'}, {"per-second", 0, 0, 'e'}, {"rate", 1, 0, 'n'}, {0}};
+        {"ca", 1, 0, 'a'},      {"token-file", 1, 0, 'f'}, {"per-second", 0, 0, 'e'}, {"rate", 1, 0, 'n'},
+        {"batch-keys", 1, 0, 'b'}, {0}};
     for (int option; (option = getopt_long(count, arguments, "", OPTIONS, NULL)) != -1;) {
         switch (option) {
             case 't': settings.target = (enum target)index_of(optarg, TARGETS, 2); break;
             case 'p': add_port(atoi(optarg)); break;
-            case 'o': settings.operation = (enum operation)index_of(optarg, OPERATIONS, 5); break;
+            case 'o': settings.operation = (enum operation)index_of(optarg, OPERATIONS, 6); break;
             case 'c': settings.clients = atoi(optarg); break;
             case 's': settings.seconds = atof(optarg); break;
             case 'w': settings.warmup_seconds = atof(optarg); break;
             case 'k': settings.keys = (uint32_t)atoi(optarg); break;
+            case 'b': settings.batch_keys = (uint32_t)atoi(optarg); break;
             case 'v': settings.value_bytes = atoi(optarg); break;
             case 'x': settings.path_prefix = optarg; break;
             case 'q': settings.get_query = optarg; break;
@@ -271,7 +278,8 @@ static void parse(int count, char **arguments) {
     bool alone = settings.target == TARGET_HTTP && !sends_batches();
     bool sane = settings.port_count > 0 && settings.clients > 0 && settings.keys > 0 && settings.keys <= 10000000 &&
                 settings.value_bytes > 0 && settings.value_bytes <= (alone ? VALUE_BYTES_MAX : VALUE_BYTES_MAX_ELSEWHERE);
-    if (!sane) {
+    uint64_t body_bytes = (uint64_t)settings.batch_keys * (uint64_t)(settings.value_bytes + BATCH_OVERHEAD_BYTES);
+    if (!sane || settings.batch_keys == 0 || (sends_batches() && body_bytes > MATERIAL_BYTES)) {
         usage();
     }
     snprintf(settings.host, sizeof settings.host, "127.0.0.1:%d", settings.ports[0]);

@@ -6,9 +6,9 @@
 #include <sys/types.h>
 
 enum target { TARGET_HTTP, TARGET_ETCD_GRPC };
-enum operation { OPERATION_PUT, OPERATION_GET, OPERATION_MIXED, OPERATION_BATCH, OPERATION_FILL };
+enum operation { OPERATION_PUT, OPERATION_GET, OPERATION_MIXED, OPERATION_BATCH, OPERATION_FILL, OPERATION_BATCH_GET };
 
-enum { KEY_BYTES = 8, MATERIAL_BYTES = 1 << 18, READ_BYTES = 64 << 10, BATCH_PUTS = 10 };
+enum { KEY_BYTES = 8, MATERIAL_BYTES = 1 << 18, READ_BYTES = 64 << 10 };
 enum { PORTS_MAX = 9 };
 enum { TOKEN_BYTES_MAX = 126 }; // the largest length that HPACK encodes in one byte
 
@@ -26,6 +26,7 @@ struct settings {
     int clients_per_connection;
     uint32_t keys;
     int value_bytes;
+    uint32_t batch_keys;
     int read_percent;
     double warmup_seconds;
     double seconds;
@@ -88,7 +89,7 @@ ssize_t tls_send(struct connection *connection, const void *bytes, size_t length
 ssize_t tls_receive(struct connection *connection, void *bytes, size_t length);
 bool tls_has_more(const struct connection *connection); // whether OpenSSL has buffered data that epoll cannot report
 
-// batch.c: builds the body of an atomic request that puts BATCH_PUTS consecutive keys, starting at the client's key
+// batch.c: builds the body of an atomic request that puts consecutive keys, starting at the client's key, or gets random keys
 size_t batch_body(struct client *client, char *target);
 
 // http.c and grpc.c: *_send sends one request; *_receive handles all complete responses and returns false on a protocol error
