@@ -41,7 +41,8 @@ final class SnapshotScheduler {
     private volatile long lastEndNanos = System.nanoTime();
     private volatile Duration lastDuration = Duration.ZERO;
 
-    /** @param deletableLogBytes supplies the log bytes that could be deleted after a snapshot */
+    /** @param deletableLogBytes supplies the log bytes that could be deleted after a snapshot
+     * @param logBytesBetween returns the size of the entries after one index, up to and including another */
     SnapshotScheduler(
             RaftEngine engine,
             ReplicatedStateMachine state,

@@ -58,7 +58,7 @@ final class ConfigKeys {
             "storage.snapshot_every",
             "10000",
             count(1, Long.MAX_VALUE),
-            "number of writes between automatic snapshots; 256MiB of new WAL or 1.5 million writes trigger one at once");
+            "number of writes between automatic snapshots; 256MiB of new WAL or a million writes trigger one at once");
     static final ConfigKey<Duration> SNAPSHOT_MIN_INTERVAL = key(
             "storage.snapshot_min_interval",
             "30s",

@@ -127,6 +127,7 @@ public final class InstrumentedKvService implements KvService {
         return recordList(() -> kv.scan(client, consistency, query));
     }
 
+    /** Counts as a list, because it would distort the latency and cache hit rate of single gets. */
     @Override
     public <T> CompletableFuture<T> lookUp(ReadConsistency consistency, Function<KeySpaceReader, T> query) {
         return recordList(() -> kv.lookUp(consistency, query));

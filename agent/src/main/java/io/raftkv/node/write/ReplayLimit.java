@@ -6,7 +6,7 @@ package io.raftkv.node.write;
  */
 public final class ReplayLimit {
     public static final long BYTES = 256L << 20;
-    public static final long CHANGES = 1_500_000;
+    public static final long CHANGES = 1_000_000;
 
     private ReplayLimit() {}
 
