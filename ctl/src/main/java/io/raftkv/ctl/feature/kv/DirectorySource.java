@@ -10,7 +10,6 @@ import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.PathMatcher;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
@@ -21,10 +20,17 @@ import java.util.regex.Pattern;
 /**
  * Reads records from a directory tree. Each key is the prefix plus a file's relative path, and its value is the file's
  * content. Links and special files are skipped, but the root may be a link.
+ *
+ * <p>Skipping a file would make {@code --prune} delete the file's key. With that option, a link to a file in the tree is
+ * therefore followed, and other links and special files are refused.
  */
 final class DirectorySource implements RecordSource {
     private static final Pattern IGNORED_FILES =
             Pattern.compile("\\.DS_Store|Thumbs\\.db|desktop\\.ini|\\.~lock\\..*#|\\..+\\.sw[a-p]|.+~|#.+#|\\._.+");
+
+    private static final String GIT = ".git";
+    /** Emacs locks a file with a dangling link. */
+    private static final String EMACS_LOCK_PREFIX = ".#";
 
     private record SourceFile(Path file, String key) {}
 
@@ -35,39 +41,71 @@ final class DirectorySource implements RecordSource {
 
     /**
      * @param include a glob that a file's name or relative path must match, or empty for all files
+     * @param prune whether the keys that have no file will be deleted
      * @throws CtlException if any file cannot be imported, before anything is written
      */
-    public DirectorySource(Path directory, String prefix, Optional<String> include) throws IOException {
+    public DirectorySource(Path directory, String prefix, Optional<KeyGlob> include, boolean prune) throws IOException {
         Path root = directory.toRealPath();
         if (!Files.isDirectory(root)) {
             throw new NotDirectoryException(directory.toString());
         }
-        Optional<PathMatcher> matcher = include.map(glob -> root.getFileSystem().getPathMatcher("glob:" + glob));
         Files.walkFileTree(root, new SimpleFileVisitor<>() {
             @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            public FileVisitResult preVisitDirectory(Path each, BasicFileAttributes attributes) {
+                return prune && each.endsWith(GIT) ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                 Path relative = root.relativize(file);
-                if (matcher.isPresent()
-                        && !matcher.get().matches(relative)
-                        && !matcher.get().matches(relative.getFileName())) {
+                String name = file.getFileName().toString();
+                boolean included = include.isEmpty() || include.get().matches(relative);
+                // A linked directory may contain included files, even if its own name does not match.
+                if (prune ? name.equals(GIT) || !(included || Files.isDirectory(file)) : !included) {
                     return FileVisitResult.CONTINUE;
                 }
-                if (matcher.isEmpty()
-                        && IGNORED_FILES.matcher(file.getFileName().toString()).matches()) {
-                    skipped.add(relative + ": created by a file manager or an editor; use --include to import it");
-                    return FileVisitResult.CONTINUE;
-                }
-                if (!attributes.isRegularFile()) {
+                if ((prune || include.isEmpty()) && IGNORED_FILES.matcher(name).matches()) {
+                    skipped.add(relative + ": created by a file manager or an editor"
+                            + (prune ? "" : "; use --include to import it"));
+                } else if (attributes.isRegularFile()) {
+                    add(file, prefix + FileNameDecoder.relativeName(root, file), attributes.size());
+                } else if (prune && !name.startsWith(EMACS_LOCK_PREFIX)) {
+                    Path target = linkTarget(root, file);
+                    add(target, prefix + FileNameDecoder.relativeName(root, file), Files.size(target));
+                } else {
                     skipped.add(relative + ": not a regular file");
-                    return FileVisitResult.CONTINUE;
                 }
-                files.add(new SourceFile(file, prefix + FileNameDecoder.relativeName(root, file)));
-                check(file, attributes.size());
-                totalBytes += attributes.size();
                 return FileVisitResult.CONTINUE;
             }
         });
         files.sort((one, other) -> one.key().compareTo(other.key()));
+    }
+
+    private void add(Path file, String key, long bytes) {
+        check(file, bytes);
+        files.add(new SourceFile(file, key));
+        totalBytes += bytes;
+    }
+
+    /** Refuses a target outside the tree, with which a commit could publish any file of the machine that imports it. */
+    private static Path linkTarget(Path root, Path file) throws IOException {
+        String problem = "is not a regular file";
+        if (Files.isSymbolicLink(file)) {
+            problem = "is a symbolic link to " + Files.readSymbolicLink(file) + ", which ";
+            if (Files.isRegularFile(file)) {
+                Path target = file.toRealPath();
+                if (target.startsWith(root) && !("/" + root.relativize(target)).contains("/" + GIT + "/")) {
+                    return target;
+                }
+                problem += "is outside the imported files";
+            } else {
+                problem += Files.exists(file) ? "is not a regular file" : "does not exist";
+            }
+        }
+        throw new CtlException(
+                ExitCode.USAGE,
+                file + " " + problem,
+                "nothing was written; remove it, or import a copy of the tree without links (cp -rL)");
     }
 
     private static void check(Path file, long bytes) {

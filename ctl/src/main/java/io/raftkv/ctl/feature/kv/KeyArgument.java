@@ -38,4 +38,16 @@ final class KeyArgument {
             throw new CtlException(ExitCode.USAGE, "the key is not base64: " + e.getMessage(), null, e);
         }
     }
+
+    /** Refuses a prefix that would select every key, or its siblings' keys. */
+    static void requireDelimitedPrefix(String prefix) {
+        if (!prefix.matches("(?s).*[/:._-]")) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    prefix.isEmpty()
+                            ? "the prefix is missing or empty, which would select every key"
+                            : "the prefix '" + prefix + "' also matches siblings such as '" + prefix + "2/'",
+                    "specify a prefix that ends with / or another separator (: . _ -)");
+        }
+    }
 }

@@ -117,6 +117,15 @@ final class KeyDiffReport {
                         + (listed.size() == limit ? "raise --limit" : "the output is too large, so select fewer keys"));
     }
 
+    /** Returns the listed keys for structured output. */
+    List<?> differences() {
+        return listed;
+    }
+
+    void addDiffs(CommandReport report) {
+        listed.forEach(key -> addDiff(report, key));
+    }
+
     CommandReport report(KeyPeriod period) {
         KeyDiff data = new KeyDiff(
                 period.start().epoch(),
@@ -131,7 +140,7 @@ final class KeyDiffReport {
         CommandReport report = CommandReport.of("KeyDiff", data);
         listed.forEach(key -> report.name(key.name()));
         if (values) {
-            listed.forEach(key -> addDiff(report, key));
+            addDiffs(report);
         } else if (!listed.isEmpty()) {
             Table table =
                     Table.of(Column.left("CHANGE"), Column.left("BEFORE"), Column.left("AFTER"), Column.left("KEY"));

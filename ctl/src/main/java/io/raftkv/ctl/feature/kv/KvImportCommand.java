@@ -47,12 +47,18 @@ import picocli.CommandLine.Parameters;
                     + " keys that exceed the cluster's size limits, and exits with code 3 if there are any."
                     + " Without the admin role, it can only warn about keys that exceed the default limits.",
             "An import is safe to repeat, because it sets each key to the same value again.",
+            "With --prune, the keys under --prefix become equal to the source, which must not be empty. A key is written"
+                    + " only if its value, flags or presence of a TTL differ. Keys that a session holds, or that"
+                    + " --include does not match, are never deleted. With --dir, '.git' and editors' backup files are"
+                    + " skipped, and symbolic links must lead to files in the directory.",
+            KeyUpdate.HELP,
             "Exits with code 3 if only some keys were imported. Exits with code 6 if an agent is too old to support"
                     + " the TTLs in the input."
         },
         footer = {
             "raftkvctl kv import keys.ndjson",
             "raftkvctl kv import --dir ./config --prefix config/ --dry-run",
+            "raftkvctl kv import --dir ./config --prefix config/ --prune --dry-run --diff",
             "raftkvctl kv import etcd-export.json --from etcd --lease-ttl 5m",
             "raftkvctl kv import etcd-export.json --strip-prefix /"
         })
@@ -71,8 +77,18 @@ final class KvImportCommand extends CtlCommand {
             description = "Import each file under this directory, using its relative path as the key.")
     private Path directory;
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "With --dir, add this prefix to each key.")
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            description = "With --dir, add this prefix to each key. With --prune and a file, every key in the"
+                    + " file must have this prefix.")
     private String prefix = "";
+
+    @Option(names = "--prune", description = "Also delete the keys under --prefix that are not in the source.")
+    private boolean prune;
+
+    @Option(names = "--diff", description = "With --prune and --dry-run, show a unified diff of each value.")
+    private boolean diff;
 
     @Option(
             names = "--include",
@@ -115,22 +131,48 @@ final class KvImportCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
+        if (diff && !(prune && change.dryRun())) {
+            throw new CtlException(ExitCode.USAGE, "--diff needs --prune and --dry-run");
+        }
+        if (prune && skipExisting) {
+            throw new CtlException(ExitCode.USAGE, "--skip-existing cannot be combined with --prune");
+        }
+        if (prune) {
+            KeyArgument.requireDelimitedPrefix(prefix);
+        }
         try (RecordSource source = source(invocation)) {
             if (source instanceof ValidatedImportFile checked) {
                 checked.warnings().forEach(invocation::warn);
             }
-            if (change.dryRun()) {
+            if (change.dryRun() || prune) {
                 source.skipped().forEach(reason -> invocation.warn("skipped " + reason));
             }
             if (count(source) == 0) {
-                invocation.warn(
-                        include == null ? name() + " has no keys" : "no file in " + name() + " matches " + include);
+                String problem =
+                        include == null ? name() + " has no keys" : "no file in " + name() + " matches " + include;
+                if (prune) {
+                    throw new CtlException(
+                            ExitCode.USAGE,
+                            problem + ", so --prune would only delete keys",
+                            "check the source; to delete all keys with a prefix, use raftkvctl kv delete --prefix");
+                }
+                invocation.warn(problem);
             }
             TtlKeySummary expiring =
                     source instanceof ValidatedImportFile checked ? checked.ttlKeys() : TtlKeySummary.NONE;
             TtlSupportCheck ttlCheck = new TtlSupportCheck(invocation::client, invocation.output(), expiring.first());
             boolean withFlags =
                     source instanceof ValidatedImportFile checked && checkFlags(invocation, checked.flaggedKeys());
+            if (prune) {
+                PruningImport pruning = new PruningImport(invocation, prefix, glob(), withFlags);
+                KeyUpdate update = pruning.plan(source, count(source), diff);
+                if (!update.confirm(
+                        change, "Import " + name() + " and prune " + prefix, ttlCheck.consequences(), true)) {
+                    return ExitCode.OK;
+                }
+                ttlCheck.requireSupport();
+                return pruning.write(update);
+            }
             List<String> consequences = new ArrayList<>();
             consequences.add("existing keys are " + (skipExisting ? "skipped" : "overwritten"));
             if (expiring.count() > 0) {
@@ -203,6 +245,10 @@ final class KvImportCommand extends CtlCommand {
         }
     }
 
+    private Optional<KeyGlob> glob() {
+        return Optional.ofNullable(include).map(glob -> new KeyGlob("--include", glob));
+    }
+
     private RecordSource source(Invocation invocation) throws IOException {
         if (directory != null) {
             if (file != null) {
@@ -212,10 +258,11 @@ final class KvImportCommand extends CtlCommand {
                 String option = from != null ? "--from" : leaseTtl != null ? "--lease-ttl" : "--strip-prefix";
                 throw new CtlException(ExitCode.USAGE, option + " cannot be combined with --dir");
             }
-            return new DirectorySource(directory, prefix, Optional.ofNullable(include));
+            return new DirectorySource(directory, prefix, glob(), prune);
         }
-        if (include != null || !prefix.isEmpty()) {
-            throw new CtlException(ExitCode.USAGE, "--prefix and --include need --dir");
+        if (include != null || (!prefix.isEmpty() && !prune)) {
+            throw new CtlException(
+                    ExitCode.USAGE, "--prefix and --include need --dir", prune ? "remove --include" : null);
         }
         ImportFileOptions fileOptions = new ImportFileOptions(
                 Optional.ofNullable(from),

@@ -156,7 +156,8 @@ final class KvUndoCommand extends CtlCommand {
                 .confirm(plan(invocation, period, undo, ttlCheck, pinned))) {
             return ExitCode.OK;
         }
-        LogIndexProbe index = new LogIndexProbe(invocation, period.end().epoch());
+        LogIndexProbe index =
+                new LogIndexProbe(invocation, Optional.of(period.end().epoch()), Optional.empty());
         ttlCheck.requireSupport();
         long firstIndex = index.read() + 1;
         invocation.info("writing from index " + firstIndex);
@@ -214,7 +215,7 @@ final class KvUndoCommand extends CtlCommand {
         return lines;
     }
 
-    private static void addLine(List<String> lines, String label, KeyListPreview keys, String adjective) {
+    static void addLine(List<String> lines, String label, KeyListPreview keys, String adjective) {
         if (keys.count() > 0) {
             lines.add(label + keys.describe(adjective));
         }

@@ -44,6 +44,7 @@ public final class KeyWritePlan {
     private final Path file;
     private final Map<KeyDiffKind, KeyListPreview> changed = new EnumMap<>(KeyDiffKind.class);
     private final BufferedWriter writer;
+    private long spooledChars;
     private KeyListPreview sessionKeys = KeyListPreview.NONE;
     private final Map<KeyDiffKind, byte[]> firstKeyWithTtl = new EnumMap<>(KeyDiffKind.class);
     private final Set<KeyDiffKind> kindsWithFlags = EnumSet.noneOf(KeyDiffKind.class);
@@ -102,7 +103,9 @@ public final class KeyWritePlan {
         }
         ObjectNode line = new KeyRecord(record.key(), record.value(), revision, keyTtl, flags).toJson();
         try {
-            writer.write(line.put("kind", kind.name()).toString());
+            String text = line.put("kind", kind.name()).toString();
+            spooledChars += text.length();
+            writer.write(text);
             writer.write('\n');
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -149,8 +152,7 @@ public final class KeyWritePlan {
         long bytes = 0;
         try (BufferedReader lines = Files.newBufferedReader(file)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                JsonNode json = Json.mapper().readTree(line);
-                Change change = new Change(KeyDiffKind.valueOf(json.path("kind").asText()), KeyRecord.parse(json));
+                Change change = Change.parse(line);
                 if (!filter.test(change.kind())) {
                     continue;
                 }
@@ -167,12 +169,53 @@ public final class KeyWritePlan {
         return new KeyWriteResult(changeWriter.count, changeWriter.skipped);
     }
 
+    public boolean fitsOneBatch() {
+        return count(kind -> true) <= BATCH_MAX && spooledChars <= BATCH_BYTES_MAX;
+    }
+
+    /**
+     * Writes all changes in one batch, or none of them if any key has changed.
+     *
+     * @throws AgentException with {@code TOO_LARGE} if the agent does not accept the changes as one batch
+     */
+    public KeyWriteResult writeAtomically(AgentClient cluster) throws IOException {
+        List<Change> changes = new ArrayList<>();
+        for (String line : Files.readAllLines(file)) {
+            changes.add(Change.parse(line));
+        }
+        if (new ChangeWriter(cluster, written -> {}).succeeds(() -> cluster.batch(batchOf(changes)))) {
+            return new KeyWriteResult(changes.size(), KeyListPreview.NONE);
+        }
+        KeyListPreview outdated = KeyListPreview.NONE;
+        for (Change change : changes) { // the agent reports only the first conflict
+            Optional<KeyRecord> live =
+                    new AgentKeyState(cluster).get(change.record().key());
+            if (live.map(KeyRecord::revision).orElse(0L) != change.record().revision()) {
+                outdated = outdated.with(change.record().key());
+            }
+        }
+        return new KeyWriteResult(0, outdated);
+    }
+
+    private static byte[] batchOf(List<Change> changes) {
+        ObjectNode body = Json.mapper().createObjectNode();
+        ArrayNode operations = body.putArray("operations");
+        ArrayNode conditions = body.putArray("conditions");
+        changes.forEach(change -> change.add(operations, conditions));
+        return Json.bytes(body);
+    }
+
     /**
      * One conditional write.
      *
      * @param record the key with its value, flags and remaining TTL in the earlier state, and its current revision
      */
     private record Change(KeyDiffKind kind, KeyRecord record) {
+        static Change parse(String line) throws IOException {
+            JsonNode json = Json.mapper().readTree(line);
+            return new Change(KeyDiffKind.valueOf(json.path("kind").asText()), KeyRecord.parse(json));
+        }
+
         WriteCondition condition() {
             return record.revision() == 0 ? WriteCondition.IF_ABSENT : WriteCondition.ifRevision(record.revision());
         }
@@ -207,15 +250,9 @@ public final class KeyWritePlan {
 
         /** Writes the changes as one batch, or individually if any key has changed in the meantime or the batch is too large. */
         void write(List<Change> changes) throws IOException {
-            if (changes.size() > 1) {
-                ObjectNode body = Json.mapper().createObjectNode();
-                ArrayNode operations = body.putArray("operations");
-                ArrayNode conditions = body.putArray("conditions");
-                changes.forEach(change -> change.add(operations, conditions));
-                if (batchSucceeds(body)) {
-                    count += changes.size();
-                    return;
-                }
+            if (changes.size() > 1 && batchSucceeds(changes)) {
+                count += changes.size();
+                return;
             }
             for (Change change : changes) {
                 KeyRecord record = change.record();
@@ -239,9 +276,9 @@ public final class KeyWritePlan {
             }
         }
 
-        private boolean batchSucceeds(ObjectNode body) throws IOException {
+        private boolean batchSucceeds(List<Change> changes) throws IOException {
             try {
-                return succeeds(() -> cluster.batch(Json.mapper().writeValueAsBytes(body)));
+                return succeeds(() -> cluster.batch(batchOf(changes)));
             } catch (AgentException e) {
                 if (e.errorCode() == ErrorCode.TOO_LARGE) {
                     return false;

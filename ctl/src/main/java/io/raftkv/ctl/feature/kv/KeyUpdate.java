@@ -1,0 +1,218 @@
+package io.raftkv.ctl.feature.kv;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.AgentException;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.InterruptHook;
+import io.raftkv.ctl.base.output.OutputFormat;
+import io.raftkv.ctl.base.output.ProgressBar;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.keys.KeyDiffKind;
+import io.raftkv.ctl.service.keys.KeyListPreview;
+import io.raftkv.ctl.service.keys.KeyPair;
+import io.raftkv.ctl.service.keys.KeyRecord;
+import io.raftkv.ctl.service.keys.KeyWritePlan;
+import io.raftkv.ctl.service.keys.KeyWriteResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Plans, writes and reports the changes of {@code kv import --prune}, {@code kv copy} and {@code kv move}. Unless the
+ * changes fit one batch, keys are deleted only after all puts have succeeded, so that a renamed key cannot be lost.
+ */
+final class KeyUpdate {
+    static final String HELP =
+            "A prefix to prune, copy or move must end with one of / : . _ - so that it cannot match its siblings. A change"
+                    + " of up to 200 keys and 400 KiB is atomic. A key that changes after the plan, or that a session holds, is"
+                    + " not overwritten: the command exits with code 3, or with code 6 if it wrote nothing.";
+
+    // A write plan reverts differences, so it creates the keys that count as deleted.
+    private static final KeyDiffKind CREATE = KeyDiffKind.DELETED;
+    private static final KeyDiffKind DELETE = KeyDiffKind.CREATED;
+    private static final String REPEAT = "repeat the command to make the remaining changes";
+
+    private final Invocation invocation;
+    private final Optional<KeyDiffReport> diff;
+    private final AtomicLong written = new AtomicLong();
+    private KeyWritePlan writes;
+    private KeyListPreview conflicts = KeyListPreview.NONE;
+    private long unchanged;
+    private boolean atomic;
+
+    /** The structured output. {@code created}, {@code updated} and {@code deleted} are the planned writes. */
+    private record KeysUpdated(
+            boolean changed,
+            boolean atomic,
+            long written,
+            long unchanged,
+            KeyListPreview created,
+            KeyListPreview updated,
+            KeyListPreview deleted,
+            KeyListPreview conflicts,
+            KeyListPreview ofSessions,
+            String undoCommand,
+            List<?> diff) {}
+
+    /** @param comparison calls {@link #add} for each key */
+    KeyUpdate(Invocation invocation, boolean withDiff, Consumer<KeyUpdate> comparison) throws IOException {
+        this.invocation = invocation;
+        this.diff = withDiff ? Optional.of(new KeyDiffReport(Integer.MAX_VALUE, true)) : Optional.empty();
+        Path spool = Files.createTempFile("raftkvctl-writes", null);
+        spool.toFile().deleteOnExit();
+        KeyWritePlan.build(spool, plan -> {
+            writes = plan;
+            comparison.accept(this);
+        });
+        atomic = count() == 1 || writes.fitsOneBatch();
+    }
+
+    static boolean isHeld(Optional<KeyRecord> live) {
+        return KeyWritePlan.isSessionKey(new KeyPair(Optional.empty(), live));
+    }
+
+    /** Plans the write, if any, that makes a live key equal to the wanted key. An empty side is an absent key. */
+    void add(Optional<KeyRecord> live, Optional<KeyRecord> wanted) {
+        KeyPair pair = new KeyPair(live, wanted);
+        if (pair.difference().isEmpty()) {
+            unchanged++;
+        } else if (isHeld(live) && wanted.isPresent()) {
+            addConflict(pair.key());
+        } else {
+            writes.revert(new KeyPair(wanted, live));
+            diff.filter(any -> !isHeld(live)).ifPresent(report -> report.add(pair));
+        }
+    }
+
+    void addConflict(byte[] key) {
+        conflicts = conflicts.with(key);
+    }
+
+    long count() {
+        return writes.count(kind -> true);
+    }
+
+    /**
+     * @param destructive whether even an unprotected cluster needs confirmation
+     * @return false after a dry run
+     */
+    boolean confirm(ChangeOptions change, String title, List<String> consequences, boolean destructive)
+            throws IOException {
+        List<String> remarks = new ArrayList<>(consequences);
+        remarks.add(atomic ? "the change is atomic" : "the change is not atomic, because it does not fit one batch");
+        remarks.addAll(skippedLines());
+        Plan plan = new Plan(
+                title + " in " + invocation.context().name(), writeLines("create", "change", "delete"), remarks);
+        ConfirmationPrompt prompt = new ConfirmationPrompt(invocation, change).showConsequences();
+        if (!change.dryRun()) {
+            return count() == 0 || (destructive ? prompt.confirm(plan) : prompt.confirmIfProtected(plan));
+        }
+        CommandReport report = report(count() > 0, Optional.empty());
+        diff.ifPresent(values -> values.addDiffs(report));
+        diff.flatMap(KeyDiffReport::truncationWarning).ifPresent(invocation::warn);
+        invocation.print(report);
+        OutputFormat format = invocation.output().format();
+        return format != OutputFormat.JSON && format != OutputFormat.YAML && prompt.confirm(plan);
+    }
+
+    /** @param undoCommand called after the writes, if there were any */
+    ExitCode write(Supplier<Optional<String>> undoCommand) throws IOException {
+        Supplier<String> state = () -> written + " of " + count() + " planned keys were written";
+        KeyWriteResult result;
+        try (ProgressBar progress = invocation.output().waiting("write " + count() + " keys");
+                InterruptHook ignored = InterruptHook.withMessage(
+                        invocation.output(), () -> "interrupted: at least " + state.get() + "; " + REPEAT)) {
+            result = send(invocation.client(), progress);
+        } catch (CtlException e) {
+            throw written.get() == 0
+                    ? e
+                    : new CtlException(ExitCode.PARTIAL, "at least " + state.get() + ": " + e.getMessage(), REPEAT, e);
+        }
+        written.set(result.count());
+        boolean complete = result.count() == count() && conflicts.count() == 0;
+        List<String> lines =
+                result.count() == count() ? writeLines("created", "changed", "deleted") : List.of(state.get());
+        conflicts = new KeyListPreview(
+                conflicts.count() + result.leftAlone().count(),
+                Stream.concat(result.leftAlone().shown().stream(), conflicts.shown().stream())
+                        .toList());
+        Optional<String> undo = result.count() == 0 ? Optional.empty() : undoCommand.get();
+        CommandReport report = report(result.count() > 0, undo).name(written.toString());
+        (lines.isEmpty() ? List.of("nothing was written") : lines).forEach(report::line);
+        skippedLines().forEach(report::line);
+        undo.ifPresent(command -> report.line("to undo all changes to the prefix during this import:")
+                .line("  " + command));
+        invocation.print(report);
+        return complete ? ExitCode.OK : result.count() == 0 ? ExitCode.REFUSED : ExitCode.PARTIAL;
+    }
+
+    private KeyWriteResult send(AgentClient client, ProgressBar progress) throws IOException {
+        if (atomic && count() > 1) {
+            try {
+                return writes.writeAtomically(client);
+            } catch (AgentException e) {
+                if (e.errorCode() != ErrorCode.TOO_LARGE) {
+                    throw e;
+                }
+                invocation.warn("the change is not atomic, because the agent rejected the batch: " + e.getMessage());
+                atomic = false;
+            }
+        }
+        LongConsumer onProgress = keys -> {
+            written.set(keys);
+            progress.note(keys + " keys done");
+        };
+        KeyWriteResult puts = writes.write(client, kind -> kind != DELETE, onProgress);
+        if (puts.leftAlone().count() > 0) {
+            return puts;
+        }
+        KeyWriteResult deletes = writes.write(client, DELETE::equals, keys -> onProgress.accept(puts.count() + keys));
+        return new KeyWriteResult(puts.count() + deletes.count(), deletes.leftAlone());
+    }
+
+    private List<String> writeLines(String create, String change, String delete) {
+        List<String> lines = new ArrayList<>();
+        KvUndoCommand.addLine(lines, create + " ", writes.changed(CREATE), "new");
+        KvUndoCommand.addLine(lines, change + " ", writes.changed(KeyDiffKind.CHANGED), "existing");
+        KvUndoCommand.addLine(lines, delete + " ", writes.changed(DELETE), "old");
+        return lines;
+    }
+
+    private List<String> skippedLines() {
+        List<String> lines = new ArrayList<>(List.of("keys that are already up to date: " + unchanged));
+        KvUndoCommand.addLine(lines, "left alone to protect locks: ", writes.sessionKeys(), "session");
+        KvUndoCommand.addLine(
+                lines, "left alone because of a session or a concurrent change: ", conflicts, "conflicting");
+        return lines;
+    }
+
+    private CommandReport report(boolean changed, Optional<String> undoCommand) {
+        KeysUpdated data = new KeysUpdated(
+                changed,
+                atomic,
+                written.get(),
+                unchanged,
+                writes.changed(CREATE),
+                writes.changed(KeyDiffKind.CHANGED),
+                writes.changed(DELETE),
+                conflicts,
+                writes.sessionKeys(),
+                undoCommand.orElse(null),
+                diff.map(KeyDiffReport::differences).orElse(null));
+        return CommandReport.of("KeysUpdated", data);
+    }
+}

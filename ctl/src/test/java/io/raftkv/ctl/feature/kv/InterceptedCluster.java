@@ -1,0 +1,179 @@
+package io.raftkv.ctl.feature.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.raftkv.api.ExitCode;
+import io.raftkv.command.Bytes;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.KeyTtl;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.service.keys.AgentKeyState;
+import io.raftkv.ctl.service.keys.KeyCursor;
+import io.raftkv.ctl.service.keys.KeyRecord;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.FakeCluster;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/**
+ * A fake cluster behind a proxy, with which a test can act between a command's requests. To the cluster, a command
+ * whose connection is cut permanently is the same as a killed command.
+ */
+final class InterceptedCluster implements AutoCloseable {
+    /** The fate of one request. After a kill, no request arrives until the next command. */
+    enum Fate {
+        SERVED,
+        KILLED_BEFORE,
+        KILLED_AFTER
+    }
+
+    final FakeCluster fake = FakeCluster.of(1);
+    final AgentClient client =
+            AgentClient.of(Context.of("fake", List.of(fake.endpoints())), Optional.empty(), Duration.ofSeconds(10));
+
+    private final HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50);
+    private final Path home;
+    private volatile Function<String, Fate> interceptor = request -> Fate.SERVED;
+    private volatile boolean killed;
+
+    InterceptedCluster(Path home) throws IOException {
+        this.home = home;
+        proxy.createContext("/", this::forward);
+        proxy.start();
+    }
+
+    /** @param next receives the method and path of each request for keys, before the request is served */
+    void intercept(Function<String, Fate> next) {
+        interceptor = next;
+    }
+
+    /** Runs an action once, just before the next write. */
+    void beforeFirstWrite(Runnable action) {
+        AtomicBoolean pending = new AtomicBoolean(true);
+        intercept(request -> {
+            if (!request.startsWith("GET") && pending.getAndSet(false)) {
+                action.run();
+            }
+            return Fate.SERVED;
+        });
+    }
+
+    String url() {
+        return "http://127.0.0.1:" + proxy.getAddress().getPort();
+    }
+
+    CtlRun.Setup setup() {
+        killed = false;
+        return CtlRun.with(home).endpoints(url());
+    }
+
+    CtlRun run(String arguments) {
+        return setup().run(arguments.split(" "));
+    }
+
+    /** Makes this a protected cluster, whose name is {@code prod}. */
+    void protect() {
+        assertThat(CtlRun.with(home)
+                        .run("context", "add", "prod", "--endpoints", url(), "--protect")
+                        .code())
+                .isEqualTo(ExitCode.OK);
+    }
+
+    long put(String key, String value) {
+        return put(key, value, KeyTtl.PERMANENT);
+    }
+
+    long put(String key, String value, KeyTtl ttl) {
+        return fake.put(Bytes.utf8(key), value.getBytes(StandardCharsets.UTF_8), ttl);
+    }
+
+    Map<String, String> values() {
+        return read(key -> new String(key.value(), StandardCharsets.UTF_8));
+    }
+
+    Map<String, Long> revisions() {
+        return read(KeyRecord::revision);
+    }
+
+    private <T> Map<String, T> read(Function<KeyRecord, T> field) {
+        Map<String, T> all = new TreeMap<>();
+        KeyCursor keys = new AgentKeyState(client).list("");
+        for (Optional<KeyRecord> next = keys.next(); next.isPresent(); next = keys.next()) {
+            all.put(KeyRecord.text(next.get().key()), field.apply(next.get()));
+        }
+        return all;
+    }
+
+    List<String> writes() {
+        return fake.node(1).requests().stream()
+                .filter(request -> !request.startsWith("GET"))
+                .toList();
+    }
+
+    private void forward(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            byte[] body = exchange.getRequestBody().readAllBytes();
+            String path = exchange.getRequestURI().getRawPath();
+            Fate fate = killed
+                    ? Fate.KILLED_BEFORE
+                    : path.startsWith("/keys") || path.equals("/batch")
+                            ? interceptor.apply(exchange.getRequestMethod() + " " + path)
+                            : Fate.SERVED;
+            killed = fate == Fate.KILLED_BEFORE || fate == Fate.KILLED_AFTER;
+            if (fate == Fate.KILLED_BEFORE) {
+                return;
+            }
+            HttpURLConnection agent = send(exchange, body);
+            int status = agent.getResponseCode();
+            try (InputStream in = status < 400 ? agent.getInputStream() : agent.getErrorStream()) {
+                byte[] response = in.readAllBytes();
+                if (fate != Fate.KILLED_AFTER) {
+                    agent.getHeaderFields().keySet().stream()
+                            .filter(name -> name != null && name.matches("(?i)etag|x-.*"))
+                            .forEach(name -> exchange.getResponseHeaders().set(name, agent.getHeaderField(name)));
+                    exchange.sendResponseHeaders(status, response.length == 0 ? -1 : response.length);
+                    exchange.getResponseBody().write(response);
+                }
+            }
+        }
+    }
+
+    private HttpURLConnection send(HttpExchange exchange, byte[] body) throws IOException {
+        HttpURLConnection agent = (HttpURLConnection)
+                URI.create(fake.endpoints() + exchange.getRequestURI()).toURL().openConnection(Proxy.NO_PROXY);
+        agent.setRequestMethod(exchange.getRequestMethod());
+        exchange.getRequestHeaders().forEach((name, values) -> {
+            if (name.startsWith("If-")) {
+                agent.setRequestProperty(name, values.get(0));
+            }
+        });
+        if (exchange.getRequestMethod().startsWith("P")) {
+            agent.setDoOutput(true);
+            agent.getOutputStream().write(body);
+        }
+        return agent;
+    }
+
+    @Override
+    public void close() {
+        proxy.stop(0);
+        client.close();
+        fake.close();
+    }
+}
