@@ -55,6 +55,7 @@ import picocli.CommandLine.Parameters;
         subcommands = {
             KvGetCommand.class,
             KvPutCommand.class,
+            KvEditCommand.class,
             KvDeleteCommand.class,
             KvListCommand.class,
             KvWatchCommand.class,

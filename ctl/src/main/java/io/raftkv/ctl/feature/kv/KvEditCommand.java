@@ -1,0 +1,113 @@
+package io.raftkv.ctl.feature.kv;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.AgentException;
+import io.raftkv.ctl.base.client.KeyTtl;
+import io.raftkv.ctl.base.client.StoredEntry;
+import io.raftkv.ctl.base.client.WriteCondition;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.InterruptHook;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Implements {@code raftkvctl kv edit}, which changes a value in the user's editor. */
+@Command(
+        name = "edit",
+        description = {
+            "Edit a key's value in $VISUAL or $EDITOR (default: vi).",
+            "The value is written only if the key has not changed meanwhile, and keeps its flags and remaining TTL."
+                    + " If the value had no final newline, a final newline that the editor adds is removed.",
+            "The editor opens a private temporary file, which is kept if the edited text is not written.",
+            "Exits with code 4 if the key does not exist. Exits with code 6 after a conflict, if the file is empty,"
+                    + " or if a session holds the key."
+        },
+        footer = "raftkvctl kv edit config/app.yaml")
+final class KvEditCommand extends CtlCommand {
+    @Mixin
+    private KeyArgument key;
+
+    @Mixin
+    private ChangeOptions change;
+
+    private record KeyEdited(String key, boolean changed, long revision) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        String editor = Stream.of("VISUAL", "EDITOR")
+                .map(name -> invocation.environment().getOrDefault(name, ""))
+                .filter(command -> !command.isBlank())
+                .findFirst()
+                .or(() -> Optional.of("vi").filter(any -> invocation.canPrompt()))
+                .orElseThrow(() -> new CtlException(ExitCode.USAGE, "EDITOR is not set, and vi needs a terminal"));
+        StoredEntry original = invocation.client().read(key.bytes(), false);
+        if (original.life() instanceof KeyTtl.OfSession || original.life() instanceof KeyTtl.Held) {
+            throw new CtlException(ExitCode.REFUSED, "a session holds " + key.text() + ", so it cannot be edited");
+        }
+        EditedFile file = EditedFile.create(key.text(), original.value());
+        String kept = "the edited text is in " + file.path();
+        try (InterruptHook ignored = InterruptHook.withMessage(invocation.output(), () -> "interrupted; " + kept)) {
+            int status = file.edit(editor);
+            byte[] value = file.read();
+            boolean changed = !Arrays.equals(value, original.value());
+            if (!changed) {
+                file.delete();
+            }
+            if (status != 0) {
+                throw new CtlException(ExitCode.FAILURE, "nothing was written: the editor exited with code " + status);
+            }
+            long revision = original.revision();
+            String outcome = changed ? "would be changed" : "unchanged";
+            if (changed && !change.dryRun()) {
+                revision = write(invocation, original, value);
+                outcome = "revision " + revision;
+                file.delete();
+            }
+            invocation.print(CommandReport.of("KeyEdited", new KeyEdited(key.text(), changed, revision))
+                    .line(key.text(), "  ", outcome)
+                    .name(key.text()));
+            return ExitCode.OK;
+        } finally {
+            if (Files.exists(file.path())) {
+                invocation.warn(kept);
+            }
+        }
+    }
+
+    private long write(Invocation invocation, StoredEntry original, byte[] value) throws IOException {
+        if (value.length == 0) {
+            throw new CtlException(
+                    ExitCode.REFUSED, "nothing was written: the file is empty", "raftkvctl kv put KEY ''");
+        }
+        String title = "Edit " + key.text() + " in " + invocation.context().name();
+        new ConfirmationPrompt(invocation, change)
+                .confirmIfProtected(new Plan(title, List.of("write " + value.length + " bytes"), List.of()));
+        AgentClient client = invocation.client();
+        try {
+            // The TTL is read again, so that the time in the editor does not extend it.
+            Optional<Duration> ttl = client.read(key.bytes(), false).life().ttl();
+            return client.put(
+                    key.bytes(), value, WriteCondition.ifRevision(original.revision()), ttl, original.flags());
+        } catch (AgentException e) {
+            if (e.errorCode() != ErrorCode.CONDITION_FAILED && e.errorCode() != ErrorCode.KEY_NOT_FOUND) {
+                throw e;
+            }
+            throw new CtlException(
+                    ExitCode.REFUSED, "nothing was written: the key was changed or deleted during the edit", null, e);
+        }
+    }
+}
