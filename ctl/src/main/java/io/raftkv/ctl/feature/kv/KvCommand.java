@@ -14,6 +14,7 @@ import io.raftkv.ctl.base.output.Column;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.base.output.OutputFormat;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.ChangeOptions;
@@ -41,6 +42,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -56,6 +58,8 @@ import picocli.CommandLine.Parameters;
             KvGetCommand.class,
             KvPutCommand.class,
             KvEditCommand.class,
+            KeyCopyCommand.KvCopyCommand.class,
+            KeyCopyCommand.KvMoveCommand.class,
             KvDeleteCommand.class,
             KvListCommand.class,
             KvWatchCommand.class,
@@ -317,10 +321,17 @@ public final class KvCommand extends GroupCommand {
             description = {
                 "List keys in sorted order.",
                 "Keys are read in pages. Each page is consistent, but the whole list is consistent only with"
-                        + " --consistent or --revision."
+                        + " --consistent or --revision.",
+                "--match and --grep print keys as they are found, so JSON and YAML have one document per key."
             },
-            footer = {"raftkvctl kv list config/", "raftkvctl kv list jobs/ --reverse --limit 10 --values"})
+            footer = {
+                "raftkvctl kv list config/",
+                "raftkvctl kv list config/ --match '*.yaml' --grep '^host: db[0-9]'",
+                "raftkvctl kv list jobs/ --reverse --limit 10 --values"
+            })
     static final class KvListCommand extends CtlCommand {
+        private static final int SEARCH_TABLE_CHARS_MAX = 1 << 20;
+
         @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "List only keys with this prefix.")
         private String prefix;
 
@@ -362,6 +373,9 @@ public final class KvCommand extends GroupCommand {
                 description = "Read all pages at the first page's revision. Needs the revision history.")
         private boolean consistent;
 
+        @Mixin
+        private KeySearchOptions search;
+
         private record Keys(List<JsonNode> keys, int count) {}
 
         @Override
@@ -370,24 +384,61 @@ public final class KvCommand extends GroupCommand {
                 throw new CtlException(ExitCode.USAGE, "--limit must not be negative: " + limit);
             }
             boolean withValues = values || invocation.output().format() == OutputFormat.WIDE;
-            int page = KeyPager.firstPageSize(withValues);
+            int page = KeyPager.firstPageSize(withValues || search.needsValues());
             KeyQuery query = new KeyQuery(
                     KeyPrefixResolver.choose(invocation, prefix, prefixOption),
                     Optional.ofNullable(start),
                     Optional.ofNullable(end),
                     reverse,
-                    withValues,
+                    withValues || search.needsValues(),
                     stale,
-                    limit > 0 ? (int) Math.min(limit, page) : page,
+                    limit > 0 && !search.isGiven() ? (int) Math.min(limit, page) : page,
                     Optional.empty(),
                     revision.value()
                             .<ReadRevision>map(ReadRevision.Exact::new)
                             .orElse(consistent ? new ReadRevision.FirstPage() : ReadRevision.LATEST));
+            if (search.isGiven()) {
+                printMatches(invocation.output(), new KeyPager(invocation.client(), query, 0), withValues);
+                return ExitCode.OK;
+            }
             KeyPager pages = new KeyPager(invocation.client(), query, limit);
             List<JsonNode> keys = new ArrayList<>();
             for (Optional<JsonNode> next = pages.next(); next.isPresent(); next = pages.next()) {
                 keys.add(next.get());
             }
+            invocation.print(report(keys, withValues));
+            return ExitCode.OK;
+        }
+
+        /** A table's column widths depend on all of its rows, so a long result is printed as several tables. */
+        private void printMatches(Output output, KeyPager pages, boolean withValues) {
+            Predicate<JsonNode> filter = search.filter();
+            boolean tabular =
+                    withValues && output.format() != OutputFormat.JSON && output.format() != OutputFormat.YAML;
+            List<JsonNode> pending = new ArrayList<>();
+            long found = 0;
+            long pendingChars = 0;
+            for (Optional<JsonNode> next = pages.next(); next.isPresent(); next = pages.next()) {
+                if (!filter.test(next.get())) {
+                    continue;
+                }
+                pending.add(search.needsValues() && !withValues ? next.get().get("key") : next.get());
+                if (++found == limit) {
+                    break;
+                }
+                pendingChars += next.get().toString().length();
+                if (!tabular || pendingChars > SEARCH_TABLE_CHARS_MAX) {
+                    output.printStreamed(report(pending, withValues));
+                    pending.clear();
+                    pendingChars = 0;
+                }
+            }
+            if (found == 0 || !pending.isEmpty()) {
+                output.printStreamed(report(pending, withValues));
+            }
+        }
+
+        private static CommandReport report(List<JsonNode> keys, boolean withValues) {
             CommandReport report = CommandReport.of("KeyList", new Keys(keys, keys.size()));
             if (withValues) {
                 report.table(table(keys));
@@ -400,8 +451,7 @@ public final class KvCommand extends GroupCommand {
                     report.line(Cell.of(name));
                 }
             }
-            invocation.print(report);
-            return ExitCode.OK;
+            return report;
         }
 
         private static Table table(List<JsonNode> keys) {

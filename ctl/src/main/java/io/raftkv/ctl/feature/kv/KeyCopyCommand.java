@@ -1,0 +1,145 @@
+package io.raftkv.ctl.feature.kv;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.command.Bytes;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.keys.AgentKeyState;
+import io.raftkv.ctl.service.keys.KeyCursor;
+import io.raftkv.ctl.service.keys.KeyDiffKind;
+import io.raftkv.ctl.service.keys.KeyListPreview;
+import io.raftkv.ctl.service.keys.KeyPair;
+import io.raftkv.ctl.service.keys.KeyRecord;
+import io.raftkv.ctl.service.keys.KeyState;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The base class of {@code kv copy} and {@code kv move}. */
+abstract class KeyCopyCommand extends CtlCommand {
+    private static final String HELP = "Keys keep their flags and remaining TTL. If a target exists with other content,"
+            + " nothing is written unless you pass --overwrite. Exits with code 4 if the source does not exist.";
+
+    @Parameters(index = "0", paramLabel = "SOURCE", description = "The existing key or prefix.")
+    private String source;
+
+    @Parameters(index = "1", paramLabel = "TARGET", description = "The new key or prefix.")
+    private String target;
+
+    @Option(names = "--prefix", description = "Treat SOURCE and TARGET as prefixes, which must not overlap.")
+    private boolean prefix;
+
+    @Option(names = "--overwrite", description = "Overwrite target keys that have other content.")
+    private boolean overwrite;
+
+    @Mixin
+    private ChangeOptions change;
+
+    private KeyListPreview occupied = KeyListPreview.NONE;
+    private boolean anySource;
+    private boolean anyTarget;
+
+    @Command(
+            name = "copy",
+            description = {"Copy a key, or all keys with a prefix.", HELP, KeyUpdate.HELP},
+            footer = {"raftkvctl kv copy config/color config/color.old", "raftkvctl kv copy --prefix staging/ prod/"})
+    static final class KvCopyCommand extends KeyCopyCommand {
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            return copy(invocation, /* move= */ false);
+        }
+    }
+
+    @Command(
+            name = "move",
+            description = {
+                "Rename a key, or all keys with a prefix.",
+                "Sources are deleted only after their copies are written, so an interrupted move loses no key and is"
+                        + " safe to repeat. If only the target exists, the command warns and succeeds.",
+                HELP,
+                KeyUpdate.HELP
+            },
+            footer = {"raftkvctl kv move config/colour config/color", "raftkvctl kv move --prefix old/ new/ --dry-run"})
+    static final class KvMoveCommand extends KeyCopyCommand {
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            return copy(invocation, /* move= */ true);
+        }
+    }
+
+    final ExitCode copy(Invocation invocation, boolean move) throws IOException {
+        checkArguments();
+        KeyState cluster = new AgentKeyState(invocation.client());
+        KeyCursor sources = select(cluster, source);
+        KeyUpdate update = new KeyUpdate(
+                invocation,
+                false,
+                planned -> KeyPair.join(
+                        select(cluster, target),
+                        () -> sources.next().map(key -> renamed(key, source, target)),
+                        pair -> plan(pair, planned, move)));
+        if (!anySource) {
+            String problem = (prefix ? "no key has the prefix " : "no such key: ") + source;
+            if (!move || !anyTarget) {
+                throw new CtlException(ExitCode.NOT_FOUND, problem, prefix ? null : "for a prefix, add --prefix");
+            }
+            invocation.warn(problem + "; the target exists, so the move may already be complete");
+        }
+        if (occupied.count() > 0) {
+            throw new CtlException(
+                    ExitCode.REFUSED, "this would overwrite " + occupied.describe("existing"), "--overwrite");
+        }
+        String title = (move ? "Move " : "Copy ") + source + " to " + target;
+        return update.confirm(change, title, List.of(), prefix && (move || overwrite))
+                ? update.write(Optional::empty)
+                : ExitCode.OK;
+    }
+
+    private void checkArguments() {
+        if (prefix) {
+            List.of(source, target).forEach(KeyArgument::requireDelimitedPrefix);
+        } else if (target.endsWith("/") && !source.endsWith("/")) {
+            throw new CtlException(ExitCode.USAGE, "the target ends with /", "specify the whole new key");
+        }
+        if (prefix ? source.startsWith(target) || target.startsWith(source) : source.equals(target)) {
+            throw new CtlException(ExitCode.USAGE, "the source and the target overlap");
+        }
+    }
+
+    private KeyCursor select(KeyState cluster, String name) {
+        return prefix ? cluster.list(name) : KeyCursor.of(cluster.get(KeyArgument.decode(name, false)));
+    }
+
+    /** @param pair the live target key, and the copy that replaces it */
+    private void plan(KeyPair pair, KeyUpdate update, boolean move) {
+        anyTarget |= pair.before().isPresent();
+        if (pair.after().isEmpty()) {
+            return;
+        }
+        anySource = true;
+        Optional<KeyRecord> original = pair.after().map(copy -> renamed(copy, target, source));
+        if (KeyUpdate.isHeld(original) || KeyUpdate.isHeld(pair.before())) {
+            update.addConflict(KeyUpdate.isHeld(original) ? original.get().key() : pair.key());
+        } else if (!overwrite && pair.difference().equals(Optional.of(KeyDiffKind.CHANGED))) {
+            occupied = occupied.with(pair.key());
+        } else {
+            update.add(pair.before(), pair.after());
+            if (move) {
+                update.add(original, Optional.empty());
+            }
+        }
+    }
+
+    private static KeyRecord renamed(KeyRecord key, String from, String to) {
+        Bytes rest = Bytes.wrap(Arrays.copyOfRange(key.key(), Bytes.utf8(from).length(), key.key().length));
+        return new KeyRecord(
+                Bytes.utf8(to).concat(rest).unsafeArray(), key.value(), key.revision(), key.life(), key.flags());
+    }
+}
