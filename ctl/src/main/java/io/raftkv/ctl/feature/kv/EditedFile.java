@@ -26,7 +26,8 @@ record EditedFile(Path path, boolean hadFinalNewline) {
         Signal interrupt = new Signal("INT");
         SignalHandler previous = Signal.handle(interrupt, signal -> {});
         try {
-            ProcessBuilder shell = new ProcessBuilder("sh", "-c", editor + " \"$@\"", "editor", path.toString());
+            String script = "trap : INT; " + editor + " \"$@\"";
+            ProcessBuilder shell = new ProcessBuilder("sh", "-c", script, "editor", path.toString());
             return shell.inheritIO().start().onExit().join().exitValue();
         } finally {
             SignalHandler unused = Signal.handle(interrupt, previous);

@@ -88,6 +88,13 @@ final class KvEditCommandTest {
     }
 
     @Test
+    void shouldWaitForAnEditorThatHandlesCtrlC() {
+        edit("kill -INT $$; echo mine >\"$1\"", "");
+
+        assertThat(cluster.fake.value(KEY)).isEqualTo("mine");
+    }
+
+    @Test
     void shouldKeepBothTextsAfterAConflict() throws IOException {
         cluster.beforeFirstWrite(() -> cluster.put(KEY, "theirs"));
 
