@@ -32,7 +32,7 @@ final class ShellCompleterTest {
 
     @Test
     void shouldCompleteOptionsAndTheirValues() {
-        assertThat(complete("kv", "import", "--di")).containsExactly("--dir");
+        assertThat(complete("kv", "import", "--di")).containsExactly("--diff", "--dir");
         assertThat(complete("wait", "--for", "")).contains("healthy", "leader", "caught-up");
         assertThat(complete("status", "-o", "js")).containsExactlyInAnyOrder("json");
     }

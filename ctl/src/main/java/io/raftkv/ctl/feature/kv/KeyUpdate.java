@@ -140,7 +140,11 @@ final class KeyUpdate {
         } catch (CtlException e) {
             throw written.get() == 0
                     ? e
-                    : new CtlException(ExitCode.PARTIAL, "at least " + state.get() + ": " + e.getMessage(), REPEAT, e);
+                    : new CtlException(
+                            ExitCode.PARTIAL,
+                            "at least " + state.get() + ": " + e.getMessage(),
+                            "fix the cause, and " + REPEAT,
+                            e);
         }
         written.set(result.count());
         boolean complete = result.count() == count() && conflicts.count() == 0;
@@ -154,7 +158,7 @@ final class KeyUpdate {
         CommandReport report = report(result.count() > 0, undo).name(written.toString());
         (lines.isEmpty() ? List.of("nothing was written") : lines).forEach(report::line);
         skippedLines().forEach(report::line);
-        undo.ifPresent(command -> report.line("to undo all changes to the prefix during this import:")
+        undo.ifPresent(command -> report.line("to undo all changes to the prefix during this import, as an admin:")
                 .line("  " + command));
         invocation.print(report);
         return complete ? ExitCode.OK : result.count() == 0 ? ExitCode.REFUSED : ExitCode.PARTIAL;
@@ -193,7 +197,10 @@ final class KeyUpdate {
     }
 
     private List<String> skippedLines() {
-        List<String> lines = new ArrayList<>(List.of("keys that are already up to date: " + unchanged));
+        List<String> lines = new ArrayList<>();
+        if (unchanged > 0) {
+            lines.add("keys that are already up to date: " + unchanged);
+        }
         KvUndoCommand.addLine(lines, "left alone to protect locks: ", writes.sessionKeys(), "session");
         KvUndoCommand.addLine(
                 lines, "left alone because of a session or a concurrent change: ", conflicts, "conflicting");
