@@ -23,6 +23,11 @@ final class KeyArgument {
         return decode(key, base64);
     }
 
+    /** Decodes another key of the same command. */
+    byte[] decode(String other) {
+        return decode(other, base64);
+    }
+
     static byte[] decode(String key, boolean base64) {
         if (key.isEmpty()) {
             throw new CtlException(ExitCode.USAGE, "the key is empty");
@@ -31,6 +36,18 @@ final class KeyArgument {
             return base64 ? Base64.getDecoder().decode(key) : key.getBytes(StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
             throw new CtlException(ExitCode.USAGE, "the key is not base64: " + e.getMessage(), null, e);
+        }
+    }
+
+    /** Refuses a prefix that would select every key, or its siblings' keys. */
+    static void requireDelimitedPrefix(String prefix) {
+        if (!prefix.matches("(?s).*[/:._-]")) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    prefix.isEmpty()
+                            ? "the prefix is missing or empty, which would select every key"
+                            : "the prefix '" + prefix + "' also matches siblings such as '" + prefix + "2/'",
+                    "specify a prefix that ends with / or another separator (: . _ -)");
         }
     }
 }

@@ -14,6 +14,7 @@ import io.raftkv.ctl.base.output.Column;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.base.output.OutputFormat;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.ChangeOptions;
@@ -41,6 +42,8 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,6 +57,9 @@ import picocli.CommandLine.Parameters;
         subcommands = {
             KvGetCommand.class,
             KvPutCommand.class,
+            KvEditCommand.class,
+            KeyCopyCommand.KvCopyCommand.class,
+            KeyCopyCommand.KvMoveCommand.class,
             KvDeleteCommand.class,
             KvListCommand.class,
             KvWatchCommand.class,
@@ -71,10 +77,12 @@ public final class KvCommand extends GroupCommand {
                 "Print a key's value to stdout, byte for byte.",
                 "With '-o wide', the command shows the key's revision, size, flags, and remaining TTL or session"
                         + " instead. With '-o json' or '-o yaml', the value is base64-encoded.",
-                "Exits with code 4 if the key does not exist."
+                "Up to 1000 keys are read at one revision. Several keys need '-o json', '-o yaml' or '-o wide'.",
+                "Exits with code 4 if a key does not exist."
             },
             footer = {
                 "raftkvctl kv get config/color",
+                "raftkvctl kv get config/color config/size -o json",
                 "raftkvctl kv get config/color -o wide",
                 "raftkvctl kv get config/color --revision 4294967310",
                 "raftkvctl kv get images/logo --to logo.png"
@@ -82,6 +90,9 @@ public final class KvCommand extends GroupCommand {
     static final class KvGetCommand extends CtlCommand {
         @Mixin
         private KeyArgument key;
+
+        @Parameters(index = "1..*", paramLabel = "KEY", description = "Further keys to read.")
+        private List<String> furtherKeys = new ArrayList<>();
 
         @Option(
                 names = "--stale",
@@ -94,7 +105,7 @@ public final class KvCommand extends GroupCommand {
         @Option(names = "--to", paramLabel = "FILE", description = "Write the value to this file.")
         private Path file;
 
-        /** @param expiresInMs rounded up to a second */
+        /** @param expiresInMs rounded up to a second if the key was read alone */
         private record Value(
                 String key,
                 String value,
@@ -104,10 +115,29 @@ public final class KvCommand extends GroupCommand {
                 Long expiresInMs,
                 String session,
                 String holder,
-                String flags) {}
+                String flags) {
+            static Value of(String key, StoredEntry entry) {
+                return new Value(
+                        key,
+                        Base64.getEncoder().encodeToString(entry.value()),
+                        "base64",
+                        entry.revision(),
+                        entry.value().length,
+                        entry.life() instanceof KeyTtl.Timed timed ? timed.leftMillis() : null,
+                        entry.life() instanceof KeyTtl.OfSession bound ? bound.id() : null,
+                        entry.life() instanceof KeyTtl.Held held ? held.session() : null,
+                        KeyFlags.format(entry.flags()));
+            }
+        }
+
+        /** @param revision {@code null} if the keys were not read at one revision */
+        private record Values(List<Value> keys, List<String> missing, Long revision) {}
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
+            if (!furtherKeys.isEmpty()) {
+                return getSeveral(invocation);
+            }
             StoredEntry entry = revision.value()
                     .map(exact -> invocation.client().readAt(key.bytes(), exact, stale))
                     .orElseGet(() -> invocation.client().read(key.bytes(), stale));
@@ -124,26 +154,50 @@ public final class KvCommand extends GroupCommand {
                 writeRaw(invocation, entry.value());
                 return ExitCode.OK;
             }
-            String base64 = Base64.getEncoder().encodeToString(entry.value());
-            KeyTtl keyTtl = entry.life();
-            Long remainingMillis = keyTtl instanceof KeyTtl.Timed timed ? timed.leftMillis() : null;
-            String session = keyTtl instanceof KeyTtl.OfSession bound ? bound.id() : null;
-            String holder = keyTtl instanceof KeyTtl.Held held ? held.session() : null;
             Table table = new KeyTable()
-                    .add(key.text(), entry.revision(), size, keyTtl, entry.flags())
+                    .add(key.text(), entry.revision(), size, entry.life(), entry.flags())
                     .build(Column.left("REVISION"), Column.left("SIZE"));
-            Value value = new Value(
-                    key.text(),
-                    base64,
-                    "base64",
-                    entry.revision(),
-                    size,
-                    remainingMillis,
-                    session,
-                    holder,
-                    KeyFlags.format(entry.flags()));
-            invocation.print(CommandReport.of("KeyValue", value).table(table).name(key.text()));
+            invocation.print(CommandReport.of("KeyValue", Value.of(key.text(), entry))
+                    .table(table)
+                    .name(key.text()));
             return ExitCode.OK;
+        }
+
+        private ExitCode getSeveral(Invocation invocation) {
+            if (file != null || invocation.output().format() == OutputFormat.TABLE) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "the values of several keys cannot be written as raw bytes",
+                        "use -o json, -o yaml or -o wide, without --to");
+            }
+            List<String> names =
+                    Stream.concat(Stream.of(key.text()), furtherKeys.stream()).toList();
+            NamedKeys read = NamedKeys.read(
+                    invocation.client(), names.stream().map(key::decode).toList(), revision.value(), stale);
+            if (read.revision().isEmpty()) {
+                invocation.warn(
+                        "this agent is older than 1.6.0, so the keys were read one by one, not at one revision");
+            }
+            Values values = new Values(
+                    new ArrayList<>(), new ArrayList<>(), read.revision().orElse(null));
+            KeyTable table = new KeyTable();
+            for (int i = 0; i < names.size(); i++) {
+                String name = names.get(i);
+                read.entries()
+                        .get(i)
+                        .ifPresentOrElse(
+                                entry -> {
+                                    values.keys().add(Value.of(name, entry));
+                                    table.add(
+                                            name, entry.revision(), entry.value().length, entry.life(), entry.flags());
+                                },
+                                () -> values.missing().add(name));
+            }
+            invocation.print(CommandReport.of("KeyValueList", values)
+                    .table(table.build(Column.left("REVISION"), Column.left("SIZE")))
+                    .names(values.keys().stream().map(Value::key).toList()));
+            values.missing().forEach(name -> invocation.warn("no such key: " + name));
+            return values.missing().isEmpty() ? ExitCode.OK : ExitCode.NOT_FOUND;
         }
 
         /** Writes the raw value. On a terminal, adds a missing newline so that the prompt starts on a new line. */
@@ -267,10 +321,17 @@ public final class KvCommand extends GroupCommand {
             description = {
                 "List keys in sorted order.",
                 "Keys are read in pages. Each page is consistent, but the whole list is consistent only with"
-                        + " --consistent or --revision."
+                        + " --consistent or --revision.",
+                "--match and --grep print keys as they are found, so JSON and YAML have one document per key."
             },
-            footer = {"raftkvctl kv list config/", "raftkvctl kv list jobs/ --reverse --limit 10 --values"})
+            footer = {
+                "raftkvctl kv list config/",
+                "raftkvctl kv list config/ --match '*.yaml' --grep '^host: db[0-9]'",
+                "raftkvctl kv list jobs/ --reverse --limit 10 --values"
+            })
     static final class KvListCommand extends CtlCommand {
+        private static final int SEARCH_TABLE_CHARS_MAX = 1 << 20;
+
         @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "List only keys with this prefix.")
         private String prefix;
 
@@ -312,6 +373,9 @@ public final class KvCommand extends GroupCommand {
                 description = "Read all pages at the first page's revision. Needs the revision history.")
         private boolean consistent;
 
+        @Mixin
+        private KeySearchOptions search;
+
         private record Keys(List<JsonNode> keys, int count) {}
 
         @Override
@@ -320,24 +384,61 @@ public final class KvCommand extends GroupCommand {
                 throw new CtlException(ExitCode.USAGE, "--limit must not be negative: " + limit);
             }
             boolean withValues = values || invocation.output().format() == OutputFormat.WIDE;
-            int page = KeyPager.firstPageSize(withValues);
+            int page = KeyPager.firstPageSize(withValues || search.needsValues());
             KeyQuery query = new KeyQuery(
                     KeyPrefixResolver.choose(invocation, prefix, prefixOption),
                     Optional.ofNullable(start),
                     Optional.ofNullable(end),
                     reverse,
-                    withValues,
+                    withValues || search.needsValues(),
                     stale,
-                    limit > 0 ? (int) Math.min(limit, page) : page,
+                    limit > 0 && !search.isGiven() ? (int) Math.min(limit, page) : page,
                     Optional.empty(),
                     revision.value()
                             .<ReadRevision>map(ReadRevision.Exact::new)
                             .orElse(consistent ? new ReadRevision.FirstPage() : ReadRevision.LATEST));
+            if (search.isGiven()) {
+                printMatches(invocation.output(), new KeyPager(invocation.client(), query, 0), withValues);
+                return ExitCode.OK;
+            }
             KeyPager pages = new KeyPager(invocation.client(), query, limit);
             List<JsonNode> keys = new ArrayList<>();
             for (Optional<JsonNode> next = pages.next(); next.isPresent(); next = pages.next()) {
                 keys.add(next.get());
             }
+            invocation.print(report(keys, withValues));
+            return ExitCode.OK;
+        }
+
+        /** A table's column widths depend on all of its rows, so a long result is printed as several tables. */
+        private void printMatches(Output output, KeyPager pages, boolean withValues) {
+            Predicate<JsonNode> filter = search.filter();
+            boolean tabular =
+                    withValues && output.format() != OutputFormat.JSON && output.format() != OutputFormat.YAML;
+            List<JsonNode> pending = new ArrayList<>();
+            long found = 0;
+            long pendingChars = 0;
+            for (Optional<JsonNode> next = pages.next(); next.isPresent(); next = pages.next()) {
+                if (!filter.test(next.get())) {
+                    continue;
+                }
+                pending.add(search.needsValues() && !withValues ? next.get().get("key") : next.get());
+                if (++found == limit) {
+                    break;
+                }
+                pendingChars += next.get().toString().length();
+                if (!tabular || pendingChars > SEARCH_TABLE_CHARS_MAX) {
+                    output.printStreamed(report(pending, withValues));
+                    pending.clear();
+                    pendingChars = 0;
+                }
+            }
+            if (found == 0 || !pending.isEmpty()) {
+                output.printStreamed(report(pending, withValues));
+            }
+        }
+
+        private static CommandReport report(List<JsonNode> keys, boolean withValues) {
             CommandReport report = CommandReport.of("KeyList", new Keys(keys, keys.size()));
             if (withValues) {
                 report.table(table(keys));
@@ -350,8 +451,7 @@ public final class KvCommand extends GroupCommand {
                     report.line(Cell.of(name));
                 }
             }
-            invocation.print(report);
-            return ExitCode.OK;
+            return report;
         }
 
         private static Table table(List<JsonNode> keys) {
