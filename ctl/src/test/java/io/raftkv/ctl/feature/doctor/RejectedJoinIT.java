@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.doctor;
 
 import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
@@ -21,6 +22,7 @@ final class RejectedJoinIT {
 
     @Test
     void shouldAdviseARebuildForAMemberThatWaitsWithAnEmptyDirectory(@TempDir Path home) {
+        cluster.equip(node -> node.running(KillableCtl.AGENT.resolve("bin/raftkv-agent")));
         List<TestNode> nodes = cluster.voters(3);
         String urls = nodes.stream().map(node -> node.url("")).collect(Collectors.joining(","));
 
