@@ -173,7 +173,8 @@ public final class StartupServer implements AutoCloseable {
                                     + current.reasons().get(0),
                             ErrorCode.NOT_READY.name(),
                             requestId,
-                            null);
+                            null,
+                            current.problems().get(0).details());
             byte[] content = Json.mapper().writeValueAsBytes(body);
             response.setStatus(ErrorCode.NOT_READY.httpStatus());
             Optional<ProtocolError> translated = body instanceof ApiError error

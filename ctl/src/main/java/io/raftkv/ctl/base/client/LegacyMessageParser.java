@@ -89,11 +89,6 @@ public final class LegacyMessageParser {
         return new ExitReason(cause, file, firstGroup(DATA_OWNER, message), message, remedy);
     }
 
-    /** Returns whether the message of a joining agent quotes a rejection that only a rebuild resolves. */
-    static boolean needsRebuild(String message) {
-        return REJOIN.matcher(message).find();
-    }
-
     private static Optional<String> firstGroup(Pattern pattern, String text) {
         return pattern.matcher(text).results().findFirst().map(match -> match.group(1));
     }
@@ -124,6 +119,8 @@ public final class LegacyMessageParser {
             details = Map.of("holder", lease.group(1), "lease", lease.group(2), "operation", lease.group(3));
         } else if (denial.find()) {
             details = Map.of("denial", denial.group(1), "verb", denial.group(2), "prefix", denial.group(3));
+        } else if (code == ErrorCode.NOT_READY && REJOIN.matcher(String.valueOf(message)).find()) {
+            details = Map.of(HealthProblem.NEEDS_REBUILD, "true");
         }
         return new AgentException(code, message, details);
     }

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.base.client;
 
+import io.raftkv.ctl.base.output.CtlException;
 import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
 
 import io.raftkv.api.HealthProblem;
@@ -20,12 +21,10 @@ public final class RejoinAdvice {
 
     private RejoinAdvice() {}
 
-    /** Returns whether the problem is a join request that the cluster rejects until the node is rebuilt. */
-    public static boolean isRejectedJoin(HealthProblem problem) {
-        String reported = problem.details().get(HealthProblem.NEEDS_REBUILD);
-        return reported != null
-                ? Boolean.parseBoolean(reported)
-                : problem.code().equals(HealthProblem.STARTING) && LegacyMessageParser.needsRebuild(problem.message());
+    /** Returns whether an error comes from a joining agent that the cluster rejects until the node is rebuilt. */
+    public static boolean isRejectedJoin(CtlException error) {
+        return error instanceof AgentException agent
+                && agent.detail(HealthProblem.NEEDS_REBUILD).equals("true");
     }
 
     public static Remedy of(String id) {

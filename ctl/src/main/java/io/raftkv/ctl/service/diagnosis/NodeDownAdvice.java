@@ -34,7 +34,7 @@ record NodeDownAdvice(Situation situation, DataLoss loss) {
                     : node.refusal().remedy().map(MANUAL::instruct).orElse(null);
         }
         // An agent whose join request is rejected is running, so starting it cannot help.
-        if (node.problems().stream().anyMatch(RejoinAdvice::isRejectedJoin)) {
+        if (RejoinAdvice.isRejectedJoin(node.refusal())) {
             return RejoinAdvice.of(node.id());
         }
         if (situation.isHostUnreachable(node)) {
