@@ -1129,8 +1129,8 @@ paths:
         manifest.
 
 
-        A node streams at most two backups at a time, and a third request gets 503 `OVERLOADED`. While the node is
-        applying writes, and only then, the stream uses at most 5% of the host's CPU capacity.
+        A node streams at most two backups at a time, and a third request gets 503 `OVERLOADED`. The stream slows
+        down as the rate or latency of clients' requests rises, to 5% of the host's CPU capacity under full load.
 
 
         The node retains the snapshot and WAL until the stream ends. If this blocks WAL compaction and free space falls

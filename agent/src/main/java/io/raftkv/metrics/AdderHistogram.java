@@ -37,6 +37,10 @@ final class AdderHistogram {
         sum.add(value);
     }
 
+    long sum() {
+        return sum.sum();
+    }
+
     HistogramDataPointSnapshot snapshot(Labels labels) {
         double[] upper = new double[counts.length];
         long[] values = new long[counts.length];

@@ -39,6 +39,11 @@ public final class StorageMetrics {
         durations.get(operation).observe(nanos);
     }
 
+    /** Returns the total duration of all recorded operations. */
+    public long totalNanos() {
+        return durations.values().stream().mapToLong(AdderHistogram::sum).sum();
+    }
+
     /** Records an operation that exceeded {@code log.slow_threshold}. */
     public void slow(StorageOperation operation) {
         slow.get(operation).increment();

@@ -27,7 +27,6 @@ import io.raftkv.wal.WalEntry;
 import io.raftkv.wal.WalEntryType;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -374,10 +373,9 @@ public final class BackupService {
         }
 
         @Override
-        public void writeTo(OutputStream target, boolean compress) throws IOException {
+        public void writeTo(OutputStream target, boolean compress, LongSupplier requestNanos) throws IOException {
+            BackupThrottle throttle = BackupThrottle.of(() -> requestNanos.getAsLong() + engine.diskNanos());
             // The checks also run just before the end marker, so that a fenced node never completes an archive.
-            BackupThrottle throttle =
-                    BackupThrottle.of(() -> state.get().applied().index());
             prepared.writeTo(target, compress, (done, total) -> {
                 long pauseNanos = throttle.pauseNanos();
                 if (reserve.hasHeadroom()) {
@@ -391,63 +389,6 @@ public final class BackupService {
         @Override
         public void close() {
             release(log, files);
-        }
-    }
-
-    /**
-     * Throttles a backup to a small share of the CPUs while clients are writing, to minimize its impact. A backup is
-     * not throttled if there are no writes or it mostly waits for its reader.
-     */
-    static final class BackupThrottle {
-        /** The fraction of total CPU capacity that a throttled backup may use. */
-        private static final double CPU_SHARE = 0.05;
-        /** Shorter intervals could miss ongoing writes. */
-        private static final long CHECK_INTERVAL_NANOS = 10_000_000;
-
-        private final double cpus;
-        private final LongSupplier appliedIndex;
-        private final LongSupplier cpuNanos;
-        private final LongSupplier clock;
-        private long startIndex;
-        private long startCpuNanos;
-        private long startNanos;
-
-        /** Creates a throttle that measures the calling thread's CPU time. */
-        static BackupThrottle of(LongSupplier appliedIndex) {
-            return new BackupThrottle(
-                    Runtime.getRuntime().availableProcessors(),
-                    appliedIndex,
-                    ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime,
-                    System::nanoTime);
-        }
-
-        /** @param cpuNanos supplies the CPU time that the backup has used so far */
-        BackupThrottle(int cpus, LongSupplier appliedIndex, LongSupplier cpuNanos, LongSupplier clock) {
-            this.cpus = cpus;
-            this.appliedIndex = appliedIndex;
-            this.cpuNanos = cpuNanos;
-            this.clock = clock;
-            startInterval();
-        }
-
-        private void startInterval() {
-            startIndex = appliedIndex.getAsLong();
-            startCpuNanos = cpuNanos.getAsLong();
-            startNanos = clock.getAsLong();
-        }
-
-        /** Returns how long the caller must sleep before the next chunk. */
-        long pauseNanos() {
-            long usedCpuNanos = cpuNanos.getAsLong() - startCpuNanos;
-            if (usedCpuNanos < CHECK_INTERVAL_NANOS) {
-                return 0;
-            }
-            boolean written = appliedIndex.getAsLong() != startIndex;
-            long due = (long) (usedCpuNanos / (CPU_SHARE * cpus)) - (clock.getAsLong() - startNanos);
-            long pause = written ? Math.max(0, due) : 0;
-            startInterval();
-            startNanos += pause;
-            return pause;
         }
     }
 }

@@ -107,6 +107,11 @@ public interface RaftEngine extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Returns the total duration of the finished writes to the WAL, the vote file and the database. */
+    default long diskNanos() {
+        return 0;
+    }
+
     /** Gives up leadership without any disk write, and asks the most up-to-date voter to start an election. */
     default void stepDown() {}
 

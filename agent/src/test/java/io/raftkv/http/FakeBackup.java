@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.LongSupplier;
 
 /** Random bytes instead of an archive; fails at its end when a test says so. */
 public final class FakeBackup implements OutgoingBackup {
@@ -43,7 +44,7 @@ public final class FakeBackup implements OutgoingBackup {
     }
 
     @Override
-    public void writeTo(OutputStream target, boolean compress) throws IOException {
+    public void writeTo(OutputStream target, boolean compress, LongSupplier requestNanos) throws IOException {
         for (int number = 0; number < pieces; number++) {
             target.write(piece(number));
         }

@@ -93,7 +93,7 @@ final class BackupServiceTest {
         try (OutgoingBackup backup = backups.prepare(ReadConsistency.LINEARIZABLE, Optional.empty())) {
             last = backup.last();
             try (var target = Files.newOutputStream(archive)) {
-                backup.writeTo(target, true);
+                backup.writeTo(target, true, () -> 0);
             }
         }
         assertThat(last.index()).isEqualTo(nodeIncarnation.appliedIndex() - UNCOMMITTED);
@@ -151,7 +151,7 @@ final class BackupServiceTest {
             }
         };
         try (OutgoingBackup backup = backups.prepare(ReadConsistency.STALE, Optional.empty())) {
-            assertThatThrownBy(() -> backup.writeTo(written, true))
+            assertThatThrownBy(() -> backup.writeTo(written, true, () -> 0))
                     .isInstanceOfSatisfying(
                             ApiException.class,
                             refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.SUPERSEDED));
@@ -177,11 +177,11 @@ final class BackupServiceTest {
     void shouldAbortBackupWhenDiskRunsLow() throws IOException {
         try (OutgoingBackup backup = backups.prepare(ReadConsistency.STALE, Optional.empty())) {
             reserve.measure();
-            backup.writeTo(OutputStream.nullOutputStream(), true);
+            backup.writeTo(OutputStream.nullOutputStream(), true, () -> 0);
             nodeIncarnation.write("more-than-a-segment", 1500);
             wal.truncatePrefix(wal.lastIndex());
 
-            assertThatThrownBy(() -> backup.writeTo(OutputStream.nullOutputStream(), true))
+            assertThatThrownBy(() -> backup.writeTo(OutputStream.nullOutputStream(), true, () -> 0))
                     .isInstanceOfSatisfying(
                             ApiException.class,
                             refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.NO_SPACE));

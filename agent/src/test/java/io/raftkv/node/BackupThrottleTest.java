@@ -1,47 +1,70 @@
 package io.raftkv.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
-import io.raftkv.node.BackupService.BackupThrottle;
 import org.junit.jupiter.api.Test;
 
 final class BackupThrottleTest {
     private static final long MILLI = 1_000_000;
 
-    private long index;
+    private long busy;
     private long worked;
     private long now;
-    private final BackupThrottle pace = new BackupThrottle(2, () -> index, () -> worked, () -> now);
+    private final BackupThrottle throttle = new BackupThrottle(2, () -> busy, () -> worked, () -> now);
 
-    private void work(long millis, long tookMillis) {
-        worked += millis * MILLI;
-        now += tookMillis * MILLI;
+    /** Runs the backup for some seconds under a constant load, and returns the fraction of one CPU that it got. */
+    private double cpuShare(double load, int seconds) {
+        long startNanos = now;
+        long workedBefore = worked;
+        while (now - startNanos < seconds * 1000 * MILLI) {
+            worked += 10 * MILLI;
+            pass(10 * MILLI, load);
+            pass(throttle.pauseNanos(), load);
+        }
+        return (double) (worked - workedBefore) / (now - startNanos);
+    }
+
+    private void pass(long nanos, double load) {
+        now += nanos;
+        busy += (long) (nanos * load);
     }
 
     @Test
-    void shouldUseTenPercentOfOneOfTwoCpusDuringWrites() {
-        work(20, 20);
-        index++;
-
-        assertThat(pace.pauseNanos()).isEqualTo(180 * MILLI);
-
-        now += 180 * MILLI;
-        work(20, 50);
-        index++;
-        assertThat(pace.pauseNanos()).isEqualTo(150 * MILLI);
+    void shouldNotThrottleNextToALightWriter() {
+        assertThat(cpuShare(20 * 0.002, 5)).isEqualTo(1);
     }
 
     @Test
-    void shouldNotThrottleWithoutWrites() {
-        work(20, 20);
-        assertThat(pace.pauseNanos()).isZero();
+    void shouldSlowDownWhenTheSameWritesTakeLonger() {
+        assertThat(cpuShare(20 * 0.0175, 5)).isCloseTo(0.5, within(0.01));
     }
 
-    /** A slow network keeps it waiting long enough. */
+    @Test
+    void shouldUseFivePercentOfTheCpusUnderFullLoadFromTheStart() {
+        assertThat(cpuShare(64, 1)).isCloseTo(0.1, within(0.001));
+    }
+
+    @Test
+    void shouldFollowAChangingLoad() {
+        cpuShare(0, 60);
+        cpuShare(1, 1);
+        assertThat(cpuShare(1, 1)).isCloseTo(0.1, within(0.001));
+        cpuShare(0, 2);
+        assertThat(cpuShare(0, 1)).isEqualTo(1);
+    }
+
+    @Test
+    void shouldIgnoreASingleSlowFsync() {
+        cpuShare(0, 2);
+        busy += 50 * MILLI;
+        assertThat(cpuShare(0, 1)).isEqualTo(1);
+    }
+
     @Test
     void shouldNotPauseWhenReaderIsSlow() {
-        work(20, 500);
-        index++;
-        assertThat(pace.pauseNanos()).isZero();
+        worked += 20 * MILLI;
+        pass(500 * MILLI, 64);
+        assertThat(throttle.pauseNanos()).isZero();
     }
 }

@@ -7,6 +7,7 @@ import io.raftkv.http.Exchange;
 import io.raftkv.http.QueryParameters;
 import io.raftkv.metrics.BackupMetrics;
 import io.raftkv.metrics.RunningBackup;
+import io.raftkv.metrics.StorageMetrics;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.OutgoingBackup;
 import io.raftkv.node.ParentBackup;
@@ -70,13 +71,15 @@ public final class BackupEndpoint implements AutoCloseable {
 
     private final NodeService node;
     private final BackupMetrics metrics;
+    private final StorageMetrics requests;
     private final Semaphore streamPermits = new Semaphore(STREAMS_MAX);
     private final ExecutorService threads = new ThreadPoolExecutor(
             0, STREAMS_MAX + 1, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), DaemonThreads.factory("backup"));
 
-    public BackupEndpoint(NodeService node, BackupMetrics metrics) {
+    public BackupEndpoint(NodeService node, BackupMetrics metrics, StorageMetrics requests) {
         this.node = node;
         this.metrics = metrics;
+        this.requests = requests;
     }
 
     void backup(Exchange exchange) {
@@ -161,7 +164,7 @@ public final class BackupEndpoint implements AutoCloseable {
         long idleMillis = exchange.connection().setIdleTimeout(0);
         try {
             DigestOutputStream digested = new DigestOutputStream(body, digest);
-            backup.writeTo(digested, compress);
+            backup.writeTo(digested, compress, requests::totalNanos);
             body.finish();
         } catch (IOException | RuntimeException e) {
             metrics.failed();

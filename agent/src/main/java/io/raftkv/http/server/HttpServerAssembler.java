@@ -339,7 +339,7 @@ final class HttpServerAssembler {
         routes.addAll(Routes.access(exchange -> exchange.respondJson(200, access())));
         routes.addAll(Routes.usage(new UsageEndpoint(limitLog, writers, revisions.transactions())));
         routes.addAll(Routes.drain(drain));
-        BackupEndpoint backup = new BackupEndpoint(node, metrics.backups());
+        BackupEndpoint backup = new BackupEndpoint(node, metrics.backups(), storage);
         components.add(backup);
         routes.addAll(Routes.backup(backup));
         routes.addAll(Routes.audit(new AuditEndpoint(node.nodeId(), audit)));

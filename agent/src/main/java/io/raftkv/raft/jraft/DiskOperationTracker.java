@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 
 /** Tracks the engine's disk operations in progress. A latency histogram cannot show an fsync that never returns. */
 final class DiskOperationTracker {
@@ -12,6 +13,7 @@ final class DiskOperationTracker {
     private static final int ELECTION_TIMEOUTS_PER_STALL = 3;
 
     private final Set<Operation> running = ConcurrentHashMap.newKeySet();
+    private final LongAdder totalNanos = new LongAdder();
     private final long stallNanos;
 
     DiskOperationTracker(Duration electionTimeout) {
@@ -34,6 +36,11 @@ final class DiskOperationTracker {
         return Optional.empty();
     }
 
+    /** Returns the total duration of the finished operations. */
+    long totalNanos() {
+        return totalNanos.sum();
+    }
+
     boolean isStalled() {
         return stall().isPresent();
     }
@@ -50,6 +57,7 @@ final class DiskOperationTracker {
         @Override
         public void close() {
             running.remove(this);
+            totalNanos.add(System.nanoTime() - startNanos);
         }
     }
 }

@@ -551,6 +551,11 @@ public final class JraftEngine implements RaftEngine {
         return diskOperationTracker.stall();
     }
 
+    @Override
+    public long diskNanos() {
+        return diskOperationTracker.totalNanos();
+    }
+
     /**
      * Steps down directly. The engine rejects a transfer until the leader has applied its first entry, which a stalled
      * leader may never do.

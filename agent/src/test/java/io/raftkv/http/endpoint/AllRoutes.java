@@ -40,7 +40,7 @@ public final class AllRoutes {
         routes.addAll(Routes.eventLog(new EventLogEndpoints(null)));
         routes.addAll(Routes.diagnostics(new HistoryEndpoint(null), exchange -> {}));
         routes.addAll(Routes.drain(new DrainEndpoints(null, null, null, null)));
-        routes.addAll(Routes.backup(new BackupEndpoint(null, null)));
+        routes.addAll(Routes.backup(new BackupEndpoint(null, null, null)));
         routes.addAll(Routes.node(
                 new NodeEndpoints(null, null, null, null),
                 new LogLevelEndpoint(),
