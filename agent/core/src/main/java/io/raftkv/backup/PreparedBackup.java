@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
+import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
 /**
@@ -382,24 +383,28 @@ public final class PreparedBackup implements BackupContent {
     static final class MultiMemberGzipStream extends OutputStream {
         private static final int BUFFER_BYTES = 64 << 10;
 
+        /** Compression must save a tenth of each sample, or the next {@link #SKIPPED_BYTES} are stored. */
+        private static final int SAMPLE_BYTES = 256 << 10;
+
+        private static final double RATIO_MAX = 0.9;
+        private static final int SKIPPED_BYTES = 8 << 20;
+
         private final OutputStream target;
         private Member member;
+        private int requestedLevel;
+        private long bytesToSkip;
 
         MultiMemberGzipStream(OutputStream target) {
             this.target = target;
         }
 
         /**
-         * Sets the compression level.
+         * Sets the compression level for data that shrinks.
          *
          * @param level the deflate level: 0 stores without compression, and 1 is the fastest
          */
-        void level(int level) throws IOException {
-            if (member != null && member.level == level) {
-                return;
-            }
-            finish();
-            member = new Member(new NonClosingStream(target), level);
+        void level(int level) {
+            requestedLevel = level;
         }
 
         void finish() throws IOException {
@@ -411,12 +416,21 @@ public final class PreparedBackup implements BackupContent {
 
         @Override
         public void write(int value) throws IOException {
-            member.write(value);
+            write(new byte[] {(byte) value}, 0, 1);
         }
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
+            int level = bytesToSkip > 0 ? Deflater.NO_COMPRESSION : requestedLevel;
+            if (member == null || member.level != level) {
+                finish();
+                member = new Member(new NonClosingStream(target), level);
+            }
             member.write(bytes, offset, length);
+            bytesToSkip -= length;
+            if (level != Deflater.NO_COMPRESSION && member.endsIncompressibleSample()) {
+                bytesToSkip = SKIPPED_BYTES;
+            }
         }
 
         @Override
@@ -427,11 +441,25 @@ public final class PreparedBackup implements BackupContent {
 
         private static final class Member extends GZIPOutputStream {
             private final int level;
+            private long sampledBytesIn;
+            private long sampledBytesOut;
 
             Member(OutputStream target, int level) throws IOException {
                 super(target, BUFFER_BYTES);
                 this.level = level;
                 def.setLevel(level);
+            }
+
+            /** Returns whether the last write completed a sample that did not shrink. */
+            boolean endsIncompressibleSample() {
+                long bytesIn = def.getBytesRead() - sampledBytesIn;
+                if (bytesIn < SAMPLE_BYTES) {
+                    return false;
+                }
+                long bytesOut = def.getBytesWritten() - sampledBytesOut;
+                sampledBytesIn += bytesIn;
+                sampledBytesOut += bytesOut;
+                return bytesOut > RATIO_MAX * bytesIn;
             }
         }
 
