@@ -313,7 +313,8 @@ public final class RunningNode implements AutoCloseable {
                 directory,
                 changes,
                 new JoinProbe(client, new StartupFenceCheck(self, parts.state().header(), client)::localHello),
-                this::raisedFormats);
+                this::raisedFormats,
+                this::prepareForNewMember);
         RemoveProcedure removal = new RemoveProcedure(self, directory, changes, transfer);
         PromoteProcedure promotion = new PromoteProcedure(directory, changes);
         MembershipReconciler reconciler =
@@ -601,6 +602,10 @@ public final class RunningNode implements AutoCloseable {
     public void drain() {
         drainController.drainForShutdown();
         watches.ifPresent(WatchHub::awaitEnded);
+    }
+
+    private void prepareForNewMember() {
+        snapshots.prepareForNewMember();
     }
 
     /** Takes a final snapshot if the next start would have a long replay and enough time is {@code remaining}. */

@@ -13,6 +13,9 @@ import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongBinaryOperator;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -28,6 +31,12 @@ final class SnapshotScheduler {
     /** A member that has been silent for this long is down rather than catching up. */
     static final long SILENCE_MILLIS_MAX = 10_000;
 
+    /** A new member replays a smaller log in about a second. */
+    static final long JOIN_LOG_BYTES_MIN = 32L << 20;
+
+    /** Well below the timeouts of a join request and of an operation's lease, whose renewal waits meanwhile. */
+    private static final Duration JOIN_WAIT_MAX = Duration.ofSeconds(5);
+
     private final RaftEngine engine;
     private final ReplicatedStateMachine state;
     private final SnapshotPolicy policy;
@@ -41,8 +50,10 @@ final class SnapshotScheduler {
     private volatile long lastEndNanos = System.nanoTime();
     private volatile Duration lastDuration = Duration.ZERO;
 
-    /** @param deletableLogBytes supplies the log bytes that could be deleted after a snapshot
-     * @param logBytesBetween returns the size of the entries after one index, up to and including another */
+    /**
+     * @param deletableLogBytes supplies the log bytes that could be deleted after a snapshot
+     * @param logBytesBetween returns the size of the entries after one index, up to and including another
+     */
     SnapshotScheduler(
             RaftEngine engine,
             ReplicatedStateMachine state,
@@ -70,8 +81,7 @@ final class SnapshotScheduler {
             engine.compactLog();
         }
         long startNanos = System.nanoTime();
-        long snapshotIndex =
-                state.newestSnapshot().map(newest -> newest.manifest().index()).orElse(0L);
+        long snapshotIndex = snapshotIndex();
         long appliedIndex = state.header().applied().index();
         double backlog = ReplayLimit.fraction(
                 logBytesBetween.applyAsLong(snapshotIndex, appliedIndex), operationsSinceSnapshot());
@@ -93,6 +103,32 @@ final class SnapshotScheduler {
                 listener.automaticSnapshotCreated(lastEndNanos - startNanos);
             }
         });
+    }
+
+    /**
+     * Replaces a large log with a snapshot before a member is added, because the member receives a snapshot many times
+     * faster than it replays entries. Entries that a running member still needs are kept. Blocks for a few seconds at most,
+     * and may be called from any thread.
+     */
+    void prepareForNewMember() {
+        long logBytes = logBytesBetween.applyAsLong(0, state.header().applied().index());
+        if (logBytes < JOIN_LOG_BYTES_MIN || isSendingSnapshot() || isMemberCatchingUpTo(snapshotIndex())) {
+            return;
+        }
+        try {
+            SnapshotManifest created = engine.snapshot().get(JOIN_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            if (!isMemberCatchingUpTo(created.index())) {
+                engine.compactLog();
+            }
+        } catch (ExecutionException | TimeoutException e) {
+            log.info("no new snapshot for the joining member, which replays the log instead reason={}", e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private long snapshotIndex() {
+        return state.newestSnapshot().map(newest -> newest.manifest().index()).orElse(0L);
     }
 
     private boolean isDue(Duration sinceLast, long snapshotIndex, double backlog) {

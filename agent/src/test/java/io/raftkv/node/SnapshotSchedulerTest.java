@@ -19,7 +19,9 @@ import io.raftkv.raft.PeerProgress;
 import io.raftkv.raft.RaftEngineStub;
 import io.raftkv.raft.ReplicatedStateMachine;
 import io.raftkv.raft.SnapshotPolicy;
+import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotMember;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -43,6 +46,7 @@ final class SnapshotSchedulerTest {
     private long entries = 1;
     private boolean sending;
     private boolean logShortened;
+    private boolean snapshotsComplete;
     private Duration pause = Duration.ZERO;
     private long memberIndex;
     private long memberSilenceMillis;
@@ -149,6 +153,30 @@ final class SnapshotSchedulerTest {
         assertThat(throttle.admit(large)).hasValue(0);
     }
 
+    @Test
+    void shouldReplaceALargeLogWithASnapshotForANewMember() {
+        deletableLog = SnapshotScheduler.JOIN_LOG_BYTES_MIN - 1;
+        assertThat(isSnapshotMadeForNewMember()).isFalse();
+
+        deletableLog++;
+        assertThat(isSnapshotMadeForNewMember()).isTrue();
+        assertThat(logShortened).as("a member still needs the last entry").isFalse();
+
+        memberIndex = entries;
+        assertThat(isSnapshotMadeForNewMember()).isTrue();
+        assertThat(logShortened).isTrue();
+
+        sending = true;
+        assertThat(isSnapshotMadeForNewMember()).isFalse();
+    }
+
+    private boolean isSnapshotMadeForNewMember() {
+        snapshot = null;
+        snapshotsComplete = true;
+        scheduler().prepareForNewMember();
+        return snapshot != null;
+    }
+
     private boolean isSnapshotMade() {
         snapshot = null;
         scheduler().check();
@@ -172,6 +200,24 @@ final class SnapshotSchedulerTest {
             @Override
             public CompletableFuture<SnapshotManifest> snapshot() {
                 snapshot = new CompletableFuture<>();
+                if (snapshotsComplete) {
+                    String hash = "0".repeat(32);
+                    snapshot.complete(new SnapshotManifest(
+                            1,
+                            new UUID(1, 2),
+                            1,
+                            entries,
+                            1,
+                            1,
+                            1,
+                            1,
+                            1,
+                            hash,
+                            List.of(new SnapshotMember("node1", "node1:7000", "", "Voter")),
+                            List.of(new SnapshotFileEntry("000001.sst", 4, hash + hash)),
+                            1,
+                            "test"));
+                }
                 return snapshot;
             }
 

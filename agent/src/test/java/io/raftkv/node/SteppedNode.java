@@ -195,7 +195,8 @@ public final class SteppedNode {
         changes = new MembershipWriter(engine, writer, leaderTracker, upToDate, LONG);
         epoch = new EpochInitializer(
                 self, engine, keySpace, directory, new OperationLeaseCache(), List::of, origin -> {}, LONG);
-        joining = new JoinProcedure(self, true, directory, changes, new FakeAgents(Optional.empty(), false), Map::of);
+        joining = new JoinProcedure(
+                self, true, directory, changes, new FakeAgents(Optional.empty(), false), Map::of, () -> {});
         removal = new RemoveProcedure(self, directory, changes, transfer);
         PromoteProcedure promotion = new PromoteProcedure(directory, changes);
         intents = new MembershipReconciler(self, directory, changes, epoch, promotion, removal, upToDate);

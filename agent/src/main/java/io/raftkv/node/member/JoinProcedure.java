@@ -46,12 +46,14 @@ public final class JoinProcedure {
     private final MembershipWriter changes;
     private final PeerProbe probe;
     private final Supplier<Map<String, Integer>> writtenFormats;
+    private final Runnable beforeAdding;
     /** The last rejection reason for each node ID. */
     private final Map<String, String> lastRejections = new ConcurrentHashMap<>();
 
     /**
      * @param raftEnabled false if this node opens no Raft port and is therefore unreachable for other nodes
      * @param writtenFormats the formats that the cluster writes in a version later than the first
+     * @param beforeAdding runs before replication to a new member starts
      */
     public JoinProcedure(
             NodeIdentity self,
@@ -59,13 +61,15 @@ public final class JoinProcedure {
             MemberRecordCache directory,
             MembershipWriter changes,
             PeerProbe probe,
-            Supplier<Map<String, Integer>> writtenFormats) {
+            Supplier<Map<String, Integer>> writtenFormats,
+            Runnable beforeAdding) {
         this.self = self;
         this.raftEnabled = raftEnabled;
         this.directory = directory;
         this.changes = changes;
         this.probe = probe;
         this.writtenFormats = writtenFormats;
+        this.beforeAdding = beforeAdding;
     }
 
     /** @param fromMember whether the sender has the cluster token */
@@ -122,6 +126,7 @@ public final class JoinProcedure {
         boolean member = ClusterView.contains(status, address);
         if (!member && desiredRecord.intent() != MemberIntent.PROMOTING) {
             log.info("member joining node_id={} address={} as=nonvoter", request.nodeId(), address);
+            beforeAdding.run();
             changes.await("adding " + request.nodeId(), changes.engine().addNonvoter(address));
         }
         String suffrage = status.membership().voters().contains(address) ? ClusterView.VOTER : ClusterView.NONVOTER;

@@ -14,6 +14,9 @@ final class EngineLibraryConfigurer {
      */
     static final int CHANNEL_HIGH_MARK_BYTES = BoundedFrameDecoder.FRAME_BYTES_MAX + (16 << 20);
 
+    /** Smaller than a chunk, because the engine reads this much even if {@code raft.snapshot_bandwidth} allows less. */
+    private static final int SNAPSHOT_READ_BYTES = 64 << 10;
+
     private static final Duration REQUEST_TIMER_TICK = Duration.ofMillis(100);
 
     private EngineLibraryConfigurer() {}
@@ -25,6 +28,10 @@ final class EngineLibraryConfigurer {
         // Disables the engine's object pools. Each thread's pool would keep up to 256 replication buffers of up to
         // 4 MiB, which is enough to exhaust the leader's heap.
         setIfAbsent("jraft.recyclers.maxCapacityPerThread", "0");
+        // The engine grows a snapshot chunk's buffer in steps of this size, and copies the buffer at each step. With
+        // the
+        // default of 1 KiB, a leader copies each byte 256 times.
+        setIfAbsent("jraft.byte_buf.size", Integer.toString(SNAPSHOT_READ_BYTES));
         // Otherwise the library looks for its own logging configuration, with methods that logback no longer has.
         setIfAbsent("sofa.middleware.log.disable", "true");
         setIfAbsent("sofa.middleware.log.internal.level", "ERROR");

@@ -33,7 +33,7 @@ class JoinProcedureTest {
 
     @Test
     void shouldRejectJoinOnStandaloneNode() {
-        JoinProcedure joining = new JoinProcedure(NODE1, false, null, null, null, null);
+        JoinProcedure joining = new JoinProcedure(NODE1, false, null, null, null, null, null);
 
         assertThatThrownBy(() -> joining.join(request("node4"), true))
                 .asInstanceOf(InstanceOfAssertFactories.type(ApiException.class))
@@ -46,7 +46,7 @@ class JoinProcedureTest {
     @ParameterizedTest
     @ValueSource(strings = {"http://bad host:8080", "ftp://node4:8080", "node4:8080", "http://", ""})
     void shouldRejectInvalidHttpAddress(String http) {
-        JoinProcedure joining = new JoinProcedure(NODE1, true, null, null, null, null);
+        JoinProcedure joining = new JoinProcedure(NODE1, true, null, null, null, null, null);
         JoinRequest request = new JoinRequest("node4", "node4:7000", http, null, null, null, null, null, null);
 
         assertThatThrownBy(() -> joining.join(request, true))
@@ -61,7 +61,7 @@ class JoinProcedureTest {
     @Test
     void shouldWarnWhenJoiningNodeCannotBeProbed() {
         JoinProcedure joining =
-                new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), false), null);
+                new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), false), null, null);
         PeerAddress address = PeerAddress.parse("node4:7000");
 
         assertThat(joining.rejectForeignNode(request("node4"), address))
@@ -73,7 +73,7 @@ class JoinProcedureTest {
     @Test
     void shouldRejectNodeWithOpenRaftPortButNoHttpResponse() {
         JoinProcedure joining =
-                new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), true), null);
+                new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), true), null, null);
 
         assertThatThrownBy(() -> joining.rejectForeignNode(request("node4"), PeerAddress.parse("node4:7000")))
                 .asInstanceOf(InstanceOfAssertFactories.type(ApiException.class))
@@ -94,12 +94,12 @@ class JoinProcedureTest {
         JoinRequest another = new JoinRequest("node1", "node1:7000", null, true, "other", null, null, null, null);
 
         assertThatThrownBy(() -> new JoinProcedure(
-                                NODE1, true, null, null, new FakeAgents(Optional.of(itself), true), null)
+                                NODE1, true, null, null, new FakeAgents(Optional.of(itself), true), null, null)
                         .rejectDuplicateNodeId(another, memberRecords))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("set raft.node_id")
                 .hasMessageNotContaining("replace");
-        new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), true), null)
+        new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), true), null, null)
                 .rejectDuplicateNodeId(another, memberRecords);
     }
 
