@@ -115,6 +115,11 @@ public final class LeadershipTransferProcedure {
      * that relied on it could stall the cluster until it returned.
      */
     List<VoterLiveness> probeVoters() {
+        return probeVoters(voters -> false);
+    }
+
+    /** @param isEnough ends the wait early; voters that have not responded yet are passed to it as unresponsive */
+    List<VoterLiveness> probeVoters(Predicate<List<VoterLiveness>> isEnough) {
         long start = System.nanoTime();
         Map<PeerAddress, PeerTraffic> before = engine.traffic();
         while (true) {
@@ -124,10 +129,11 @@ public final class LeadershipTransferProcedure {
             Set<String> unresponsive = unresponsiveSince(before);
             boolean allResponded =
                     voters.stream().allMatch(voter -> voter.alive() ? !unresponsive.contains(voter.id()) : !early);
-            if (allResponded || now - start >= contactWindow.toNanos() && !early) {
-                return voters.stream()
-                        .map(voter -> unresponsive.contains(voter.id()) ? voter.asUnresponsive() : voter)
-                        .toList();
+            List<VoterLiveness> confirmed = voters.stream()
+                    .map(voter -> unresponsive.contains(voter.id()) ? voter.asUnresponsive() : voter)
+                    .toList();
+            if (allResponded || isEnough.test(confirmed) || now - start >= contactWindow.toNanos() && !early) {
+                return confirmed;
             }
             EnginePollPacer.pause();
         }

@@ -117,7 +117,8 @@ public final class RemoveProcedure {
                     ErrorCode.CONFLICT,
                     "accept_data_loss names cluster " + acceptDataLoss + ", but this is " + self.clusterId());
         }
-        List<VoterLiveness> voters = transfer.probeVoters();
+        List<VoterLiveness> voters = transfer.probeVoters(
+                responded -> QuorumGuard.checkRemoval(nodeId, responded).isEmpty());
         boolean last = voters.size() == 1;
         QuorumGuard.checkRemoval(nodeId, voters)
                 .filter(reason -> last || acceptDataLoss == null)

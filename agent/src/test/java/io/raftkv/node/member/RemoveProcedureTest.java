@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ApiException;
+import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.MemberIntent;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** A removal that an earlier leader has begun, and died: the votes that it had counted are fewer now. */
 class RemoveProcedureTest {
@@ -39,6 +41,8 @@ class RemoveProcedureTest {
     private final Map<PeerAddress, PeerProgress> progress = new HashMap<>();
     private final Map<PeerAddress, PeerTraffic> traffic = new HashMap<>();
     private final Engine engine = new Engine();
+    private final MemberRecord member =
+            new MemberRecord(TestNodeDescriptions.at("node3", LEAVING.toString(), null), MemberIntent.LEAVING);
 
     @Test
     void shouldDeferRemovalThatWouldLoseQuorum() {
@@ -73,18 +77,31 @@ class RemoveProcedureTest {
         assertThat(engine.removed).isEqualTo(LEAVING);
     }
 
+    @Test
+    @Timeout(30)
+    void shouldNotWaitForTheStoppedNodeThatIsBeingRemoved() {
+        progress.put(LEAVING, new PeerProgress(9, 0, false));
+        progress.put(FORMER_LEADER, new PeerProgress(9, 0, false));
+        traffic.put(LEAVING, new PeerTraffic(1, 1, 0, 5, 1));
+
+        assertThatThrownBy(() -> procedure(Duration.ofHours(1)).remove(new RemoveRequest("node3", null)))
+                .isInstanceOf(RemovalAsked.class);
+    }
+
     private void carryOn() {
+        procedure(WINDOW).resume(member);
+    }
+
+    private RemoveProcedure procedure(Duration contactWindow) {
         MemberRecordCache directory = new MemberRecordCache();
-        MemberRecord member =
-                new MemberRecord(TestNodeDescriptions.at("node3", LEAVING.toString(), null), MemberIntent.LEAVING);
         directory.onApplied(MemberRecordCache.memberKey("node3"), new StoredValue(1, SystemRecordCache.encode(member)));
         LeaderTracker leaderTracker = new LeaderTracker(engine, directory);
         ClusterView view = new ClusterView(
                 HelloFixture.SELF, engine, directory, new PeerHelloCache(() -> 0), new MatchIndexCache(), WINDOW);
         LeadershipTransferProcedure transfer =
-                new LeadershipTransferProcedure(engine, view, leaderTracker, WINDOW, WINDOW);
+                new LeadershipTransferProcedure(engine, view, leaderTracker, contactWindow, WINDOW);
         MembershipWriter changes = new MembershipWriter(engine, null, leaderTracker, () -> true, WINDOW);
-        new RemoveProcedure(HelloFixture.SELF, directory, changes, transfer).resume(member);
+        return new RemoveProcedure(HelloFixture.SELF, directory, changes, transfer);
     }
 
     /** What comes after it is not this test's. */
