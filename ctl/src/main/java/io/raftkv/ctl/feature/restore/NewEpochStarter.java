@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 
 /**
  * Starts a cluster's nodes in a new epoch: one node bootstraps the cluster, and the others join as new members.
@@ -59,7 +60,8 @@ record NewEpochStarter(
         node(index).service().stop(timeouts().stop());
     }
 
-    void start(int index, ProgressListener listener) throws IOException {
+    /** @param awaitsData whether to wait until a joining node has received the data, or only until it has joined */
+    void start(int index, boolean awaitsData, ProgressListener listener) throws IOException {
         beforeStart.accept(index);
         if (index == BOOTSTRAP_INDEX) {
             requireConfigured(node(index));
@@ -82,7 +84,15 @@ record NewEpochStarter(
             guardUnlessAdmitted(index, e);
             throw e;
         }
-        awaitServing(node(index), true, listener);
+        awaitServing(node(index), true, progress -> !awaitsData && isInBootstrapEpoch(progress), listener);
+    }
+
+    /** Returns whether a node reports the same epoch as the bootstrap node, which is serving. */
+    boolean isInBootstrapEpoch(Optional<NodeProgress> progress) {
+        Optional<Long> epoch = progress.flatMap(NodeProgress::epoch);
+        return epoch.isPresent()
+                && nodes.bootstrapNode().isReady()
+                && epoch.equals(nodes.bootstrapNode().progress().flatMap(NodeProgress::epoch));
     }
 
     /** Detects a reinstalled host whose volume kept the data. The default configuration suits only a standalone node. */
@@ -134,7 +144,7 @@ record NewEpochStarter(
             }
             listener.note(e.getMessage());
         }
-        awaitServing(bootstrapNode, false, listener);
+        awaitServing(bootstrapNode, false, progress -> false, listener);
     }
 
     /**
@@ -156,8 +166,10 @@ record NewEpochStarter(
      *
      * @param joins whether any response counts as progress, because a joining node does not report how much it has
      *     received
+     * @param isEnough ends the wait before the node serves
      */
-    private void awaitServing(ManagedNode node, boolean joins, ProgressListener listener) {
+    private void awaitServing(
+            ManagedNode node, boolean joins, Predicate<Optional<NodeProgress>> isEnough, ProgressListener listener) {
         long[] responses = {0};
         timeouts()
                 .awaitCondition(
@@ -167,6 +179,9 @@ record NewEpochStarter(
                                 return Optional.empty();
                             }
                             Optional<NodeProgress> now = node.progress();
+                            if (isEnough.test(now)) {
+                                return Optional.empty();
+                            }
                             responses[0] += now.isPresent() ? 1 : 0;
                             if (now.isEmpty()) {
                                 requireRunning(node);

@@ -101,7 +101,7 @@ final class RecoverySteps {
 
     private static Step startStep(String name, NewEpochStarter epoch, int node, RestoreSteps.Precondition requirement) {
         return new IrreversibleStep(
-                new StartInNewEpochStep(name, epoch, node, requirement),
+                new StartInNewEpochStep(name, epoch, node, true, requirement),
                 epoch.nodes().all().get(node).id() + " is in the new epoch, and may hold data written since");
     }
 

@@ -9,14 +9,17 @@ import io.raftkv.datadir.DataMove;
 import java.io.IOException;
 
 /**
- * Starts one node on its new data directory and waits until it is ready to serve clients.
+ * Starts one node on its new data directory and waits until it has joined or is ready to serve clients.
  *
  * @param node the node's index
+ * @param awaitsData false if a joining node may still be receiving the data when the step ends
  */
-record StartInNewEpochStep(String name, NewEpochStarter epoch, int node, RestoreSteps.Precondition requirement)
+record StartInNewEpochStep(
+        String name, NewEpochStarter epoch, int node, boolean awaitsData, RestoreSteps.Precondition requirement)
         implements Step {
+    /** Creates a step that does not wait for a joining node's data, so that all joining nodes receive it at the same time. */
     StartInNewEpochStep(String name, NewEpochStarter epoch, int node) {
-        this(name, epoch, node, () -> {});
+        this(name, epoch, node, node == NewEpochStarter.BOOTSTRAP_INDEX, () -> {});
     }
 
     @Override
@@ -35,12 +38,13 @@ record StartInNewEpochStep(String name, NewEpochStarter epoch, int node, Restore
     @Override
     public boolean isComplete() {
         ManagedNode started = epoch.node(node);
-        return !started.service().status().isDown() && started.isReady();
+        return !started.service().status().isDown()
+                && (started.isReady() || !awaitsData && epoch.isInBootstrapEpoch(started.progress()));
     }
 
     @Override
     public void execute(ProgressListener listener) throws IOException {
-        epoch.start(node, listener);
+        epoch.start(node, awaitsData, listener);
     }
 
     @Override

@@ -45,6 +45,8 @@ final class NewEpochStarterTest {
     private int looksUntilReady;
     private boolean replays = true;
     private boolean startFails;
+    private boolean receiving;
+    private long joinerEpoch = 1;
 
     private final class Noted implements ManagedNode, HostService {
         private final String id;
@@ -86,13 +88,13 @@ final class NewEpochStarterTest {
         @Override
         public boolean isReady() {
             events.add("look at " + id);
-            return --looksUntilReady < 0;
+            return receiving ? id.equals("node1") : --looksUntilReady < 0;
         }
 
         @Override
         public Optional<NodeProgress> progress() {
             long applied = replays ? LOOKS - looksUntilReady : 1;
-            return Optional.of(new NodeProgress(Optional.of(1L), applied, LOOKS));
+            return Optional.of(new NodeProgress(Optional.of(id.equals("node1") ? 1 : joinerEpoch), applied, LOOKS, 0));
         }
 
         @Override
@@ -210,5 +212,23 @@ final class NewEpochStarterTest {
 
         assertThatThrownBy(() -> start(epoch, NewEpochStarter.BOOTSTRAP_INDEX, ProgressListener.NONE))
                 .hasMessageContaining("too many open files");
+    }
+
+    @Test
+    void shouldStartTheNextNodeWhileTheFirstReceivesTheData() throws IOException {
+        NewEpochStarter epoch = ofThree();
+        receiving = true;
+
+        for (int node : List.of(1, 2)) {
+            StartInNewEpochStep step = RestoreSteps.joinStep(epoch, node);
+            step.execute(ProgressListener.NONE);
+            assertThat(step.isComplete()).isTrue();
+        }
+
+        assertThat(events).contains("start node2", "start node3");
+        joinerEpoch = 0;
+        assertThat(RestoreSteps.joinStep(epoch, 1).isComplete())
+                .as("a node in the old epoch")
+                .isFalse();
     }
 }
