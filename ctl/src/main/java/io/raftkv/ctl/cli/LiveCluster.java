@@ -7,7 +7,7 @@ import io.raftkv.api.cluster.NodesResponse;
 import io.raftkv.api.cluster.Placement;
 import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.api.node.DrainResponse;
-import io.raftkv.api.node.RaftStats;
+import io.raftkv.api.node.StatsResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.ClusterTag;
@@ -205,21 +205,25 @@ final class LiveCluster implements Cluster {
             try (AgentClient agent = freshClient()) {
                 agent.health();
                 Optional<Long> epoch = agent.cluster().map(ClusterTag::epoch);
-                return Optional.of(raftStats(agent)
-                        .map(raft -> new NodeProgress(epoch, raft.appliedIndex(), raft.lastIndex()))
-                        .orElse(new NodeProgress(epoch, 0, 0)));
+                return Optional.of(stats(agent)
+                        .map(stats -> new NodeProgress(
+                                epoch,
+                                stats.raft().appliedIndex(),
+                                stats.raft().lastIndex(),
+                                stats.snapshot().lastSizeBytes()))
+                        .orElse(new NodeProgress(epoch, 0, 0, 0)));
             } catch (CtlException unreachable) {
                 return Optional.empty();
             }
         }
 
         /**
-         * Returns the node's Raft statistics, or empty if unavailable, for example when {@code auth.public_stats} is
+         * Returns the node's statistics, or empty if unavailable, for example when {@code auth.public_stats} is
          * off and the token has expired.
          */
-        private static Optional<RaftStats> raftStats(AgentClient agent) {
+        private static Optional<StatsResponse> stats(AgentClient agent) {
             try {
-                return Optional.of(agent.stats().raft());
+                return Optional.of(agent.stats());
             } catch (CtlException unavailable) {
                 return Optional.empty();
             }

@@ -93,7 +93,7 @@ public final class SimulatedData implements FileView, DataMover {
 
     @Override
     public long usedBytes(Path directory) {
-        return 0;
+        return directory.endsWith("raft") ? node.measureReceivedBytes() : 0;
     }
 
     @Override

@@ -30,6 +30,8 @@ import java.util.function.Consumer;
 
 /** A node of a {@link SimulatedCluster}: its machine, its service, its program and its agent. */
 public final class SimulatedNode implements ManagedNode, HostService, AgentInstaller {
+    public static final long SNAPSHOT_BYTES = 600;
+
     private static final int STOP_CALLS = 3;
 
     private final String id;
@@ -53,6 +55,8 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
 
     private ServiceState state = ServiceState.STOPPED;
     private int stepsLeft;
+    private long receivedBytes = SNAPSHOT_BYTES;
+    private long chunkBytes;
     private boolean hung;
     private boolean vanished;
     private StartGuard guard;
@@ -145,6 +149,17 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
         broken = holds;
     }
 
+    /** Applies nothing until a snapshot has arrived. One chunk arrives whenever the received bytes are measured. */
+    public void receiveSnapshot(long chunkBytes) {
+        this.chunkBytes = chunkBytes;
+        receivedBytes = 0;
+    }
+
+    long measureReceivedBytes() {
+        receivedBytes += chunkBytes;
+        return receivedBytes;
+    }
+
     public boolean isUp() {
         return state == ServiceState.RUNNING && !hung;
     }
@@ -172,6 +187,8 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
             if (runs && data.content == SimulatedData.Content.PROVIDED) {
                 data.content = SimulatedData.Content.JOINED;
             }
+        } else if (receivedBytes < SNAPSHOT_BYTES) {
+            lag = 1000;
         } else if (isUp() && cluster.random.nextInt(6) == 0) {
             lag = 0;
             voter |= member && !hasNoVote && mayRun();
@@ -254,7 +271,7 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
     @Override
     public Optional<NodeProgress> progress() {
         return cluster.ask(this::isUp)
-                ? Optional.of(new NodeProgress(Optional.of(1L), 1000 - lag, 1000))
+                ? Optional.of(new NodeProgress(Optional.of(1L), 1000 - lag, 1000, SNAPSHOT_BYTES))
                 : Optional.empty();
     }
 

@@ -44,12 +44,18 @@ public record AwaitVotersStep(String name, Cluster cluster, List<String> ids) im
     @Override
     public void execute(ProgressListener listener) {
         Timeouts timeouts = cluster.timeouts();
+        List<SnapshotTransferMeter> transfers = ids.stream()
+                .map(id -> new SnapshotTransferMeter(cluster.node(id), timeouts))
+                .toList();
         timeouts.awaitCondition(
                 timeouts.progress(),
                 () -> {
                     ClusterStatus status = cluster.status();
                     ids.forEach(id -> NodeSteps.requireRunning(cluster.node(id), status));
-                    return unmetCondition(status);
+                    return unmetCondition(status)
+                            .map(unmet -> unmet.plus(transfers.stream()
+                                    .mapToLong(SnapshotTransferMeter::growthBytes)
+                                    .sum()));
                 },
                 listener::note,
                 description -> new CtlException(

@@ -9,4 +9,9 @@ public record UnmetCondition(String description, long reached) {
     public UnmetCondition(String words) {
         this(words, 0);
     }
+
+    /** Returns a copy that also counts progress of another kind. */
+    public UnmetCondition plus(long progress) {
+        return new UnmetCondition(description, reached + progress);
+    }
 }

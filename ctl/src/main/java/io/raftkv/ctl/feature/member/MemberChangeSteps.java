@@ -6,11 +6,13 @@ import io.raftkv.ctl.base.cluster.AwaitVotersStep;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ManagedNode;
+import io.raftkv.ctl.base.cluster.NodeProgress;
 import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.NodeSteps;
 import io.raftkv.ctl.base.cluster.QuorumWatch;
 import io.raftkv.ctl.base.cluster.SetAsideStep;
+import io.raftkv.ctl.base.cluster.SnapshotTransferMeter;
 import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -506,7 +508,7 @@ record MemberChangeSteps(
     /**
      * Waits until the node has caught up and, unless it stays a nonvoter, the leader has promoted it.
      *
-     * @param bytes the estimated amount of data to transfer, or 0 if unknown
+     * @param bytes the progress bar's total if the leader does not report its snapshot's size, or 0 if unknown
      */
     record CatchUpStep(String name, Cluster cluster, ManagedNode node, boolean nonvoter, long bytes)
             implements WaitStep {
@@ -568,17 +570,14 @@ record MemberChangeSteps(
                 listener.note("lag " + lag.get() + catchUpRate.formatTimeRemaining(lag.get()));
                 return Optional.of(new UnmetCondition("", REPLAY_PROGRESS_BASE - lag.get()));
             }
-            long received = received();
-            listener.bytes(bytes == 0 ? received : Math.min(received, bytes), bytes);
+            long received = SnapshotTransferMeter.snapshotBytes(node);
+            long total = cluster.node(clusterStatus.leader())
+                    .progress()
+                    .map(NodeProgress::snapshotBytes)
+                    .filter(size -> size > 0)
+                    .orElse(bytes);
+            listener.bytes(total == 0 ? received : Math.min(received, total), total);
             return Optional.of(new UnmetCondition("", received));
-        }
-
-        private long received() {
-            try {
-                return node.files().view().usedBytes(node.dataDirectory());
-            } catch (IOException unavailable) {
-                return 0;
-            }
         }
     }
 

@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.journal.Operation;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
@@ -50,20 +50,25 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
                 .orElse("NO FINAL BACKUP: " + NO_TARGET + "; to be able to undo the restore, create a backup first");
     }
 
-    /** Creates the backup unless it exists. A failure is only a warning, because the restore has succeeded. */
+    /**
+     * Creates the backup unless it exists. A failure is only a warning, because the restore has succeeded.
+     *
+     * @param timeLimit the maximum time without progress
+     */
     Optional<RestoreUndo> create(Duration timeLimit) {
         if (setAside().isEmpty()) {
             return Optional.empty();
         }
-        FutureTask<Optional<RestoreUndo>> task = new FutureTask<>(this::run);
+        BackupDeadline deadline = new BackupDeadline(timeLimit, System::nanoTime);
+        FutureTask<Optional<RestoreUndo>> task = new FutureTask<>(() -> run(deadline));
         DaemonThreads.start("final-backup", task);
         try {
-            return task.get(timeLimit.toMillis(), TimeUnit.MILLISECONDS);
+            return deadline.await(task);
         } catch (ExecutionException e) {
             warn("failed: " + ErrorMessages.of(e.getCause()), "");
         } catch (TimeoutException e) {
             warn(
-                    "did not finish within " + HumanDuration.format(timeLimit),
+                    "did not finish, because it made no progress for " + HumanDuration.format(timeLimit),
                     " --timeout " + (2 * timeLimit.toHours() + 1) + "h");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -85,7 +90,7 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
                 .toList();
     }
 
-    private Optional<RestoreUndo> run() throws IOException {
+    private Optional<RestoreUndo> run(BackupProgressListener watcher) throws IOException {
         invocation.info(
                 "The restore is complete. Backing up the old data; if you interrupt this, continue with: raftkvctl op resume "
                         + done.id());
@@ -118,7 +123,7 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
             return Optional.empty();
         }
         Optional<StoredFinalBackup> earlier = target.get().find();
-        StoredFinalBackup stored = earlier.isPresent() ? earlier.get() : store(target.get(), logs.members());
+        StoredFinalBackup stored = earlier.isPresent() ? earlier.get() : store(target.get(), logs.members(), watcher);
         stored.entry().ifPresent(entry -> new SuccessionRecorder(invocation, done).afterFinalBackup(restore, entry));
         return Optional.of(new RestoreUndo(
                 stored.arguments().get(0),
@@ -148,7 +153,8 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
     }
 
     /** Backs up the first source whose data is intact, including the log entries that are not known to be committed. */
-    private StoredFinalBackup store(FinalBackupTarget target, List<Survivor> sources) throws IOException {
+    private StoredFinalBackup store(FinalBackupTarget target, List<Survivor> sources, BackupProgressListener watcher)
+            throws IOException {
         Survivor source = sources.get(0);
         Path directory = directoryOf(source);
         BackupFetcher origin = new OfflineBackupFetcher(
@@ -161,13 +167,19 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
                 .endedMillis()
                 .orElse(done.ended().orElseThrow().atMillis());
         try (StepProgressDisplay progress = new StepProgressDisplay(invocation.output())) {
-            return target.store(origin, Instant.ofEpochMilli(stoppedMillis), progress::step);
+            return target.store(origin, Instant.ofEpochMilli(stoppedMillis), step -> {
+                BackupProgressListener bar = progress.step(step);
+                return (doneBytes, totalBytes) -> {
+                    watcher.progress(doneBytes, totalBytes);
+                    bar.progress(doneBytes, totalBytes);
+                };
+            });
         } catch (CtlException e) {
             if (e.exitCode() != ExitCode.DAMAGED || sources.size() == 1) {
                 throw e;
             }
             invocation.warn("the final backup cannot use the old data of " + source.node() + ": " + e.getMessage());
-            return store(target, sources.subList(1, sources.size()));
+            return store(target, sources.subList(1, sources.size()), watcher);
         }
     }
 

@@ -8,6 +8,7 @@ import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.QuorumWatch;
+import io.raftkv.ctl.base.cluster.SnapshotTransferMeter;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
 import io.raftkv.ctl.base.host.ExitLogReader;
 import io.raftkv.ctl.base.host.HostException;
@@ -221,13 +222,14 @@ final class RestartTracker {
         }
         QuorumWatch watch = new QuorumWatch(cluster);
         CrashLoopDetector failures = new CrashLoopDetector();
+        SnapshotTransferMeter transfer = new SnapshotTransferMeter(node, cluster.timeouts());
         cluster.timeouts()
                 .awaitCondition(
                         cluster.timeouts().progress(),
                         () -> {
                             Optional<UnmetCondition> unmetCondition = unmetCondition(watch);
                             unmetCondition.ifPresent(condition -> requireRunning(failures));
-                            return unmetCondition;
+                            return unmetCondition.map(condition -> condition.plus(transfer.growthBytes()));
                         },
                         listener,
                         message -> new CtlException(
