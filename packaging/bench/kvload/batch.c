@@ -72,7 +72,7 @@ size_t batch_body(struct client *client, char *target) {
     char *end = text(target, settings.target != TARGET_HTTP ? "" : client->is_put ? "{\"operations\":[" : "{\"keys\":[");
     for (uint32_t i = 0; i < settings.batch_keys; i++) {
         char key[KEY_BYTES];
-        key_text((uint32_t)((client->is_put ? client->key + i : next_random(&client->seed)) % settings.keys), key);
+        key_text((uint32_t)((client->is_put ? client->key + i * settings.batch_stride : next_random(&client->seed)) % settings.keys), key);
         const char *value = value_material(&client->seed);
         if (settings.target == TARGET_ETCD_GRPC) {
             end = client->is_put ? grpc_put(end, key, value) : grpc_get(end, key);

@@ -26,6 +26,7 @@ struct settings settings = {.target = TARGET_HTTP,
                             .keys = 100000,
                             .value_bytes = 256,
                             .batch_keys = 10,
+                            .batch_stride = 1,
                             .read_percent = 90,
                             .warmup_seconds = 2,
                             .seconds = 5};
@@ -203,6 +204,7 @@ static void usage(void) {
                     "and switch ports after a failure.\n"
                     "SIGTERM stops the run early and prints the results.\n"
                     "batch puts --batch-keys N (10) keys in one atomic request, and batch-get reads as many random keys.\n"
+                    "The keys that a batch puts are --batch-stride N (1) apart.\n"
                     "Each request counts as one operation. fill writes each key once, in batches.\n"
                     "Prints one line of JSON to stdout. Exits with status 1 if no operation succeeded.\n");
     exit(2);
@@ -252,7 +254,7 @@ static void parse(int count, char **arguments) {
         {"seconds", 1, 0, 's'}, {"warmup", 1, 0, 'w'}, {"keys", 1, 0, 'k'},      {"value", 1, 0, 'v'},
         {"prefix", 1, 0, 'x'},  {"pid", 1, 0, 'i'},    {"read-percent", 1, 0, 'r'}, {"get-query", 1, 0, 'q'},
         {"ca", 1, 0, 'a'},      {"token-file", 1, 0, 'f'}, {"per-second", 0, 0, 'e'}, {"rate", 1, 0, 'n'},
-        {"batch-keys", 1, 0, 'b'}, {0}};
+        {"batch-keys", 1, 0, 'b'}, {"batch-stride", 1, 0, 'S'}, {0}};
     for (int option; (option = getopt_long(count, arguments, "", OPTIONS, NULL)) != -1;) {
         switch (option) {
             case 't': settings.target = (enum target)index_of(optarg, TARGETS, 2); break;
@@ -262,6 +264,7 @@ static void parse(int count, char **arguments) {
             case 's': settings.seconds = atof(optarg); break;
             case 'w': settings.warmup_seconds = atof(optarg); break;
             case 'k': settings.keys = (uint32_t)atoi(optarg); break;
+            case 'S': settings.batch_stride = (uint32_t)atoi(optarg); break;
             case 'b': settings.batch_keys = (uint32_t)atoi(optarg); break;
             case 'v': settings.value_bytes = atoi(optarg); break;
             case 'x': settings.path_prefix = optarg; break;

@@ -27,6 +27,7 @@ struct settings {
     uint32_t keys;
     int value_bytes;
     uint32_t batch_keys;
+    uint32_t batch_stride;
     int read_percent;
     double warmup_seconds;
     double seconds;
