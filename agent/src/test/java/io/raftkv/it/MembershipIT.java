@@ -61,7 +61,7 @@ class MembershipIT {
             Await.that(
                     "node5 logs it",
                     SOON,
-                    () -> fifth.logText().contains("this node is not serving clients reason=\"removed:"));
+                    () -> fifth.logText().substring(restart).contains("node fenced reason=REMOVED"));
             assertThat(fifth.logText().substring(restart)).doesNotContain("node is serving");
             assertThat(idsAt(contact)).containsExactly("node1", "node2", "node3");
 
