@@ -28,9 +28,8 @@ final class EngineLibraryConfigurer {
         // Disables the engine's object pools. Each thread's pool would keep up to 256 replication buffers of up to
         // 4 MiB, which is enough to exhaust the leader's heap.
         setIfAbsent("jraft.recyclers.maxCapacityPerThread", "0");
-        // The engine grows a snapshot chunk's buffer in steps of this size, and copies the buffer at each step. With
-        // the
-        // default of 1 KiB, a leader copies each byte 256 times.
+        // The engine grows a snapshot chunk's buffer in steps of this size, and copies the buffer at each step.
+        // With the default of 1 KiB, a leader copies each byte 256 times.
         setIfAbsent("jraft.byte_buf.size", Integer.toString(SNAPSHOT_READ_BYTES));
         // Otherwise the library looks for its own logging configuration, with methods that logback no longer has.
         setIfAbsent("sofa.middleware.log.disable", "true");
