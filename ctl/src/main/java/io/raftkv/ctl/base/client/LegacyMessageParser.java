@@ -119,7 +119,8 @@ public final class LegacyMessageParser {
             details = Map.of("holder", lease.group(1), "lease", lease.group(2), "operation", lease.group(3));
         } else if (denial.find()) {
             details = Map.of("denial", denial.group(1), "verb", denial.group(2), "prefix", denial.group(3));
-        } else if (code == ErrorCode.NOT_READY && REJOIN.matcher(String.valueOf(message)).find()) {
+        } else if (code == ErrorCode.NOT_READY
+                && REJOIN.matcher(String.valueOf(message)).find()) {
             details = Map.of(HealthProblem.NEEDS_REBUILD, "true");
         }
         return new AgentException(code, message, details);

@@ -1,9 +1,9 @@
 package io.raftkv.ctl.base.client;
 
-import io.raftkv.ctl.base.output.CtlException;
 import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
 
 import io.raftkv.api.HealthProblem;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.remedy.Remedy;
 import java.util.Set;
 
