@@ -67,7 +67,7 @@ public final class AuthorizingKvService {
             Caller caller, List<Bytes> keys, ReadConsistency consistency, Function<KeySpaceReader, T> query) {
         for (int i = 0; i < keys.size(); i++) {
             if (!permits(caller, Role.READ, keys.get(i))) {
-                throw forbidden(caller, "keys[" + i + "]: ", Role.READ, "read", "");
+                throw forbidden(caller, "keys[" + i + "]: ", Role.READ, "read");
             }
         }
         return kv.lookUp(consistency, query);

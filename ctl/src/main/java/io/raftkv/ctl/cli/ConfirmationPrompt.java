@@ -3,6 +3,7 @@ package io.raftkv.ctl.cli;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
@@ -46,7 +47,9 @@ public final class ConfirmationPrompt {
      * @throws CtlException if the operator declines or cannot be prompted
      */
     public boolean confirm(Plan plan) throws IOException {
-        return confirm(withAddressing(plan), protection().requiredName().orElse(null));
+        return plan.equals(Plan.NONE)
+                ? confirm(plan, null)
+                : confirm(withAddressing(plan), protection().requiredName().orElse(null));
     }
 
     private ClusterProtection protection() {
@@ -82,12 +85,27 @@ public final class ConfirmationPrompt {
         if (protection().requiredName().isPresent() || options.dryRun()) {
             return confirm(plan);
         }
-        return true;
+        return proceedUnlessDryRun(plan);
     }
 
     /** Allows a harmless change without prompting, even in a protected context. Returns false only for a dry run. */
     public boolean proceedUnlessDryRun(Plan plan) throws IOException {
+        recordChange(plan);
         return !options.dryRun() || confirm(plan, null);
+    }
+
+    /** Ends a command whose requested state already exists. Prints the result, or an empty plan in a dry run. */
+    public ExitCode printUnchanged(CommandReport result) throws IOException {
+        if (confirm(Plan.NONE)) {
+            invocation.print(result);
+        }
+        return ExitCode.OK;
+    }
+
+    private void recordChange(Plan plan) {
+        if (!plan.equals(Plan.NONE)) {
+            invocation.setChanged(true);
+        }
     }
 
     /**
@@ -100,10 +118,14 @@ public final class ConfirmationPrompt {
         Output output = invocation.output();
         invocation.onPlanned(options);
         invocation.warnIfContextOutdated();
+        recordChange(plan);
         if (options.dryRun()) {
-            output.print(plan.report());
+            invocation.print(plan.report());
             output.info("DRY RUN: nothing changed");
             return false;
+        }
+        if (plan.equals(Plan.NONE)) {
+            return true;
         }
         if (requiredName == null ? options.yes() : options.confirm().isPresent()) {
             checkConfirmedName(requiredName);

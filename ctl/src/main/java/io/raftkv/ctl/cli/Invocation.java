@@ -66,6 +66,8 @@ public final class Invocation implements Closeable {
     private ChangeOptions planOptions;
     private boolean driftReported;
     private boolean contextIsUnstored;
+    private boolean changed;
+    boolean reportsChanges;
 
     public Invocation(
             ExtensionRegistry registry, GlobalOptions options, Map<String, String> environment, Output output) {
@@ -112,7 +114,12 @@ public final class Invocation implements Closeable {
 
     /** Prints the command's result. */
     public void print(CommandReport report) {
-        output.print(report);
+        output.print(reportsChanges ? report.withChanged(changed) : report);
+    }
+
+    /** Sets the field {@code changed} in the result of a {@link SetupCommand}. */
+    public void setChanged(boolean changed) {
+        this.changed = changed;
     }
 
     public void info(String line) {

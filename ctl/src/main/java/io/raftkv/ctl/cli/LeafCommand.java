@@ -17,6 +17,7 @@ public abstract class LeafCommand implements Callable<Integer> {
     public final Integer call() throws IOException {
         RootCommand root = (RootCommand) spec.root().userObject();
         try (Invocation invocation = root.invocation()) {
+            invocation.reportsChanges = this instanceof SetupCommand;
             if (isMutating()) {
                 root.audit(invocation.audit(CommandLineRedactor.of(spec)), invocation);
             }

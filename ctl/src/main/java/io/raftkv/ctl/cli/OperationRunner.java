@@ -96,7 +96,7 @@ public final class OperationRunner {
 
     /** Runs a procedure under a new operation ID and prints the result. */
     public void executeAndPrint(OperationKind kind, Procedure procedure) throws IOException {
-        output.print(kind.report(execute(kind, procedure, store.newId())));
+        invocation.print(kind.report(execute(kind, procedure, store.newId())));
     }
 
     private OperationLeaseGuard lease(OperationKind kind, Operation operation) {

@@ -32,6 +32,9 @@ final class CommandLeaseTest {
     }
 
     private CtlRun run(String line) {
+        if (line.startsWith("promote")) {
+            cluster.node(3).nonvoter(); // the promotion of a voter needs no lease
+        }
         return CtlRun.with(home).endpoints(cluster.endpoints()).run(line.split(" "));
     }
 
@@ -39,7 +42,7 @@ final class CommandLeaseTest {
     @ValueSource(
             strings = {
                 "remove node3 --yes",
-                "promote node2 --yes",
+                "promote node3 --yes",
                 "leader transfer --to node2",
                 "join node4 node4:7000 --yes --no-wait"
             })
@@ -57,7 +60,7 @@ final class CommandLeaseTest {
     @ValueSource(
             strings = {
                 "remove node3 --yes",
-                "promote node2 --yes",
+                "promote node3 --yes",
                 "leader transfer --to node2",
                 "join node4 node4:7000 --yes --no-wait"
             })
@@ -72,7 +75,7 @@ final class CommandLeaseTest {
     @ValueSource(
             strings = {
                 "remove node3 --yes",
-                "promote node2 --yes",
+                "promote node3 --yes",
                 "leader transfer --to node3",
                 "node drain node3 --yes",
                 "join node4 node4:7000 --yes --no-wait"

@@ -145,6 +145,14 @@ public record ClusterStatus(
         return node(leader).filter(NodeStatus::leads).isPresent();
     }
 
+    /** Returns the leader, which is the only node whose state is known to be current. */
+    public NodeStatus requireLeader() {
+        if (!hasLeader()) {
+            throw new CtlException(ExitCode.NO_LEADER, "no leader of " + name + " responds", "raftkvctl status");
+        }
+        return require(leader);
+    }
+
     /** Returns whether the others still follow this node although it does not respond, and could elect its successor. */
     public boolean isUnresponsiveLeader(String id) {
         return leader.equals(id)

@@ -53,6 +53,14 @@ public record PlacementClient(AgentClient client) {
         releaseLeader();
     }
 
+    /** Returns whether an operator has chosen this term's leader, which suspends the preference for a zone. */
+    public boolean isLeaderChosen(Long term) {
+        return new RecordClient(client)
+                .list(PlacementRecords.MANUAL_TRANSFER, PlacementRecords.ManualTransfer.class).stream()
+                        .flatMap(records -> records.values().stream())
+                        .anyMatch(transfer -> term == null || transfer.value().term() >= term);
+    }
+
     /** Lets leadership return to the preferred zone, although it was transferred on request. */
     public void releaseLeader() {
         set(PlacementRecords.MANUAL_TRANSFER, null);

@@ -17,6 +17,9 @@ import java.util.stream.Stream;
  * @param consequences the effects and risks, beginning with what is lost and what stops
  */
 public record Plan(String title, List<String> steps, List<String> descriptions, List<String> consequences) {
+    /** The plan of a command whose requested state already exists. */
+    public static final Plan NONE = new Plan("Nothing to change", List.of(), List.of());
+
     public Plan {
         steps = List.copyOf(steps);
         descriptions = List.copyOf(descriptions);
@@ -40,6 +43,11 @@ public record Plan(String title, List<String> steps, List<String> descriptions, 
                 steps.stream().map(Step::name).toList(),
                 steps.stream().map(Step::description).toList(),
                 consequences);
+    }
+
+    /** Returns {@link #NONE} if the requested state already exists, and otherwise this plan. */
+    public Plan unless(boolean done) {
+        return done ? NONE : this;
     }
 
     public Plan withConsequences(List<String> replacement) {

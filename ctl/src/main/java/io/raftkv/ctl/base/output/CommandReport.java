@@ -1,5 +1,7 @@
 package io.raftkv.ctl.base.output;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkv.api.Json;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,7 +20,7 @@ public final class CommandReport {
     private static final int PAGE_COLUMNS = 120;
 
     private final String kind;
-    private final Object data;
+    private Object data;
     private final List<Part> parts = new ArrayList<>();
     private final List<String> names = new ArrayList<>();
 
@@ -97,6 +99,13 @@ public final class CommandReport {
 
     public CommandReport names(List<String> more) {
         names.addAll(more);
+        return this;
+    }
+
+    /** Adds the field {@code changed} to the machine-readable form, unless the data has such a field. */
+    public CommandReport withChanged(boolean changed) {
+        ObjectNode fields = Json.mapper().valueToTree(data);
+        data = Json.mapper().createObjectNode().put("changed", changed).setAll(fields);
         return this;
     }
 

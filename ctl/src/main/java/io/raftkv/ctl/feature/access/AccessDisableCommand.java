@@ -5,8 +5,8 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.config.EtcdSettings;
 import io.raftkv.ctl.service.credentials.SecurityStage;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
                     + " the command is interrupted, run 'raftkvctl op resume' and then repeat the command."
         },
         footer = {"raftkvctl access disable --halfway", "raftkvctl access disable"})
-class AccessDisableCommand extends CtlCommand {
+class AccessDisableCommand extends SetupCommand {
     @Option(
             names = "--halfway",
             description = "Stop after the first rolling restart, which makes TLS and tokens optional. Clients that"

@@ -5,8 +5,8 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
             "# Finish if all clients have used TLS and a token for the last hour",
             "raftkvctl access enable --quiet-for 1h"
         })
-class AccessEnableCommand extends CtlCommand {
+class AccessEnableCommand extends SetupCommand {
     @Option(names = "--anyway", description = "Secure the cluster now, and lock out clients that have not migrated.")
     private boolean anyway;
 
@@ -67,6 +67,9 @@ class AccessEnableCommand extends CtlCommand {
                 && !RestartRoundCoordinator.confirm(
                         invocation, change, migration.before(), planner.describe(migration))) {
             return ExitCode.OK;
+        }
+        if (migration.rounds().isEmpty()) {
+            invocation.setChanged(!AdminTokenProvisioner.isAdministrator(invocation)); // only the login remains
         }
         ClusterSecurity cluster = change.dryRun() ? migration.before() : migration.execute(invocation);
         boolean waitForClients = migration.waitsForClients();

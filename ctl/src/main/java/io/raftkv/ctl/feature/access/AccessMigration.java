@@ -65,6 +65,7 @@ record AccessMigration(
                 NodeEntry node = invocation.context().node(id).orElseThrow();
                 if (!Endpoint.parse(node.http()).secure()) {
                     invocation.contextTls().enableTls(node);
+                    invocation.setChanged(true);
                 }
             }
         }

@@ -31,7 +31,7 @@ final class AdminTokenProvisioner {
                 "you are logged in as " + who.name() + ", " + TokenExpiryOption.describeValidity(who.expiresMs()));
     }
 
-    private static boolean isAdministrator(Invocation invocation) {
+    static boolean isAdministrator(Invocation invocation) {
         if (!invocation.hasToken()) {
             return false;
         }

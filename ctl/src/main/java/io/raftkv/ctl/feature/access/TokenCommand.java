@@ -9,6 +9,8 @@ import io.raftkv.api.access.StoredToken;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.access.TokenChangeResponse;
 import io.raftkv.api.access.TokenSecretFormat;
+import io.raftkv.api.access.TokensResponse;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.context.StagedSecretFile;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -17,10 +19,12 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefixResolver;
 import io.raftkv.ctl.cli.OptionValueParser;
+import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.feature.access.TokenCommand.TokenCreateCommand;
 import io.raftkv.ctl.feature.access.TokenCommand.TokenRevokeCommand;
 import io.raftkv.ctl.feature.access.TokenCommand.TokenRotateCommand;
@@ -34,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -61,6 +66,12 @@ public final class TokenCommand extends GroupCommand {
                     "raftkvctl token list");
         }
         return name;
+    }
+
+    /** Reads the leader's tokens. Another node's list may be out of date. */
+    private static TokensResponse currentTokens(Invocation invocation) {
+        ClusterStatus status = invocation.clusterProbe().collectWithRetry();
+        return invocation.agentOf(status, status.requireLeader()).tokens(true);
     }
 
     /** Generates a token secret, registers its hash, and prints the secret or writes it to a file. */
@@ -146,7 +157,7 @@ public final class TokenCommand extends GroupCommand {
                 "raftkvctl token create billing --read config/ --write billing/ --out billing.token",
                 "raftkvctl token create kube-apiserver-etcd-client --certificate --write /registry/ --write compact_rev_key"
             })
-    static final class TokenCreateCommand extends CtlCommand {
+    static final class TokenCreateCommand extends SetupCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the user or application, as shown in the audit log.")
         private String name;
 
@@ -172,6 +183,12 @@ public final class TokenCommand extends GroupCommand {
                         "Issue no secret. Instead, accept any certificate from the etcd port's client CA whose common name is NAME. The token does not expire.")
         private boolean certificate;
 
+        @Option(
+                names = "--if-not-exists",
+                description =
+                        "Succeed without a change if an unexpired token has this name and these permissions, and any --out file contains its secret. The TTL is compared only if you specify --expires.")
+        private boolean ifNotExists;
+
         @Mixin
         private SecretIssuer secret;
 
@@ -181,6 +198,11 @@ public final class TokenCommand extends GroupCommand {
             List<Grant> grants = grants();
             readable.forEach(prefix -> KeyPrefixResolver.warnIfPattern(invocation, prefix));
             writable.forEach(prefix -> KeyPrefixResolver.warnIfPattern(invocation, prefix));
+            for (StoredToken token : ifNotExists ? currentTokens(invocation).tokens() : List.<StoredToken>of()) {
+                if (token.name().equals(name)) {
+                    return keep(invocation, token, grants);
+                }
+            }
             if (certificate) {
                 return createForCertificate(invocation, grants);
             }
@@ -197,6 +219,30 @@ public final class TokenCommand extends GroupCommand {
             Function<String, TokenChangeResponse> request =
                     hash -> invocation.client().createToken(new CreateTokenRequest(name, hash, grants, expiryMillis));
             return secret.issue(invocation, name, expiryMillis, plan, summary, false, request);
+        }
+
+        private ExitCode keep(Invocation invocation, StoredToken token, List<Grant> grants) throws IOException {
+            String exists = "the token " + name + " already exists";
+            if (!Set.copyOf(token.grants()).equals(Set.copyOf(grants)) || token.usesCertificate() != certificate) {
+                throw new CtlException(ExitCode.REFUSED, exists + " with other settings", "raftkvctl token list");
+            }
+            Path file = secret.file();
+            String rotate = "raftkvctl token rotate " + name + (file == null ? "" : " --out " + file);
+            if (token.hasExpired(System.currentTimeMillis())) {
+                throw new CtlException(ExitCode.REFUSED, exists + ", but has expired", rotate);
+            }
+            if (isGiven("--expires") && !secret.lifetime.matches(token)) {
+                throw new CtlException(ExitCode.REFUSED, exists + " with another TTL", rotate + " --expires TIME");
+            }
+            String hash = token.secrets().get(0).sha256();
+            if (file != null
+                    && !(Files.isRegularFile(file)
+                            && hash.equals(TokenSecretFormat.hash(GlobalOptions.readToken(file))))) {
+                throw new CtlException(ExitCode.REFUSED, exists + ", but its secret is not in " + file, rotate);
+            }
+            invocation.info(exists); // scripts read a secret from standard output
+            Object result = new SecretIssuer.Issued(name, null, file, token.expiresMs(), List.of(), List.of());
+            return new ConfirmationPrompt(invocation, secret.change).printUnchanged(CommandReport.of("Token", result));
         }
 
         /** The token has no expiry, because only a rotation could extend it. */
@@ -338,12 +384,15 @@ public final class TokenCommand extends GroupCommand {
                         + " the cluster continues to accept the token for stale reads."
             },
             footer = {"raftkvctl token revoke billing", "raftkvctl token revoke alice --jwt"})
-    static final class TokenRevokeCommand extends CtlCommand {
+    static final class TokenRevokeCommand extends SetupCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the token.")
         private String name;
 
         @Option(names = "--jwt", description = "Revoke all JWTs issued so far whose subject ('sub') is NAME.")
         private boolean jwt;
+
+        @Option(names = "--if-exists", description = "Succeed without a change if there is no such token.")
+        private boolean ifExists;
 
         @Mixin
         private ChangeOptions change;
@@ -354,6 +403,9 @@ public final class TokenCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             String target = (jwt ? "every JWT for " : "the token ") + requireNotSecret(name);
+            TokensResponse current = ifExists && !jwt ? currentTokens(invocation) : null;
+            boolean absent = current != null
+                    && current.tokens().stream().map(StoredToken::name).noneMatch(name::equals);
             List<String> consequences = new ArrayList<>(List.of("clients that use it are rejected from now on"));
             if (invocation.client().whoAmI().name().equals(name)) {
                 consequences.add("this may be your own token; to regain access: raftkvctl login --host NODE");
@@ -364,13 +416,15 @@ public final class TokenCommand extends GroupCommand {
                     "Revoke " + target + " in " + invocation.context().name(),
                     List.of("revoke it on all nodes"),
                     consequences);
-            if (!new ConfirmationPrompt(invocation, change).confirm(plan)) {
+            if (!new ConfirmationPrompt(invocation, change).confirm(plan.unless(absent))) {
                 return ExitCode.OK;
             }
             TokenPropagationStatus tokenPropagation = TokenPropagationStatus.applyAndAwait(
                     invocation.context(),
                     invocation.client(),
-                    () -> invocation.client().revokeToken(name, jwt));
+                    () -> absent
+                            ? new TokenChangeResponse(name, current.revision())
+                            : invocation.client().revokeToken(name, jwt));
             invocation.print(CommandReport.of(
                             "TokenRevoked",
                             new Revoked(
@@ -379,7 +433,7 @@ public final class TokenCommand extends GroupCommand {
                                     tokenPropagation.inForce(),
                                     tokenPropagation.behind(),
                                     issued.stream().map(StoredToken::name).toList()))
-                    .line(target, " is revoked; ", tokenPropagation.description())
+                    .line(target, absent ? " does not exist; " : " is revoked; ", tokenPropagation.description())
                     .name(name));
             describe(issued).ifPresent(invocation::warn);
             return tokenPropagation.warnAboutLaggingNodes(invocation.output(), true);

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.access;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.access.StoredToken;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
@@ -17,6 +19,9 @@ final class TokenExpiryOption {
     private static final Pattern YEARS = Pattern.compile("(\\d{1,3})\\s*(?:y|years?)");
     private static final Duration MAX = Duration.ofDays(365_000);
     private static final Duration SOON = Duration.ofDays(2);
+
+    /** Allows for the time at a prompt, and for the difference between this machine's clock and the leader's. */
+    private static final Duration TTL_TOLERANCE = Duration.ofMinutes(5);
 
     @Option(
             names = "--expires",
@@ -44,6 +49,16 @@ final class TokenExpiryOption {
                 ExitCode.USAGE,
                 "--expires: '" + text + "' is not a valid duration",
                 "use a value such as 12h, 90d, 2y or never");
+    }
+
+    /** Returns whether the token's current secret was issued with this TTL. */
+    boolean matches(StoredToken token) {
+        Long expiry = expiryMillis();
+        if (expiry == null || token.expiresMs() == null) {
+            return Objects.equals(expiry, token.expiresMs());
+        }
+        long ttlMillis = token.expiresMs() - token.secrets().get(0).sinceMs();
+        return Math.abs(expiry - System.currentTimeMillis() - ttlMillis) <= TTL_TOLERANCE.toMillis();
     }
 
     /**

@@ -8,6 +8,7 @@ import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.feature.backup.BackupScheduleCommand.BackupScheduleRemoveCommand;
 import io.raftkv.ctl.feature.backup.BackupScheduleCommand.BackupScheduleShowCommand;
 import io.raftkv.ctl.service.repository.BackupMetricsFile;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Groups the {@code raftkvctl backup schedule} subcommands. */
 @Command(
@@ -90,9 +92,12 @@ final class BackupScheduleCommand extends GroupCommand {
                         + " Exits with code 3 if the token cannot be revoked."
             },
             footer = {"raftkvctl backup schedule remove --repo main"})
-    static final class BackupScheduleRemoveCommand extends CtlCommand {
+    static final class BackupScheduleRemoveCommand extends SetupCommand {
         @Mixin
         private ScheduleOptions schedule;
+
+        @Option(names = "--if-exists", description = "Succeed without a change if there is no such schedule.")
+        private boolean ifExists;
 
         @Mixin
         private ChangeOptions change;
@@ -112,6 +117,10 @@ final class BackupScheduleCommand extends GroupCommand {
                     .filter(Files::exists)
                     .map(Path::toString)
                     .toList();
+            if (existingFiles.isEmpty() && ifExists) {
+                CommandReport report = CommandReport.of("BackupScheduleRemoved", new Removed(List.of()));
+                return new ConfirmationPrompt(invocation, change).printUnchanged(report.line("there is no schedule"));
+            }
             if (existingFiles.isEmpty()) {
                 throw schedule.notFound("remove", owner);
             }

@@ -10,11 +10,11 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.ExecutableSearch;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.ctl.service.schedule.BackupSchedule;
 import io.raftkv.ctl.service.schedule.InstalledScheduleFinder;
@@ -46,7 +46,7 @@ import picocli.CommandLine.Option;
                     + " affect the first repository.",
             "With --drill, a separate schedule tests the newest backup with 'raftkvctl backup drill'.",
             "If the machine was off at the scheduled time, systemd runs the backup after the next boot; cron does not.",
-            "Installing a schedule again replaces the old one.",
+            "Installing a different schedule replaces the old one. An identical schedule is not restarted.",
             "If authentication is enabled, the schedule gets a dedicated token with the 'backup' role, unless you"
                     + " specify --token-file.",
             "With --continuous, a systemd service runs 'raftkvctl backup follow', so that you can restore any moment."
@@ -57,7 +57,7 @@ import picocli.CommandLine.Option;
             "# Hourly incremental backups, with one full backup per day",
             "raftkvctl backup schedule install --repo main --at hourly --incremental --full-every 1d"
         })
-final class BackupScheduleInstallCommand extends CtlCommand {
+final class BackupScheduleInstallCommand extends SetupCommand {
     @Mixin
     private ScheduleOptions schedule;
 
@@ -201,7 +201,11 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         if (schedule.isForThisMachine()) {
             runPreflight(invocation, planned.get(0), access);
         }
-        if (!new ConfirmationPrompt(invocation, change).proceedUnlessDryRun(plan)) {
+        boolean done = !access.isNew()
+                && obsolete.isEmpty()
+                && ScheduleFileWriter.isCurrent(directory, files)
+                && (!schedule.notifiesSystemd() || units.stream().allMatch(unit -> isActive(invocation, unit)));
+        if (!new ConfirmationPrompt(invocation, change).proceedUnlessDryRun(plan.unless(done))) {
             access.warning().ifPresent(invocation::warn);
             return ExitCode.OK;
         }
@@ -219,12 +223,16 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                 || (!continuous
                         && !incremental.isGiven()
                         && schedule.installed().retainsLog(owner));
-        List<String> written = ScheduleFileWriter.write(new LocalDisk(), directory, files);
+        List<String> written = done
+                ? files.keySet().stream()
+                        .map(file -> directory.resolve(file).toString())
+                        .toList()
+                : ScheduleFileWriter.write(new LocalDisk(), directory, files);
         if (schedule.notifiesSystemd()) {
             disable(invocation, obsolete);
         }
         ScheduleFileWriter.remove(new LocalDisk(), directory, obsoleteFiles);
-        if (schedule.notifiesSystemd()) {
+        if (schedule.notifiesSystemd() && !done) {
             systemctl(invocation, "daemon-reload");
             if (continuous) {
                 systemctl(invocation, "try-restart", name); // applies new options to a running service
@@ -244,7 +252,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         CommandReport report = CommandReport.of(
                         "BackupScheduleInstalled", new Installed(planned.get(0).name(), written, when))
                 .names(written);
-        written.forEach(file -> report.line("wrote ", file));
+        written.forEach(file -> report.line(done ? "kept " : "wrote ", file));
         invocation.print(report);
         access.own()
                 .ifPresent(token -> invocation.info("the schedule uses the token " + token.name()
@@ -258,6 +266,13 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                 && before.isPresent()
                 && ScheduleToken.installed(schedule.installed(), owner).isEmpty();
         return unused && !before.get().revoke(invocation, cluster) ? ExitCode.PARTIAL : ExitCode.OK;
+    }
+
+    /** Returns whether systemd has loaded the unit's current file, and has enabled and started the unit. */
+    private static boolean isActive(Invocation invocation, String unit) {
+        HostCommand show = HostCommand.of("systemctl", "show", "--", unit);
+        List<String> properties = invocation.hosts().thisMachine().run(show).lines();
+        return properties.containsAll(List.of("ActiveState=active", "UnitFileState=enabled", "NeedDaemonReload=no"));
     }
 
     private SchedulePreflight preflight(Invocation invocation) {

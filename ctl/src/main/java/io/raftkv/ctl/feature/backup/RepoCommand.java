@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
-import io.raftkv.ctl.base.context.ContextFile;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.context.RepositoryAddress;
 import io.raftkv.ctl.base.host.PosixQuoting;
@@ -15,11 +14,14 @@ import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LocalSetupCommand;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.feature.backup.RepoCommand.RepoInitCommand;
 import io.raftkv.ctl.feature.backup.RepoCommand.RepoUnlockCommand;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLockFile;
+import io.raftkv.ctl.service.repository.RepositoryMarker;
+import io.raftkv.ctl.service.repository.RepositoryStorage;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.disk.UserPath;
 import java.io.IOException;
@@ -53,7 +55,7 @@ public final class RepoCommand extends GroupCommand {
                 "raftkvctl repo init /mnt/backup/raftkv --encrypt --key-file ~/.config/raftkvctl/backup.key",
                 "raftkvctl repo init 's3://example-backups/raftkv?profile=raftkv' --name offsite --lock-for 30d"
             })
-    static final class RepoInitCommand extends CtlCommand {
+    static final class RepoInitCommand extends LocalSetupCommand {
         private static final Duration LOCK_MAX = Duration.ofDays(3650);
 
         @Parameters(
@@ -86,6 +88,11 @@ public final class RepoCommand extends GroupCommand {
                         + " owner can delete a locked backup. This cannot be undone.")
         private String lockFor;
 
+        @Option(
+                names = "--if-not-exists",
+                description = "Keep an existing repository if it has the same key and lock period.")
+        private boolean ifNotExists;
+
         private record Initialized(String path, String repositoryId, String name, String keyId, Long lockForMillis) {}
 
         @Override
@@ -95,20 +102,34 @@ public final class RepoCommand extends GroupCommand {
             Optional<Path> keyPath = keyPath(address);
             NamedRepository named = name == null ? null : named(address, keyPath);
             boolean newKey = keyPath.isPresent() && !Files.exists(keyPath.get());
-            address.directory()
-                    .ifPresent(directory -> requireWritable(
-                            directory, "sudo install -d -o \"$USER\" " + PosixQuoting.argument(directory.toString())));
-            if (newKey) {
-                requireWritable(
-                        keyPath.get(),
-                        "choose a directory that you can write: --key-file ~/.config/raftkvctl/backup.key");
+            RepositoryStorage storage = RepositoryOption.storage(invocation, address);
+            boolean exists = ifNotExists && Repository.existsIn(storage);
+            if (exists) {
+                requireSameSettings(Repository.open(storage).marker(), lock);
+            } else {
+                address.directory()
+                        .ifPresent(directory -> requireWritable(
+                                directory,
+                                "sudo install -d -o \"$USER\" " + PosixQuoting.argument(directory.toString())));
+                if (newKey) {
+                    requireWritable(
+                            keyPath.get(),
+                            "choose a directory that you can write: --key-file ~/.config/raftkvctl/backup.key");
+                }
+                Repository.requireCreatable(storage, lock);
+            }
+            boolean addsName =
+                    named != null && !invocation.contextStore().repositories().contains(named);
+            String step = exists ? "name it " + name : "initialize " + address.key();
+            if (!proceed(invocation, "Create a repository", step, exists && !addsName)) {
+                return ExitCode.OK;
             }
             Optional<BackupKey> key = keyPath.isEmpty() ? Optional.empty() : Optional.of(key(keyPath.get()));
-            Repository created = Repository.init(
-                    RepositoryOption.storage(invocation, address), key.map(BackupKey::id), lock, Instant.now());
-            if (named != null) {
-                ContextFile file = invocation.contextStore().writable();
-                file.with(named).save();
+            Repository created = exists
+                    ? Repository.open(storage)
+                    : Repository.init(storage, key.map(BackupKey::id), lock, Instant.now());
+            if (addsName) {
+                invocation.contextStore().writable().with(named).save();
             }
             String id = created.marker().repositoryId();
             CommandReport report = CommandReport.of(
@@ -132,6 +153,16 @@ public final class RepoCommand extends GroupCommand {
                         + " it (raftkvctl repo key show prints the key)");
             }
             return ExitCode.OK;
+        }
+
+        private void requireSameSettings(RepositoryMarker marker, Optional<Duration> lock) throws IOException {
+            boolean sameKey = keyFile == null
+                    ? marker.keyId() == null
+                    : BackupKey.read(keyFile).id().equals(marker.keyId());
+            if (!sameKey || !lock.map(Duration::toMillis).equals(Optional.ofNullable(marker.lockForMillis()))) {
+                String setting = sameKey ? "lock period" : "encryption setting or key";
+                throw new CtlException(ExitCode.REFUSED, "the repository already exists with another " + setting);
+            }
         }
 
         /** Checks a path before anything is created, so that a failure leaves neither a key nor a repository behind. */

@@ -13,10 +13,10 @@ import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.cli.OperationTakeover;
+import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.disk.TextFileReader;
@@ -41,12 +41,13 @@ import picocli.CommandLine.Parameters;
             "Change the nodes' configuration files and perform a rolling restart.",
             "Only the specified settings are changed. Each agent validates its new file first, and"
                     + " nothing is changed if any file is invalid.",
+            "A node is skipped if both its active settings and its file already have the requested values.",
             "If a node is unhealthy after its restart, its previous file is restored and the operation stops.",
             "If the command is interrupted, continue with 'raftkvctl op resume' or roll back with 'raftkvctl op"
                     + " abort'."
         },
         footer = {"raftkvctl config apply --set cache.max_size=100000", "raftkvctl config apply config.yaml --dry-run"})
-final class ConfigApplyCommand extends CtlCommand {
+final class ConfigApplyCommand extends SetupCommand {
     /** Settings that require a staged migration, because nodes with different values may be unable to communicate. */
     private static final Set<String> MIGRATION_SETTINGS =
             Set.of("tls.enabled", "tls.plain", "raft.tls.enabled", "raft.tls.plain", "auth.anonymous");
@@ -81,13 +82,13 @@ final class ConfigApplyCommand extends CtlCommand {
         if (new OperationTakeover(invocation, change).finishUnfinished(kind, adoption)) {
             return ExitCode.OK;
         }
-        List<String> ids =
+        List<String> selected =
                 RollingUpdatePlan.selectNodes(invocation.context().name(), invocation.output(), status, nodes);
-        requireUp(status, ids);
-        List<ConfigEdit> edits = edits(invocation, status, ids);
-        if (edits.isEmpty()) {
-            invocation.success("there is nothing to change");
-            return ExitCode.OK;
+        requireUp(status, selected);
+        List<ConfigEdit> edits = edits(invocation, status, selected);
+        List<String> ids = ConfigEditCheck.outdatedNodes(invocation, status, selected, edits);
+        if (ids.isEmpty()) {
+            return new ConfirmationPrompt(invocation, change).printUnchanged(kind.unchanged(selected, edits));
         }
         RollingUpdatePlan rolling = RollingUpdatePlan.plan(
                 invocation.context().name(),
@@ -109,9 +110,12 @@ final class ConfigApplyCommand extends CtlCommand {
     private boolean isRequested(Invocation invocation, ConfigApplyParameters recorded) {
         ClusterStatus status = invocation.clusterProbe().collect();
         List<String> ids = recorded.rolling().ids();
-        boolean sameNodes = nodes.isEmpty()
-                ? status.members().stream().map(NodeStatus::id).allMatch(ids::contains)
-                : Set.copyOf(nodes).equals(Set.copyOf(ids));
+        List<String> omitted = (nodes.isEmpty() ? status.members().stream().map(NodeStatus::id) : nodes.stream())
+                .filter(id -> !ids.contains(id))
+                .toList();
+        boolean sameNodes = (nodes.isEmpty() || nodes.containsAll(ids))
+                && ConfigEditCheck.outdatedNodes(invocation, status, omitted, recorded.edits())
+                        .isEmpty();
         try {
             List<ConfigEdit> needed = edits(invocation, status, ids);
             List<ConfigEdit> named = new ArrayList<>(needed);

@@ -103,6 +103,13 @@ public final class ConfigApplyOperation extends FileRolloutOperation<ConfigApply
                 .names(rolling.ids());
     }
 
+    CommandReport unchanged(List<String> nodes, List<ConfigEdit> edits) {
+        return CommandReport.of(
+                        "ConfigApplied", new Applied(invocation.context().name(), nodes, edits))
+                .line("there is nothing to change")
+                .names(nodes);
+    }
+
     private NodeEntry entry(String node) {
         return NodeArgument.entry(invocation.context(), node);
     }

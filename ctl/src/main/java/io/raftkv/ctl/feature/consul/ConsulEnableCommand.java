@@ -10,8 +10,8 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
             "Exits with code 6 if a member is too old, or 9 if an operation holds the operation lease."
         },
         footer = {"raftkvctl consul enable --dry-run", "raftkvctl consul enable --datacenter east"})
-final class ConsulEnableCommand extends CtlCommand {
+final class ConsulEnableCommand extends SetupCommand {
     @Option(
             names = "--datacenter",
             paramLabel = "NAME",

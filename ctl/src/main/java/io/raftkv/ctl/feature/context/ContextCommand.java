@@ -16,11 +16,13 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LocalSetupCommand;
 import io.raftkv.ctl.feature.context.ContextCommand.ContextAddCommand;
 import io.raftkv.ctl.feature.context.ContextCommand.ContextListCommand;
 import io.raftkv.ctl.feature.context.ContextCommand.ContextRemoveCommand;
 import io.raftkv.ctl.feature.context.ContextCommand.ContextShowCommand;
 import io.raftkv.ctl.feature.context.ContextCommand.ContextUseCommand;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +58,7 @@ public final class ContextCommand extends GroupCommand {
                 "raftkvctl context add prod --endpoints https://kv1:8080,https://kv2:8080 --ca ca.pem --protect",
                 "raftkvctl context add dev --node id=node1,http=http://kv1:8080,ssh=admin@kv1,sudo=true"
             })
-    static final class ContextAddCommand extends CtlCommand {
+    static final class ContextAddCommand extends LocalSetupCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the context.")
         private String name;
 
@@ -96,27 +98,48 @@ public final class ContextCommand extends GroupCommand {
         @Option(names = "--replace", description = "Replace an existing context with the same name.")
         private boolean replace;
 
+        @Option(
+                names = "--if-not-exists",
+                description = "Succeed without a change if the context has at least these settings.")
+        private boolean ifNotExists;
+
         @Override
-        protected ExitCode run(Invocation invocation) {
+        protected ExitCode run(Invocation invocation) throws IOException {
             ContextFile file = invocation.contextStore().writable();
-            if (file.context(name).isPresent() && !replace) {
+            Context existing = file.context(name).orElse(null);
+            boolean kept = ifNotExists && existing != null && includes(existing, context(invocation.globalOptions()));
+            if (existing != null && !kept && !replace) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "there is already a context '" + name + "' in " + file.path(),
                         "add --replace to replace it");
             }
             Context context = context(invocation.globalOptions());
-            ContextFile changed = file.with(context);
-            if (changed.contexts().size() == 1) {
-                changed = changed.withCurrent(name);
+            boolean done = kept || context.equals(existing);
+            if (!proceed(invocation, "Add context " + name, "write " + file.path(), done)) {
+                return ExitCode.OK;
             }
-            changed.save();
+            if (!done) {
+                ContextFile changed = file.with(context);
+                (changed.contexts().size() == 1 ? changed.withCurrent(name) : changed).save();
+            }
             invocation.print(CommandReport.of(
                             "ContextChange",
                             Map.of("name", name, "file", file.path().toString()))
-                    .line("added ", name, " to ", file.path())
+                    .line(done ? name + " is unchanged" : "added " + name + " to " + file.path())
                     .name(name));
             return ExitCode.OK;
+        }
+
+        /** Ignores additional nodes and settings, because commands such as join and login add them. */
+        private static boolean includes(Context existing, Context requested) {
+            return (existing.isProtected() || !requested.isProtected())
+                    && existing.endpoints().containsAll(requested.endpoints())
+                    && existing.nodes().containsAll(requested.nodes())
+                    && requested.clusterId().or(existing::clusterId).equals(existing.clusterId())
+                    && requested.tokenFile().or(existing::tokenFile).equals(existing.tokenFile())
+                    && requested.tls().or(existing.tls()).equals(existing.tls())
+                    && requested.prometheus().or(existing::prometheus).equals(existing.prometheus());
         }
 
         private Context context(GlobalOptions options) {
@@ -314,24 +337,33 @@ public final class ContextCommand extends GroupCommand {
             name = "remove",
             description = "Remove a context without changing its cluster.",
             footer = {"raftkvctl context remove staging"})
-    static final class ContextRemoveCommand extends CtlCommand {
+    static final class ContextRemoveCommand extends LocalSetupCommand {
         @Parameters(
                 paramLabel = "NAME",
                 completionCandidates = ContextNameCompletions.class,
                 description = "Name of the context.")
         private String name;
 
+        @Option(names = "--if-exists", description = "Succeed without a change if there is no such context.")
+        private boolean ifExists;
+
         @Override
-        protected ExitCode run(Invocation invocation) {
+        protected ExitCode run(Invocation invocation) throws IOException {
             ContextFile file = invocation.contextStore().writable();
-            if (file.context(name).isEmpty()) {
+            boolean absent = file.context(name).isEmpty();
+            if (absent && !ifExists) {
                 throw new CtlException(ExitCode.NOT_FOUND, "there is no context '" + name + "' in " + file.path());
             }
-            file.without(name).save();
+            if (!proceed(invocation, "Remove context " + name, "write " + file.path(), absent)) {
+                return ExitCode.OK;
+            }
+            if (!absent) {
+                file.without(name).save();
+            }
             invocation.print(CommandReport.of(
                             "ContextChange",
                             Map.of("name", name, "file", file.path().toString()))
-                    .line("removed ", name, " from ", file.path())
+                    .line(absent ? name + " is not in " : "removed " + name + " from ", file.path())
                     .name(name));
             return ExitCode.OK;
         }

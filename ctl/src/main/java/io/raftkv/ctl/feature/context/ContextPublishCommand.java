@@ -11,8 +11,8 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Mixin;
                     + " The 'join' and 'cluster create' commands record new hosts automatically."
         },
         footer = {"raftkvctl context publish --dry-run", "raftkvctl context publish"})
-final class ContextPublishCommand extends CtlCommand {
+final class ContextPublishCommand extends SetupCommand {
     @Mixin
     private ChangeOptions change;
 

@@ -9,12 +9,13 @@ import io.raftkv.ctl.base.context.ContextFile;
 import io.raftkv.ctl.base.context.PrometheusEndpoint;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LocalSetupCommand;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.util.Check;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Option;
             "raftkvctl context set prod --protect --ca ca.pem",
             "raftkvctl context set --remove-node node3 --unset prometheus"
         })
-final class ContextSetCommand extends CtlCommand {
+final class ContextSetCommand extends LocalSetupCommand {
     private static final List<String> SETTINGS =
             List.of("protect", "cluster-id", "token-file", "ca", "cert", "key", "prometheus", "login-file");
 
@@ -84,7 +85,7 @@ final class ContextSetCommand extends CtlCommand {
     private List<String> unset = List.of();
 
     @Override
-    protected ExitCode run(Invocation invocation) {
+    protected ExitCode run(Invocation invocation) throws IOException {
         for (String setting : unset) {
             if (!SETTINGS.contains(setting)) {
                 throw new CtlException(
@@ -96,6 +97,9 @@ final class ContextSetCommand extends CtlCommand {
         Context before = argument.stored(invocation);
         Context after = OptionValueParser.parse(() -> withSettings(withNodes(before), invocation.globalOptions()));
         ContextFile file = invocation.contextStore().writable();
+        if (!proceed(invocation, "Change context " + after.name(), "write " + file.path(), after.equals(before))) {
+            return ExitCode.OK;
+        }
         if (!after.equals(before)) {
             file.with(after).save();
         }

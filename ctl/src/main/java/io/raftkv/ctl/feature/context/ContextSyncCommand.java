@@ -10,8 +10,8 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
             "raftkvctl context sync",
             "raftkvctl context sync prod --host admin@kv1"
         })
-final class ContextSyncCommand extends CtlCommand {
+final class ContextSyncCommand extends SetupCommand {
     @Mixin
     private ContextArgument argument;
 

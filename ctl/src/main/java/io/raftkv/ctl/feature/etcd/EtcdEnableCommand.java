@@ -9,8 +9,8 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.revisions.RevisionHistoryEnabler;
 import io.raftkv.tls.PemFiles;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
         },
         footer = {"raftkvctl etcd enable --dry-run", "raftkvctl etcd enable --client-ca /etc/kubernetes/pki/etcd/ca.crt"
         })
-final class EtcdEnableCommand extends CtlCommand {
+final class EtcdEnableCommand extends SetupCommand {
     private static final int PORT_MAX = 65_535;
 
     @Option(

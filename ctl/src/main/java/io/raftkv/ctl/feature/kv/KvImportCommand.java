@@ -11,8 +11,8 @@ import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.keys.FlagsSupportCheck;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import io.raftkv.ctl.service.keys.TtlSupportCheck;
@@ -62,7 +62,7 @@ import picocli.CommandLine.Parameters;
             "raftkvctl kv import etcd-export.json --from etcd --lease-ttl 5m",
             "raftkvctl kv import etcd-export.json --strip-prefix /"
         })
-final class KvImportCommand extends CtlCommand {
+final class KvImportCommand extends SetupCommand {
     private static final int FAILURES_SHOWN_MAX = 10;
 
     @Parameters(
@@ -305,6 +305,7 @@ final class KvImportCommand extends CtlCommand {
         if (fatalError != null && summary.written() == 0) {
             throw fatalError;
         }
+        invocation.setChanged(summary.written() > 0);
         invocation.print(report(summary));
         if (fatalError != null) {
             throw new CtlException(

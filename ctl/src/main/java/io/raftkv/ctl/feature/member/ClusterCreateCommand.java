@@ -2,18 +2,24 @@ package io.raftkv.ctl.feature.member;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.InitialAccessCompletions;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationConflicts;
 import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.cli.ProvisioningRequest;
+import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +46,7 @@ import picocli.CommandLine.Parameters;
                     + " abort'."
         },
         footer = {"raftkvctl cluster create kv1 kv2 kv3 --name prod --package raftkv-agent.deb --access secured"})
-final class ClusterCreateCommand extends CtlCommand {
+final class ClusterCreateCommand extends SetupCommand {
 
     @Parameters(
             arity = "1..9",
@@ -74,6 +80,12 @@ final class ClusterCreateCommand extends CtlCommand {
             description = "Additional host name for every node's certificate, such as a load balancer's.")
     private List<String> tlsNames = List.of();
 
+    @Option(
+            names = "--if-not-exists",
+            description =
+                    "Succeed without a change if the context's cluster is running on these hosts, with the specified --access. It may have more members. The package and --tls-name are not compared.")
+    private boolean ifNotExists;
+
     @Mixin
     private ChangeOptions change;
 
@@ -87,6 +99,9 @@ final class ClusterCreateCommand extends CtlCommand {
         List<NodeEntry> nodes = provisioner.inventory(hosts, secured);
         OptionValueParser.parse(() -> ClusterLifecycleOperation.context(name, nodes));
         Optional<Context> existing = invocation.contextStore().writable().context(name);
+        if (ifNotExists && existing.isPresent() && isRunning(invocation, nodes)) {
+            return new ConfirmationPrompt(invocation, change).printUnchanged(ClusterLifecycleOperation.existing(name));
+        }
         if (existing.filter(each ->
                         !each.nodes().equals(nodes) && !each.nodes().equals(provisioner.inventory(hosts, !secured)))
                 .isPresent()) {
@@ -111,6 +126,37 @@ final class ClusterCreateCommand extends CtlCommand {
                 planNotes(invocation, nodes, secured),
                 secured ? new SecureBootstrapOptions(tlsNames) : null);
         return new ClusterLifecycleOperation(invocation).execute(requested, change);
+    }
+
+    /** Returns false if no node responds. The creation's own checks then reject a host that has an agent or data. */
+    private boolean isRunning(Invocation creation, List<NodeEntry> nodes) throws IOException {
+        try (Invocation invocation = creation.nested()) { // the creation must not reuse the old context's client
+            invocation.requireContext(name);
+            new OperationConflicts(invocation).requireNoneOfThisUser("context " + name);
+            ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
+            if (status.verdict() == ClusterVerdict.UNREACHABLE) {
+                return false;
+            }
+            status.requireLeader();
+            for (NodeEntry node : nodes) {
+                String host = Endpoint.parse(node.http()).host();
+                if (status.members().stream().noneMatch(member -> matches(member, host))) {
+                    String wanted = (access == null ? "" : access + " ") + "member on " + host;
+                    throw new CtlException(
+                            ExitCode.REFUSED,
+                            name + " already exists, but has no working " + wanted,
+                            "raftkvctl status");
+                }
+            }
+            return true;
+        }
+    }
+
+    /** Compares the host instead of the node ID, which may differ in a cluster that was built by hand. */
+    private boolean matches(NodeStatus member, String host) {
+        return member.replicates()
+                && member.address().startsWith(host + ":")
+                && (access == null || member.http().startsWith("https:") == access.isSecured());
     }
 
     private List<String> planNotes(Invocation invocation, List<NodeEntry> nodes, boolean secured) {

@@ -48,6 +48,11 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
                 : "DESTROY the cluster " + change.cluster();
     }
 
+    static CommandReport existing(String cluster) {
+        return CommandReport.of("ClusterChanged", new ClusterChangeResult(cluster, List.of(), List.of(), 0))
+                .line(cluster, " already exists");
+    }
+
     private static boolean isCreation(MemberChangeParameters change) {
         return change.departures().isEmpty();
     }

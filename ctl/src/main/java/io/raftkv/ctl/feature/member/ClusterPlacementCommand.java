@@ -16,17 +16,19 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OptionValueParser;
+import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,7 +46,7 @@ import picocli.CommandLine.Option;
             "raftkvctl cluster placement --zone node1=a,node2=b,node3=c",
             "raftkvctl cluster placement --spare node4 --swap-after 10m"
         })
-final class ClusterPlacementCommand extends CtlCommand {
+final class ClusterPlacementCommand extends SetupCommand {
     @Option(
             names = "--zone",
             paramLabel = "ID=ZONE",
@@ -79,6 +81,8 @@ final class ClusterPlacementCommand extends CtlCommand {
 
     /** The changes in order, by their descriptions. */
     private final Map<String, Runnable> steps = new LinkedHashMap<>();
+    /** The descriptions of the steps that are already in effect. */
+    private final Set<String> done = new HashSet<>();
 
     @Override
     protected boolean isMutating() {
@@ -98,15 +102,18 @@ final class ClusterPlacementCommand extends CtlCommand {
         Map<String, String> zonesAfter = planZones(status, records);
         ZoneTolerance.warning(status, status.voterIds(), zonesAfter).ifPresent(consequences::add);
         planSpares(status, records);
-        planSettings(zonesAfter, records);
+        planSettings(status, zonesAfter, records);
         if (leaderZone != null
                 && !leaderZone.isEmpty()
                 && status.voterIds().stream().noneMatch(id -> leaderZone.equals(zonesAfter.get(id)))) {
             invocation.warn("no voter is in zone " + leaderZone + ", so the preference has no effect now");
         }
         if (!steps.isEmpty()) {
+            if (status.hasLeader()) { // another node's view may be out of date
+                steps.keySet().removeAll(done);
+            }
             Plan plan = new Plan("Change the placement of " + status.name(), List.copyOf(steps.keySet()), consequences);
-            if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)) {
+            if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan.unless(steps.isEmpty()))) {
                 return ExitCode.OK;
             }
             steps.values().forEach(Runnable::run);
@@ -121,6 +128,13 @@ final class ClusterPlacementCommand extends CtlCommand {
         return ExitCode.OK;
     }
 
+    private void addStep(boolean inEffect, String description, Runnable step) {
+        steps.put(description, step);
+        if (inEffect) {
+            done.add(description);
+        }
+    }
+
     private Map<String, String> planZones(ClusterStatus status, PlacementClient records) {
         Map<String, String> after = new HashMap<>(status.placementOrDefault().zones());
         for (String assignment : zones) {
@@ -130,8 +144,10 @@ final class ClusterPlacementCommand extends CtlCommand {
             }
             NodeStatus member = MemberChangePlanner.member(status, parts[0]);
             String zone = ZoneName.requireValid(parts[1]);
+            String previous = after.getOrDefault(member.id(), "");
             after.compute(member.id(), (id, before) -> zone.isEmpty() ? null : zone);
-            steps.put(
+            addStep(
+                    zone.equals(previous),
                     zone.isEmpty() ? "remove the zone of " + member.id() : "place " + member.id() + " in zone " + zone,
                     () -> records.setZone(member.id(), member.address(), zone));
         }
@@ -140,6 +156,7 @@ final class ClusterPlacementCommand extends CtlCommand {
     }
 
     private void planSpares(ClusterStatus status, PlacementClient records) {
+        Placement placement = status.placementOrDefault();
         for (String id : spares) {
             OptionValueParser.parse("--spare", () -> ValueParsers.nodeId(id));
             if (status.member(id)
@@ -150,26 +167,34 @@ final class ClusterPlacementCommand extends CtlCommand {
                         id + " is a voter or is being promoted, and only a nonvoter can be a spare",
                         "add a node: raftkvctl join NEW_ID HOST --install --spare");
             }
-            steps.put(
+            addStep(
+                    status.isSpare(id) || placement.absentSpares().contains(id),
                     "make " + id + " a spare"
                             + (status.member(id).isPresent() ? "" : " when it joins; it is not a member now"),
                     () -> records.setSpare(id, true));
         }
         for (String id : formerSpares) {
-            if (!records.isMarkedAsSpare(id)) {
+            boolean marked = status.isSpare(id) || records.isMarkedAsSpare(id);
+            if (!marked) {
                 MemberChangePlanner.member(status, id);
             }
-            steps.put("do not use " + id + " as a spare", () -> records.setSpare(id, false));
+            addStep(
+                    !marked && !spares.contains(id),
+                    "do not use " + id + " as a spare",
+                    () -> records.setSpare(id, false));
         }
     }
 
-    private void planSettings(Map<String, String> zonesAfter, PlacementClient records) {
+    private void planSettings(ClusterStatus status, Map<String, String> zonesAfter, PlacementClient records) {
+        Placement placement = status.placementOrDefault();
+        String current = Objects.requireNonNullElse(placement.leaderZone(), "");
         if (swapAfter != null) {
             Duration delay = OptionValueParser.parse("--swap-after", () -> HumanDuration.parse(swapAfter));
             if (delay.compareTo(PlacementRecords.SWAP_AFTER_MIN) < 0) {
                 throw new CtlException(ExitCode.USAGE, "--swap-after must be at least 1s");
             }
-            steps.put(
+            addStep(
+                    delay.toMillis() == placement.swapAfterMs(),
                     "swap a voter after it has failed for " + HumanDuration.format(delay),
                     () -> records.setSwapAfter(delay));
         }
@@ -178,7 +203,8 @@ final class ClusterPlacementCommand extends CtlCommand {
                 throw new CtlException(
                         ExitCode.NOT_FOUND, "no member is in zone " + leaderZone, "add --zone ID=" + leaderZone);
             }
-            steps.put(
+            addStep(
+                    leaderZone.equals(current) && !records.isLeaderChosen(status.term()),
                     leaderZone.isEmpty()
                             ? "prefer no zone for the leader"
                             : "prefer zone " + leaderZone + " for the leader",

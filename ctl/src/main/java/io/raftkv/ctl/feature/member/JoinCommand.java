@@ -16,8 +16,9 @@ import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SetupCommand;
+import io.raftkv.ctl.service.credentials.ExpiringCertificateRenewer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ import picocli.CommandLine.Parameters;
             "raftkvctl join node4 kv4.example.com",
             "raftkvctl join node4 kv4.example.com --install --ssh admin@kv4.example.com"
         })
-public class JoinCommand extends CtlCommand {
+public class JoinCommand extends SetupCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     /** Long enough for a machine that is booting. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
@@ -85,7 +86,9 @@ public class JoinCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         String address = NewHostOptions.raftAddress(host);
         validateOptions();
-        return invocation.expiringCertificates().renewAfter(() -> join(invocation, address), change.dryRun());
+        ExpiringCertificateRenewer certificates = invocation.expiringCertificates();
+        invocation.setChanged(certificates.isAnyDue());
+        return certificates.renewAfter(() -> join(invocation, address), change.dryRun());
     }
 
     private ExitCode join(Invocation invocation, String address) throws IOException {
@@ -100,9 +103,29 @@ public class JoinCommand extends CtlCommand {
         }
         String url = http == null ? null : Endpoint.parse(http).toString();
         new OldDataCheck(invocation, id).beforeJoin(status, address, url);
-        if (!new ConfirmationPrompt(invocation, change).confirm(plan(invocation, status, address))) {
+        boolean done = placement(address).isInEffect(status)
+                && (url == null || url.equals(status.require(id).http()));
+        Plan plan = plan(invocation, status, address).unless(done);
+        if (!new ConfirmationPrompt(invocation, change).confirm(plan)) {
             return ExitCode.OK;
         }
+        JoinResponse response = done
+                ? new JoinResponse(
+                        status.clusterId(), status.require(id).epoch(), id, nonvoter ? "Nonvoter" : "Voter", true, null)
+                : add(invocation, address, url);
+        // Wait without holding the lease: catch-up continues automatically and can take hours for a large data set.
+        String suffrage = noWait ? response.suffrage() : awaitCaughtUp(invocation);
+        invocation.print(CommandReport.of(
+                        "NodeJoined", new JoinResult(id, suffrage, response.alreadyMember(), response.clusterId()))
+                .line(
+                        id,
+                        response.alreadyMember() ? " was already a member, " : " joined, ",
+                        spare ? "spare" : suffrage)
+                .name(id));
+        return ExitCode.OK;
+    }
+
+    private JoinResponse add(Invocation invocation, String address, String url) {
         JoinRequest request =
                 new JoinRequest(id, address, url, null, null, null, null, nonvoter ? Boolean.TRUE : null, null);
         JoinResponse response = invocation.changeMembers("join " + id, leader -> {
@@ -116,16 +139,7 @@ public class JoinCommand extends CtlCommand {
         if (!response.alreadyMember()) {
             LoadBalancerReminder.print(invocation.output(), List.of(id), List.of());
         }
-        // Wait without holding the lease: catch-up continues automatically and can take hours for a large data set.
-        String suffrage = noWait ? response.suffrage() : awaitCaughtUp(invocation);
-        invocation.print(CommandReport.of(
-                        "NodeJoined", new JoinResult(id, suffrage, response.alreadyMember(), response.clusterId()))
-                .line(
-                        id,
-                        response.alreadyMember() ? " was already a member, " : " joined, ",
-                        spare ? "spare" : suffrage)
-                .name(id));
-        return ExitCode.OK;
+        return response;
     }
 
     private NewMemberPlacement placement(String address) {
@@ -158,6 +172,11 @@ public class JoinCommand extends CtlCommand {
                         nonvoter,
                         machine.agentPackage(),
                         Optional.empty());
+        if (placement(address).isInEffect(status)
+                && invocation.context().node(id).isPresent()) {
+            CommandReport report = MemberChangeOperation.unchanged(status.name(), List.of(id));
+            return new ConfirmationPrompt(invocation, change).printUnchanged(report.line(id, " is already a member"));
+        }
         List<String> remarks = new ArrayList<>();
         placement(address).zoneWarning(status, Optional.empty()).ifPresent(remarks::add);
         if (status.member(id).filter(NodeStatus::isVoter).isEmpty()) {

@@ -13,6 +13,7 @@ import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.feature.member.LeaderCommand.LeaderShowCommand;
 import io.raftkv.ctl.feature.member.LeaderCommand.LeaderTransferCommand;
 import java.io.IOException;
@@ -66,7 +67,7 @@ public final class LeaderCommand extends GroupCommand {
                 "No node is stopped. The command returns once the new leader has committed an entry."
             },
             footer = {"raftkvctl leader transfer", "raftkvctl leader transfer --to node2"})
-    static final class LeaderTransferCommand extends CtlCommand {
+    static final class LeaderTransferCommand extends SetupCommand {
         @Option(
                 names = "--to",
                 paramLabel = "ID",

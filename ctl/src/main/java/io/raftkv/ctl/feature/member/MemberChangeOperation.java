@@ -89,6 +89,12 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
                 .toList();
     }
 
+    /** Returns the result of a change that has no step left. */
+    static CommandReport unchanged(String cluster, List<String> joined) {
+        return CommandReport.of("MembersChanged", new MemberChangeResult(cluster, joined, List.of(), List.of()))
+                .names(joined);
+    }
+
     /** Shows the plan, asks for confirmation, and runs the operation. */
     ExitCode execute(MemberChangeParameters change, ChangeOptions options) throws IOException {
         return execute(change, options, () -> {});

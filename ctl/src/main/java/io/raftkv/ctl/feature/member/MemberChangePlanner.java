@@ -356,7 +356,7 @@ final class MemberChangePlanner {
                             ? ContextDrift.remedy(status.name())
                             : "raftkvctl remove " + id + ", then run this command again");
         }
-        invocation.info(id + " is already a member, so only the remaining steps are needed");
+        invocation.info(id + " is already a member, so its agent is not installed again");
         return new JoiningNode(MemberLocation.of(complete), address, null, null, false, nonvoter, false, 0, null);
     }
 

@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.member;
 
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.PlacementClient;
 import io.raftkv.ctl.base.cluster.ZoneTolerance;
 import java.util.HashMap;
@@ -25,6 +26,16 @@ record NewMemberPlacement(String id, String address, boolean nonvoter, boolean s
         if (nonvoter) {
             records.setSpare(id, spare);
         }
+    }
+
+    /** Returns whether the leader reports a working member with this address, role and zone. */
+    boolean isInEffect(ClusterStatus status) {
+        NodeStatus node = status.member(id).filter(NodeStatus::replicates).orElse(null);
+        if (node == null || !status.hasLeader() || node.isChanging() || !address.equals(node.address())) {
+            return false;
+        }
+        String current = status.placementOrDefault().zones().getOrDefault(id, "");
+        return node.isVoter() != nonvoter && status.isSpare(id) == spare && (zone == null || zone.equals(current));
     }
 
     /** @param replaced the member that leaves, if any */

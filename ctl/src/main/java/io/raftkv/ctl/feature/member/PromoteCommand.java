@@ -7,8 +7,8 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
         name = "promote",
         description = "Promote an up-to-date nonvoter to a voter (safe to repeat).",
         footer = {"raftkvctl promote node4", "raftkvctl promote node4 --instead-of node2"})
-public final class PromoteCommand extends CtlCommand {
+public final class PromoteCommand extends SetupCommand {
     @Parameters(paramLabel = "ID", description = "Node ID.")
     private String id;
 
@@ -52,10 +52,16 @@ public final class PromoteCommand extends CtlCommand {
                                 MemberChangePlanner.zoneWarning(status, id, true).stream(),
                                 Stream.of(MemberChangePlanner.describeQuorumChange(status, 1)))
                         .toList());
-        if (!new ConfirmationPrompt(invocation, change).confirm(plan)) {
+        boolean done = status.hasLeader()
+                && status.voterIds().contains(id)
+                && status.require(id).replicates();
+        if (!new ConfirmationPrompt(invocation, change).confirm(plan.unless(done))) {
             return ExitCode.OK;
         }
-        print(invocation, invocation.changeMembers("promote " + id, leader -> leader.promote(id, null)));
+        PromoteResponse response = done
+                ? new PromoteResponse(id, "Voter", "up")
+                : invocation.changeMembers("promote " + id, leader -> leader.promote(id, null));
+        print(invocation, response);
         return ExitCode.OK;
     }
 

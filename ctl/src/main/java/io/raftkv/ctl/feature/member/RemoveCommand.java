@@ -10,8 +10,8 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
                     + " was removed but its host is unreachable or has a stalled disk."
         },
         footer = {"raftkvctl remove node3", "raftkvctl remove node3 --wipe"})
-public class RemoveCommand extends CtlCommand {
+public class RemoveCommand extends SetupCommand {
     @Parameters(paramLabel = "ID", description = "Node ID.")
     private String id;
 
@@ -52,6 +52,9 @@ public class RemoveCommand extends CtlCommand {
     @Option(names = "--delete-data", description = "With --wipe, delete the node's data instead of setting it aside.")
     private boolean deleteData;
 
+    @Option(names = "--if-exists", description = "Succeed without a change if there is no such node.")
+    private boolean ifExists;
+
     @Mixin
     private ChangeOptions change;
 
@@ -61,6 +64,10 @@ public class RemoveCommand extends CtlCommand {
         ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
         if (wipe) {
             return wipe(invocation, status);
+        }
+        if (ifExists && status.member(id).isEmpty()) {
+            RemoveResponse absent = new RemoveResponse(id, status.voters(), status.tolerates(), null);
+            return printAbsent(invocation, status, CommandReport.of("NodeRemoved", absent));
         }
         NodeStatus node = MemberChangePlanner.member(status, id);
         if (acceptDataLoss == null) {
@@ -88,6 +95,11 @@ public class RemoveCommand extends CtlCommand {
         return ExitCode.OK;
     }
 
+    private ExitCode printAbsent(Invocation invocation, ClusterStatus status, CommandReport report) throws IOException {
+        status.requireLeader();
+        return new ConfirmationPrompt(invocation, change).printUnchanged(report.line(id, " is not a member"));
+    }
+
     private void validateOptions() {
         if (deleteData && !wipe) {
             throw new CtlException(
@@ -110,6 +122,9 @@ public class RemoveCommand extends CtlCommand {
         }
         MemberChangePlanner planner = new MemberChangePlanner(invocation, status);
         if (invocation.context().node(id).isEmpty() && planner.retiredHost(id).isEmpty()) {
+            if (ifExists && status.member(id).isEmpty()) {
+                return printAbsent(invocation, status, MemberChangeOperation.unchanged(status.name(), List.of()));
+            }
             MemberChangePlanner.member(status, id);
         }
         List<String> remarks = new ArrayList<>();

@@ -13,8 +13,8 @@ import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.rolling.NodeDrainer;
 import io.raftkv.ctl.service.rolling.QuorumSafetyCheck;
 import java.io.IOException;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
                     + " within --timeout (default: 2m)."
         },
         footer = {"raftkvctl node drain node2 --timeout 5m"})
-final class NodeDrainCommand extends CtlCommand {
+final class NodeDrainCommand extends SetupCommand {
     @Parameters(paramLabel = "ID", description = "Node ID.")
     private String id;
 
@@ -64,7 +64,8 @@ final class NodeDrainCommand extends CtlCommand {
             throw new CtlException(ExitCode.REFUSED, outageReason.get(), "to drain it anyway: --accept-outage");
         }
         ConfirmationPrompt confirmation = new ConfirmationPrompt(invocation, change);
-        Plan plan = plan(invocation, clusterStatus, outageReason);
+        boolean drained = node.isDraining() && !transfersLeadership(clusterStatus);
+        Plan plan = plan(invocation, clusterStatus, outageReason).unless(drained);
         boolean permitted =
                 outageReason.isPresent() ? confirmation.confirm(plan) : confirmation.confirmIfProtected(plan);
         if (!permitted) {
@@ -73,18 +74,19 @@ final class NodeDrainCommand extends CtlCommand {
         if (node.isDraining()) {
             invocation.info(id + " is already drained, or is being drained");
         }
-        invocation.print(report(drain(invocation, cluster, outageReason.isPresent())));
+        invocation.print(report(drain(invocation, cluster, outageReason.isEmpty() && !drained)));
         return ExitCode.OK;
     }
 
-    private DrainResponse drain(Invocation invocation, Cluster cluster, boolean outage) {
+    /** @param needsLease false for a drained node, and for an outage, during which there may be no leader to grant a lease */
+    private DrainResponse drain(Invocation invocation, Cluster cluster, boolean needsLease) {
         NodeDrainer drain = new NodeDrainer(cluster, id, Set.of());
         String description = "drain " + id + " of " + invocation.context().name();
         try (InterruptHook ignored = InterruptHook.withMessage(
                         invocation.output(),
                         () -> "interrupted; " + id + " may remain drained until you run raftkvctl node undrain " + id);
                 ProgressBar progress = invocation.output().waiting(description)) {
-            if (outage) { // there may be no leader to grant a lease
+            if (!needsLease) {
                 return drain.run(progress::note);
             }
             try (HeldLease held = invocation.takeLease("node " + description)) {
@@ -112,6 +114,10 @@ final class NodeDrainCommand extends CtlCommand {
                 : Optional.empty();
     }
 
+    private boolean transfersLeadership(ClusterStatus clusterStatus) {
+        return clusterStatus.leader().equals(id) && !QuorumSafetyCheck.hasNoSuccessor(clusterStatus, id);
+    }
+
     private long serving(ClusterStatus clusterStatus) {
         return clusterStatus.nodes().stream()
                 .filter(node -> !node.id().equals(id) && node.state().equals("up"))
@@ -120,7 +126,7 @@ final class NodeDrainCommand extends CtlCommand {
 
     private Plan plan(Invocation invocation, ClusterStatus clusterStatus, Optional<String> outageReason) {
         List<String> steps = new ArrayList<>();
-        if (clusterStatus.leader().equals(id) && !QuorumSafetyCheck.hasNoSuccessor(clusterStatus, id)) {
+        if (transfersLeadership(clusterStatus)) {
             steps.add("transfer leadership to another voter");
         }
         steps.add(id + ": reject new requests from clients");

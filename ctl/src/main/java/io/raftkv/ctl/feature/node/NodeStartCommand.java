@@ -21,12 +21,11 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -40,7 +39,7 @@ import picocli.CommandLine.Mixin;
             "If the cluster has no quorum, the command waits only until the agent responds."
         },
         footer = {"raftkvctl node start node2"})
-final class NodeStartCommand extends CtlCommand {
+final class NodeStartCommand extends SetupCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     @Mixin
@@ -58,18 +57,22 @@ final class NodeStartCommand extends CtlCommand {
             throw guard.refusal(entry.id());
         });
         ServiceStatus before = service.status();
-        if (before.state() == ServiceState.RUNNING) {
+        boolean running = before.state() == ServiceState.RUNNING;
+        if (running) {
             invocation.info("the service of " + node.id() + " is already running" + unresponsiveHint(invocation));
         } else {
             requireNoEmptyStore(invocation, managed);
             requireNoOtherStore(invocation, entry);
         }
-        if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan(invocation, entry, before))) {
+        if (!new ConfirmationPrompt(invocation, change)
+                .confirmIfProtected(plan(invocation, entry, before).unless(running))) {
             return ExitCode.OK;
         }
         NodeStateWaiter waiter = new NodeStateWaiter(invocation, TIMEOUT);
         try (InterruptHook ignored = waiter.interruption()) {
-            NodeStarter.startPrepared(managed, waiter.remaining());
+            if (!running) {
+                NodeStarter.startPrepared(managed, waiter.remaining());
+            }
             ClusterStatus after = waiter.await(
                     node.id() + " to catch up",
                     node.id() + " has not caught up",
@@ -162,12 +165,10 @@ final class NodeStartCommand extends CtlCommand {
     }
 
     private Plan plan(Invocation invocation, NodeEntry entry, ServiceStatus before) {
-        List<String> steps = new ArrayList<>();
-        if (before.state() != ServiceState.RUNNING) {
-            steps.add("start service " + entry.serviceName() + " (" + before.detail() + ") on "
-                    + entry.ssh().orElse("this machine"));
-        }
-        steps.add("wait until " + node.id() + " has caught up");
+        List<String> steps = List.of(
+                "start service " + entry.serviceName() + " (" + before.detail() + ") on "
+                        + entry.ssh().orElse("this machine"),
+                "wait until " + node.id() + " has caught up");
         return new Plan("Start " + node.id() + " of " + invocation.context().name(), steps, List.of());
     }
 }

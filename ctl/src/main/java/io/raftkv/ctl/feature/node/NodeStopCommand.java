@@ -16,9 +16,9 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.rolling.QuorumSafetyCheck;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
                     + " cause an outage."
         },
         footer = {"raftkvctl node stop node2"})
-final class NodeStopCommand extends CtlCommand {
+final class NodeStopCommand extends SetupCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -67,12 +67,16 @@ final class NodeStopCommand extends CtlCommand {
         if (before.isDown()) {
             invocation.info("the service of " + node.id() + " is already down");
         }
-        if (!new ConfirmationPrompt(invocation, change).confirm(plan(invocation, entry, clusterStatus, refusal))) {
+        if (!new ConfirmationPrompt(invocation, change)
+                .confirm(plan(invocation, entry, clusterStatus, refusal).unless(before.isDown()))) {
             return ExitCode.OK;
         }
         NodeStateWaiter waiter = new NodeStateWaiter(invocation, TIMEOUT);
         try (InterruptHook ignored = waiter.interruption()) {
-            if (outage || before.isDown()) { // there may be no leader to grant a lease
+            if (before.isDown()) {
+                return awaitAndPrint(invocation, waiter, service, outage);
+            }
+            if (outage) { // there may be no leader to grant a lease
                 service.stop(waiter.remaining());
             } else {
                 stopWithLease(invocation, service, waiter);

@@ -12,8 +12,8 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "Exits with code 8 if the node is not ready within --timeout (default: 1m)."
         },
         footer = {"raftkvctl node undrain node2"})
-final class NodeUndrainCommand extends CtlCommand {
+final class NodeUndrainCommand extends SetupCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Parameters(paramLabel = "ID", description = "Node ID.")
@@ -57,17 +57,20 @@ final class NodeUndrainCommand extends CtlCommand {
                     id + " is down. It will serve clients once it is started, because a restart clears" + " the drain",
                     "raftkvctl node start " + id);
         }
+        boolean serving = Boolean.FALSE.equals(node.draining()); // null if the node has not reported it
+        if (serving) {
+            invocation.info(id + " is not drained");
+        }
         Plan plan = new Plan(
                 "Undrain " + id + " of " + invocation.context().name(),
                 List.of(id + ": accept client requests", "wait until it is ready"),
                 List.of());
-        if (!new ConfirmationPrompt(invocation, change).proceedUnlessDryRun(plan)) {
+        if (!new ConfirmationPrompt(invocation, change).proceedUnlessDryRun(plan.unless(serving))) {
             return ExitCode.OK;
         }
-        if (!node.isDraining()) {
-            invocation.info(id + " is not drained");
+        if (!serving) {
+            cluster.node(id).undrain();
         }
-        cluster.node(id).undrain();
         awaitReady(invocation, cluster);
         invocation.print(CommandReport.of("NodeUndrain", new UndrainResult(id, "serving"))
                 .line(id, "  serving")

@@ -10,9 +10,9 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OptionValueParser;
+import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.revisions.RevisionHistoryEnabler;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
             "Exits with code 6 if a member is too old, or 9 if an operation holds the operation lease."
         },
         footer = {"raftkvctl revisions enable --dry-run", "raftkvctl revisions enable --max-age 24h --max-size 4GiB"})
-final class RevisionsEnableCommand extends CtlCommand {
+final class RevisionsEnableCommand extends SetupCommand {
     @Option(
             names = "--max-age",
             paramLabel = "DURATION",

@@ -7,8 +7,8 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.credentials.LocalCaRotator;
 import io.raftkv.ctl.service.credentials.TlsDirectory;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
                     + " never copied to a node. An existing CA is kept."
         },
         footer = {"raftkvctl tls init"})
-final class TlsInitCommand extends CtlCommand {
+final class TlsInitCommand extends SetupCommand {
     @Option(
             names = "--replace",
             description = "Replace a CA that has expired or whose key is lost. The nodes are not changed until you"

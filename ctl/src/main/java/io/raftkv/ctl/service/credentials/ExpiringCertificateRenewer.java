@@ -82,6 +82,10 @@ public final class ExpiringCertificateRenewer {
         return code;
     }
 
+    public boolean isAnyDue() {
+        return !nodes.isEmpty();
+    }
+
     private Optional<String> describe() {
         List<String> ids = nodes.stream().map(NodeEntry::id).toList();
         return ids.isEmpty()

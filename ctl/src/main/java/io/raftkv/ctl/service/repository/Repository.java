@@ -56,6 +56,24 @@ public final class Repository {
     public static Repository init(
             RepositoryStorage storage, Optional<String> keyId, Optional<Duration> lockFor, Instant now)
             throws IOException {
+        requireCreatable(storage, lockFor);
+        RepositoryMarker marker = new RepositoryMarker(
+                RepositoryMarker.FORMAT_VERSION,
+                UUID.randomUUID().toString(),
+                keyId.orElse(null),
+                now.toEpochMilli(),
+                lockFor.map(Duration::toMillis).orElse(null));
+        Repository repository = new Repository(storage, RepositoryLockTiming.DEFAULT, marker);
+        storage.put(RepositoryMarker.FILE_NAME, marker.encode());
+        if (lockFor.isPresent()) {
+            repository.verifyObjectLockSupport();
+        }
+        new RepositorySpaceReserve(storage).reserve();
+        return repository;
+    }
+
+    /** Checks what {@link #init} requires, and changes nothing. */
+    public static void requireCreatable(RepositoryStorage storage, Optional<Duration> lockFor) throws IOException {
         List<StorageItem> items = storage.list("");
         if (items.stream().anyMatch(item -> item.name().equals(RepositoryMarker.FILE_NAME))) {
             throw new CtlException(ExitCode.REFUSED, storage.location() + " is already a repository");
@@ -76,19 +94,6 @@ public final class Repository {
                     storage.location() + " cannot lock backups: locking requires an S3 bucket",
                     "omit --lock-for, or specify s3://BUCKET/PREFIX");
         }
-        RepositoryMarker marker = new RepositoryMarker(
-                RepositoryMarker.FORMAT_VERSION,
-                UUID.randomUUID().toString(),
-                keyId.orElse(null),
-                now.toEpochMilli(),
-                lockFor.map(Duration::toMillis).orElse(null));
-        Repository repository = new Repository(storage, RepositoryLockTiming.DEFAULT, marker);
-        storage.put(RepositoryMarker.FILE_NAME, marker.encode());
-        if (lockFor.isPresent()) {
-            repository.verifyObjectLockSupport();
-        }
-        new RepositorySpaceReserve(storage).reserve();
-        return repository;
     }
 
     /** Tests object lock by locking the marker. Many stores do not support it, or only in some buckets. */

@@ -2,6 +2,7 @@ package io.raftkv.ctl.service.schedule;
 
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.DiskFile;
+import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +37,18 @@ public final class ScheduleFileWriter {
         }
         disk.syncDirectory(directory);
         return written;
+    }
+
+    /** Returns whether all files exist with this content. */
+    public static boolean isCurrent(Path directory, Map<String, String> files) throws IOException {
+        for (Map.Entry<String, String> each : files.entrySet()) {
+            Path file = directory.resolve(each.getKey());
+            if (!Files.isReadable(file)
+                    || !each.getValue().equals(new String(TextFileReader.bytes(file), StandardCharsets.UTF_8))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Deletes the files and returns the paths of those that existed. */

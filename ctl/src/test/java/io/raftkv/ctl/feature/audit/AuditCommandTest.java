@@ -86,7 +86,7 @@ final class AuditCommandTest {
     @Test
     void shouldRecordExitCodeOfFailedCommand() throws IOException {
         cluster.lease().heldBy("alice@ops1 pid 4711", "upgrade run");
-        assertThat(run("promote", "node2", "--yes").code()).isEqualTo(ExitCode.LOCKED);
+        assertThat(run("remove", "node2", "--yes").code()).isEqualTo(ExitCode.LOCKED);
         assertThat(lines().get(1).path("exit_code").asInt()).isEqualTo(9);
     }
 

@@ -112,7 +112,7 @@ final class NodeDrainCommandTest {
                         "nodes that will serve clients: 2 of 3", "  1. transfer leadership to another voter\n");
         assertThat(run.err()).isEqualTo("DRY RUN: nothing changed\n");
         assertThat(cluster.node(1).isDraining()).isFalse();
-        assertThat(run("node", "undrain", "node1", "--dry-run").out()).startsWith("PLAN  Undrain node1 of prod");
+        assertThat(run("node", "undrain", "node1", "--dry-run").out()).startsWith("PLAN  Nothing to change");
     }
 
     @Test

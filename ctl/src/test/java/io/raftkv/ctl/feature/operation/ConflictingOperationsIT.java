@@ -86,7 +86,7 @@ final class ConflictingOperationsIT {
             proxy.close(leader("playground"));
             List<Running> both = List.of(
                     behindTheGate(proxy, List.of("leader", "transfer", "--to", otherThan(leaderId()))),
-                    behindTheGate(proxy, List.of("promote", "node" + (1 + round % 3), "--yes")));
+                    behindTheGate(proxy, List.of("leader", "transfer")));
 
             assertThat(proxy.awaitAChange(STEP_SECONDS_MAX))
                     .as("round %s", round)
@@ -116,8 +116,9 @@ final class ConflictingOperationsIT {
         assertThat(proxy.awaitAChange(STEP_SECONDS_MAX)).isTrue();
         signal("STOP", slept.process);
 
-        awaitSuccessOf("promote", "node3", "--yes", "--context", "playground");
-        awaitSuccessOf("promote", "node1", "--yes", "--context", ALONE);
+        awaitSuccessOf("node", "drain", otherThan(before), "--context", "playground");
+        succeed("node", "undrain", otherThan(before), "--context", "playground");
+        awaitSuccessOf("consul", "enable", "--yes", "--context", ALONE);
 
         signal("CONT", slept.process);
         proxy.open();
@@ -135,11 +136,11 @@ final class ConflictingOperationsIT {
     /** The next one is told who holds the lease, although nobody does any more. */
     private static Running killWithALeaseOf(String cluster, GatedProxy gate) throws Exception {
         gate.close(leader(cluster));
-        Running killed = behindTheGate(gate, List.of("promote", "node1", "--yes"));
+        Running killed = behindTheGate(gate, List.of("leader", "transfer"));
         assertThat(gate.awaitAChange(STEP_SECONDS_MAX)).isTrue();
         killed.process.destroyForcibly().waitFor();
 
-        CtlRun atOnce = ctl("promote", "node1", "--yes", "--context", cluster);
+        CtlRun atOnce = ctl("leader", "transfer", "--context", cluster);
         assertThat(atOnce.code()).isEqualTo(ExitCode.LOCKED);
         assertThat(atOnce.err()).contains("pid " + killed.process.pid() + " holds lease", "expires in");
         assertThat(succeed("lease", "show", "--context", cluster).out()).contains("pid " + killed.process.pid());
