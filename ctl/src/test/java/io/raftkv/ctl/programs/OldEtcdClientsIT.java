@@ -61,7 +61,7 @@ final class OldEtcdClientsIT {
                 .succeed();
     }
 
-    @SuppressWarnings("JdkObsolete") // JNDI requires a Hashtable.
+    @SuppressWarnings({"BanJNDI", "JdkObsolete"}) // The DNS provider deserializes nothing, and requires a Hashtable.
     private static Object resolve(String server, String name) throws NamingException {
         DirContext dns = new InitialDirContext(new Hashtable<>(Map.of(
                 Context.INITIAL_CONTEXT_FACTORY,
