@@ -38,6 +38,6 @@ record RestoreAdvice(Context context, List<String> unreachable, Optional<String>
         String arguments = backup + " --context " + context.name() + " --repo "
                 + repository.map(PosixQuoting::argument).orElse("REPO")
                 + (unreachable.isEmpty() ? "" : " --without " + String.join(",", unreachable));
-        return "raftkvctl restore plan " + arguments + "\nthen: raftkvctl restore run " + arguments;
+        return "raftkvctl restore plan " + arguments + "; then: raftkvctl restore run " + arguments;
     }
 }
