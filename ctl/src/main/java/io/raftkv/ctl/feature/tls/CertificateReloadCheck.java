@@ -165,7 +165,7 @@ final class CertificateReloadCheck {
         if (e instanceof AgentException && e.exitCode() == ExitCode.ACCESS_DENIED) {
             return new ReloadProblem(
                     id + " has a new certificate, but verifying that it is in use requires an admin token:"
-                            + " raftkvctl login --host " + id + "\nthen: raftkvctl tls show",
+                            + " raftkvctl login --host " + id + "; then: raftkvctl tls show",
                     true);
         }
         if (isUnsupportedByAgent(e)) {
