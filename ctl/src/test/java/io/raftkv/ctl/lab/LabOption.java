@@ -10,6 +10,8 @@ public enum LabOption {
     DEBIAN_13("LAB_SUITE", "trixie"),
     /** Adds the host {@code ops}. */
     WORKSTATION("LAB_OPS", "1"),
+    /** The hosts have the Python packages that Ansible's modules need. */
+    PYTHON("LAB_PACKAGES", "python3-apt"),
     /** Each data directory is a mount point, which cannot be renamed. */
     DATA_DISKS("LAB_DISK_MB", "2048"),
     /** Like {@link #DATA_DISKS}, but the disks can be filled quickly. */

@@ -74,6 +74,11 @@ public class JoinCommand extends SetupCommand {
     @Option(names = "--install", description = "Install and configure the agent on HOST first.")
     private boolean install;
 
+    @Option(
+            names = "--require-empty",
+            description = "With --install, refuse a host that has data, instead of setting the data aside.")
+    private boolean requireEmpty;
+
     @Mixin
     private NewHostOptions machine;
 
@@ -148,8 +153,9 @@ public class JoinCommand extends SetupCommand {
 
     private void validateOptions() {
         ZoneName.requireValid(zone);
-        if (!install && machine.isGiven()) {
-            throw new CtlException(ExitCode.USAGE, "--package and --ssh require --install", "add --install");
+        if (!install && (machine.isGiven() || requireEmpty)) {
+            throw new CtlException(
+                    ExitCode.USAGE, "--package, --ssh and --require-empty require --install", "add --install");
         }
         if (install && noWait) {
             throw new CtlException(
@@ -183,6 +189,12 @@ public class JoinCommand extends SetupCommand {
             remarks.add(describeResultingVoters(status));
         }
         if (joiningNode.hasOldData()) {
+            if (requireEmpty) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        id + " is not a member, but its host has data",
+                        "to set the data aside and add the node, run raftkvctl join without --require-empty");
+            }
             remarks.add("the node's existing data is kept in " + joiningNode.aside());
         }
         MemberChangeParameters requested =

@@ -77,6 +77,7 @@ final class MembershipCommandTest {
         for (String[] wrong : List.of(
                 new String[] {"join", "node4", "node4", "--ssh", "eva@node4"},
                 new String[] {"join", "node4", "node4", "--install", "--no-wait"},
+                new String[] {"join", "node4", "node4", "--require-empty"},
                 new String[] {"join", "node4", "node4", "--install", "--ssh", "-oProxyCommand=x"},
                 new String[] {"remove", "node3", "--delete-data"},
                 new String[] {"remove", "node3", "--wipe", "--accept-data-loss", "x"},

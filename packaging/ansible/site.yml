@@ -1,0 +1,6 @@
+---
+- name: Set up a RaftKV cluster
+  hosts: raftkv_admin
+  gather_facts: false
+  roles:
+    - raftkv
