@@ -195,11 +195,11 @@ public final class RequestSender {
         }
     }
 
-    /** Returns whether the request was sent but timed out, which suggests a process that is hung or still starting. */
+    /** Returns whether an open connection timed out, which suggests a process that is hung or still starting. */
     public static boolean isResponseTimeout(CtlException problem) {
         return problem.getCause() instanceof TransportException cause
                 && cause.isTimeout()
-                && cause.effect() == RequestEffect.UNKNOWN;
+                && (cause.effect() == RequestEffect.UNKNOWN || cause instanceof HandshakeTimeoutException);
     }
 
     /** Returns whether an agent was reached but either side rejected the other's certificate. */

@@ -160,6 +160,8 @@ final class SocketTransport implements Closeable {
     private HttpConnection connect(Endpoint endpoint, Deadline deadline) throws TransportException {
         try {
             return open(endpoint, deadline);
+        } catch (HandshakeTimeoutException e) {
+            throw e;
         } catch (UnknownHostException e) {
             throw new TransportException(RequestEffect.NONE, false, endpoint + ": unknown host " + endpoint.host(), e);
         } catch (SocketTimeoutException e) {
@@ -186,8 +188,11 @@ final class SocketTransport implements Closeable {
                         socket,
                         endpoint.secure() ? tls.handshake(socket, endpoint.socketHost(), endpoint.port()) : socket);
             } catch (IOException e) {
+                boolean connected = socket.isConnected();
                 socket.close();
-                last = e;
+                last = connected && e instanceof SocketTimeoutException timeout
+                        ? new HandshakeTimeoutException(endpoint, timeout)
+                        : e;
             }
         }
         throw last;
