@@ -147,7 +147,7 @@ final class CommandTree {
                         "Membership",
                         List.of(
                                 new CommandEntry("cluster", ClusterCommand.class),
-                                new CommandEntry("member", MemberCommand.class),
+                                CommandEntry.alias("member", MemberCommand.class),
                                 new CommandEntry("join", JoinCommand.class),
                                 new CommandEntry("promote", PromoteCommand.class),
                                 new CommandEntry("remove", RemoveCommand.class),
@@ -167,7 +167,7 @@ final class CommandTree {
                         "Security",
                         List.of(
                                 new CommandEntry("access", AccessCommand.class),
-                                new CommandEntry("auth", AuthCommand.class),
+                                CommandEntry.alias("auth", AuthCommand.class),
                                 new CommandEntry("tls", TlsCommand.class),
                                 new CommandEntry("token", TokenCommand.class),
                                 new CommandEntry("login", LoginCommand.class),

@@ -69,6 +69,9 @@ final class HelpLayout {
         for (CommandCategory commandCategory : CommandTree.groups()) {
             text.append('\n').append(commandCategory.heading()).append(":\n");
             for (CommandEntry entry : commandCategory.entries()) {
+                if (entry.alias()) {
+                    continue;
+                }
                 CommandSpec command =
                         help.commandSpec().subcommands().get(entry.name()).getCommandSpec();
                 String[] description = command.usageMessage().description();

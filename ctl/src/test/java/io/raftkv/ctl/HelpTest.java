@@ -78,6 +78,12 @@ final class HelpTest {
     }
 
     @Test
+    void shouldOmitAliasesFromTheCommandList() {
+        assertThat(run("--help").out()).contains("\n  access ").doesNotContain("\n  auth ", "\n  member ");
+        assertThat(run("member --help").out()).contains("remove");
+    }
+
+    @Test
     void shouldShowTheHelpOfACommandAsATopic() {
         assertThat(run("help backup create").out())
                 .contains("--incremental")
