@@ -1,32 +1,26 @@
 package io.raftkv.node;
 
 import io.raftkv.config.AgentConfig;
+import io.raftkv.config.MemoryBudget;
 import io.raftkv.config.RaftConfig;
 import io.raftkv.config.WalConfig;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.watch.WatchLimits;
 import io.raftkv.raft.BindAddress;
-import io.raftkv.raft.EngineListener;
 import io.raftkv.raft.EngineOptions;
 import io.raftkv.raft.LogCompactionPolicy;
-import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.ProposerOptions;
-import io.raftkv.raft.ReplicatedStateMachine;
 import io.raftkv.raft.SnapshotPolicy;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.ToLongFunction;
 
 /** Translates the agent's configuration into options for the node's components. */
 public record ComponentOptionsFactory(AgentConfig config) {
     private static final Duration CONTACT_WINDOW_MIN = Duration.ofSeconds(2);
     private static final int JITTER_SECONDS = 10;
 
-    EngineOptions engine(
-            NodeResources parts,
-            ReplicatedStateMachine state,
-            ToLongFunction<PeerAddress> matchIndex,
-            EngineListener listener) {
+    EngineOptions engine(LocalReplica replica) {
+        NodeResources parts = replica.resources;
         RaftConfig raft = config.raft();
         NodeIdentity self = parts.self();
         return new EngineOptions(
@@ -48,9 +42,9 @@ public record ComponentOptionsFactory(AgentConfig config) {
                 parts.wal(),
                 new LogCompactionPolicy(
                         config.wal().compactionEnabled(), config.wal().compactionMargin()),
-                state,
-                matchIndex,
-                listener);
+                replica.stateMachine,
+                replica.caches.matchIndexCache::matchIndexOf,
+                replica.eventDispatcher);
     }
 
     ProposerOptions proposer() {
@@ -61,6 +55,14 @@ public record ComponentOptionsFactory(AgentConfig config) {
                 wal.batchBytes(),
                 wal.batchWaitTime(),
                 ProposerOptions.DEFAULT_QUEUE_CAPACITY);
+    }
+
+    ReadCache readCache() {
+        return new ReadCache(
+                config.cache().enabled(),
+                config.cache().maxSize(),
+                MemoryBudget.of(config, Runtime.getRuntime().maxMemory()).readCacheBytes(),
+                config.cache().ttl());
     }
 
     /** Returns the watch limits, or empty if watches are disabled. */

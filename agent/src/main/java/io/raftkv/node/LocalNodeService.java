@@ -14,7 +14,6 @@ import io.raftkv.command.StateHeader;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.NotServingReason;
 import io.raftkv.node.cluster.ServingGate;
-import io.raftkv.node.fencing.DivergenceDetector;
 import io.raftkv.node.member.ClusterView;
 import io.raftkv.raft.DiskStall;
 import io.raftkv.raft.EngineRole;
@@ -27,53 +26,43 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /** Implements {@link NodeService} for a running node. Status queries never wait for the log or another node. */
 final class LocalNodeService implements NodeService {
     /** A node that lags its known commit index by more entries is still catching up. */
     private static final long LAG_ENTRIES_MAX = 1000;
 
+    private final LocalReplica replica;
+    private final StorageSubsystem storage;
     private final NodeIdentity self;
     private final RaftEngine engine;
-    private final Supplier<StateHeader> state;
     private final ClusterView view;
     private final ServingGate gate;
-    private final DivergenceDetector divergenceDetector;
-    private final Supplier<List<HealthProblem>> monitoredProblems;
     private final StatsCollector statsCollector;
     private final ManualSnapshotCreator snapshots;
-    private final BackupService backups;
     private final DrainController drainController;
-    private final SpaceReclaimer reclaimer;
-    private final Supplier<VersionResponse> version;
+    private final VersionResponse version;
 
     LocalNodeService(
-            NodeIdentity self,
-            RaftEngine engine,
-            Supplier<StateHeader> state,
-            ClusterView view,
-            ServingGate gate,
-            DivergenceDetector divergenceDetector,
-            Supplier<List<HealthProblem>> monitoredProblems,
-            StatsCollector statsCollector,
-            ManualSnapshotCreator snapshots,
-            BackupService backups,
+            LocalReplica replica,
+            RaftSubsystem raft,
+            StorageSubsystem storage,
             DrainController drainController,
-            SpaceReclaimer reclaimer,
-            Supplier<VersionResponse> version) {
-        this.self = self;
-        this.engine = engine;
-        this.state = state;
-        this.view = view;
-        this.gate = gate;
-        this.divergenceDetector = divergenceDetector;
-        this.monitoredProblems = monitoredProblems;
-        this.statsCollector = statsCollector;
-        this.snapshots = snapshots;
-        this.backups = backups;
+            VersionResponse version) {
+        this.replica = replica;
+        this.storage = storage;
+        this.self = replica.resources.self();
+        this.engine = raft.engine;
+        this.view = raft.clusterView;
+        this.gate = replica.gate;
+        this.statsCollector = new StatsCollector(
+                replica.resources, replica.readCache, replica.reserveGuard, replica.stateMachine::newestSnapshot);
+        this.snapshots = new ManualSnapshotCreator(
+                engine,
+                replica.resources.config().limits().requestTimeout(),
+                () -> storage.logRetentionReason(view),
+                replica.backupLogRetention::describe);
         this.drainController = drainController;
-        this.reclaimer = reclaimer;
         this.version = version;
     }
 
@@ -85,8 +74,8 @@ final class LocalNodeService implements NodeService {
             problems.add(
                     new HealthProblem(HealthProblem.NO_LEADER, "no leader: reads and writes wait for an election"));
         }
-        divergenceDetector.alarm().ifPresent(problems::add);
-        problems.addAll(monitoredProblems.get());
+        replica.divergenceDetector.alarm().ifPresent(problems::add);
+        problems.addAll(storage.problems());
         // A fenced node's engine may still be shutting down.
         boolean votes = status.role().isVoter()
                 && !gate.isFenced()
@@ -109,7 +98,7 @@ final class LocalNodeService implements NodeService {
             problems.add(
                     new HealthProblem(HealthProblem.CATCHING_UP, "catching up: " + lag + " entries still to apply"));
         }
-        monitoredProblems.get().stream()
+        storage.problems().stream()
                 .filter(problem -> problem.code().equals(HealthProblem.READS_FAILING))
                 .forEach(problems::add);
         if (problems.isEmpty() && view.awaitsPromotion()) {
@@ -130,7 +119,7 @@ final class LocalNodeService implements NodeService {
         return statsCollector.stats(
                 engine.status(),
                 engine.loggedMembership(),
-                state.get(),
+                replica.stateMachine.header(),
                 view.leader(),
                 view.failureTolerance(),
                 gate.isClosed(NotServingReason.DRAINING));
@@ -138,12 +127,12 @@ final class LocalNodeService implements NodeService {
 
     @Override
     public VersionResponse version() {
-        return version.get();
+        return version.withFormats(replica.caches.raisedFormats());
     }
 
     @Override
     public HashResponse hash() {
-        StateHeader header = state.get();
+        StateHeader header = replica.stateMachine.header();
         return new HashResponse(
                 self.nodeId(),
                 header.applied().index(),
@@ -175,12 +164,12 @@ final class LocalNodeService implements NodeService {
 
     @Override
     public OutgoingBackup backup(ReadConsistency consistency, Optional<ParentBackup> parent) throws IOException {
-        return backups.prepare(consistency, parent);
+        return storage.backupService.prepare(consistency, parent);
     }
 
     @Override
     public OutgoingBackup backupFromOldest(ReadConsistency consistency) throws IOException {
-        return backups.prepareFromOldest(consistency);
+        return storage.backupService.prepareFromOldest(consistency);
     }
 
     @Override
@@ -212,6 +201,6 @@ final class LocalNodeService implements NodeService {
     public CompletableFuture<CompactResponse> compact() {
         return gate.faultRejection()
                 .<CompletableFuture<CompactResponse>>map(CompletableFuture::failedFuture)
-                .orElseGet(reclaimer::compact);
+                .orElseGet(storage.reclaimer::compact);
     }
 }

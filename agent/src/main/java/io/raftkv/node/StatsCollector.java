@@ -52,19 +52,15 @@ public final class StatsCollector {
     private final long startedNanos = System.nanoTime();
 
     StatsCollector(
-            NodeIdentity self,
-            boolean standalone,
-            Path dataDirectory,
-            Wal wal,
-            WalCounters walCounters,
+            NodeResources resources,
             ReadCache cache,
             DiskReserveGuard reserve,
             Supplier<Optional<PublishedSnapshot>> newestSnapshot) {
-        this.self = self;
-        this.standalone = standalone;
-        this.dataDirectory = dataDirectory;
-        this.wal = wal;
-        this.walCounters = walCounters;
+        this.self = resources.self();
+        this.standalone = !resources.config().raft().enabled();
+        this.dataDirectory = resources.config().storage().dataDir();
+        this.wal = resources.wal().wal();
+        this.walCounters = resources.walCounters();
         this.cache = cache;
         this.reserve = reserve;
         this.newestSnapshot = newestSnapshot;
