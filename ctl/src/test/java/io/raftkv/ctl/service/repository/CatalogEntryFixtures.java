@@ -9,11 +9,17 @@ final class CatalogEntryFixtures {
 
     static CatalogEntry of(
             BackupId id, Instant created, String cluster, String parent, BackupCheckResult verification) {
-        return of(id, created, cluster, parent, verification, 20);
+        return of(id, created, cluster, parent, verification, parent == null ? 10 : 20, 20);
     }
 
     private static CatalogEntry of(
-            BackupId id, Instant created, String cluster, String parent, BackupCheckResult verification, long last) {
+            BackupId id,
+            Instant created,
+            String cluster,
+            String parent,
+            BackupCheckResult verification,
+            long after,
+            long last) {
         return new CatalogEntry(
                 id.value(),
                 id.archive(false),
@@ -23,7 +29,7 @@ final class CatalogEntryFixtures {
                 parent,
                 cluster,
                 1,
-                new LogPosition(1, parent == null ? 10 : 20),
+                new LogPosition(1, after),
                 parent == null ? 900L : null,
                 new LogPosition(1, last),
                 1000,
@@ -47,8 +53,13 @@ final class CatalogEntryFixtures {
 
     /** @param last index of its last entry */
     static CatalogEntry reaching(long last, Instant created) {
+        return spanning(10, last, created, null);
+    }
+
+    /** Returns a verified backup of the entries after one index and up to another. */
+    static CatalogEntry spanning(long after, long last, Instant created, String parent) {
         BackupCheckResult good = BackupCheckResult.good(created.toEpochMilli(), VerificationLevel.CONTENTS);
-        return of(BackupId.of(created, 1), created, "one", null, good, last);
+        return of(BackupId.of(created, 1), created, "one", parent, good, after, last);
     }
 
     static CatalogEntry verified(Instant created, String parent) {
