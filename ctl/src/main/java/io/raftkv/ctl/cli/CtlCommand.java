@@ -11,7 +11,7 @@ public abstract class CtlCommand extends LeafCommand {
         try {
             return run(invocation).value();
         } catch (PlanChangedException changed) {
-            try (Invocation dryRun = invocation.forNewPlan()) {
+            try (Invocation dryRun = invocation.last().forNewPlan()) {
                 run(dryRun);
             } catch (CtlException refused) {
                 invocation.warn("the command is now refused: " + refused.getMessage());

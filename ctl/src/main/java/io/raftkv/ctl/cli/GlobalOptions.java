@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
 /** The options shared by all commands, with their defaults from the environment and the context. */
-public final class GlobalOptions {
+public final class GlobalOptions implements Cloneable {
     public static final List<String> NAMES_WITH_VALUE = List.of(
             "--context",
             "--config",
@@ -150,8 +150,15 @@ public final class GlobalOptions {
                 .toList();
     }
 
-    void selectContext(String name) {
-        contextName = name;
+    /** Returns a copy with this value of {@code --context}. */
+    GlobalOptions withContext(String name) {
+        try {
+            GlobalOptions copy = (GlobalOptions) clone();
+            copy.contextName = name;
+            return copy;
+        } catch (CloneNotSupportedException e) {
+            throw new AssertionError(e);
+        }
     }
 
     public boolean noInput() {
@@ -258,12 +265,19 @@ public final class GlobalOptions {
         return chosen.withTls(explicitTls().or(chosen.tls()));
     }
 
+    /** Resolves a command's context again, even if the user has selected another context since. */
+    Context reread(String name, Map<String, String> environment) {
+        GlobalOptions selected = name.equals(Context.AD_HOC_NAME) ? this : requireContext(name, environment);
+        Context context = selected.context(environment);
+        return context.name().equals(name) ? context : contextStore(environment).require(name);
+    }
+
     /**
-     * Selects the named context if none was specified, for operations that belong to one context.
+     * Returns options that select the named context if none was specified, for operations that belong to one context.
      *
      * @throws CtlException if a different context was specified
      */
-    void requireContext(String name, Map<String, String> environment) {
+    public GlobalOptions requireContext(String name, Map<String, String> environment) {
         String given = contextName != null ? contextName : environment.getOrDefault("RAFTKVCTL_CONTEXT", "");
         boolean known = contextStore(environment).contexts().stream()
                 .anyMatch(context -> context.name().equals(name));
@@ -271,9 +285,7 @@ public final class GlobalOptions {
             throw new CtlException(
                     ExitCode.REFUSED, "this operation belongs to context '" + name + "', not to '" + given + "'", null);
         }
-        if (given.isBlank() && known) {
-            contextName = name;
-        }
+        return given.isBlank() && known ? withContext(name) : this;
     }
 
     private Context chosenContext(Map<String, String> environment) {

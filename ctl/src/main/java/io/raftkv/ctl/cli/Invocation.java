@@ -44,7 +44,8 @@ import java.util.function.Function;
 
 /**
  * Holds the resources for one run of a command, such as its context, client and output. The context and connections are
- * created on first use.
+ * created on first use. An invocation never switches to another context. A command that needs one continues in a
+ * successor, such as {@link #withContext(String)}, which is closed with this invocation.
  */
 public final class Invocation implements Closeable {
     private final ExtensionRegistry registry;
@@ -53,6 +54,8 @@ public final class Invocation implements Closeable {
     private final Output output;
     private final Deque<Runnable> closeActions = new ConcurrentLinkedDeque<>();
     private NodeAddressSelector addresses = new NodeAddressSelector();
+    private Invocation successor;
+    private String contextName;
     private Context context;
     private AgentClient client;
     private AgentClient leasedClient;
@@ -79,12 +82,18 @@ public final class Invocation implements Closeable {
 
     /** Returns an invocation for a nested command, whose results are printed as progress output. */
     public Invocation nested() {
-        Invocation nested = new Invocation(registry, options, environment, output.toStderr());
+        Invocation nested = copy(options, output.toStderr());
+        nested.contextName = contextName;
         nested.context = context;
-        nested.parentCommand = parentCommand;
-        nested.anyCluster = anyCluster;
-        nested.contextIsUnstored = contextIsUnstored;
         return nested;
+    }
+
+    private Invocation copy(GlobalOptions selected, Output to) {
+        Invocation copy = new Invocation(registry, selected, environment, to);
+        copy.parentCommand = parentCommand;
+        copy.anyCluster = anyCluster;
+        copy.contextIsUnstored = contextIsUnstored;
+        return copy;
     }
 
     /**
@@ -95,12 +104,13 @@ public final class Invocation implements Closeable {
     public void runReadOnly(LeafCommand command, Output to, Duration timeout) throws IOException {
         Invocation other = new Invocation(registry, options, environment, to);
         other.context = context();
+        other.contextName = contextName;
         other.hosts = hosts();
         other.timeoutOverride = timeout;
         try {
             command.exitStatus(other);
         } finally {
-            other.reloadContext(); // closes its client, but keeps the shared host connections open
+            other.closeClient(); // keeps the shared host connections open
         }
     }
 
@@ -144,7 +154,8 @@ public final class Invocation implements Closeable {
 
     public Context context() {
         if (context == null) {
-            context = options.context(environment);
+            context = contextName == null ? options.context(environment) : options.reread(contextName, environment);
+            contextName = context.name();
         }
         return context;
     }
@@ -161,31 +172,56 @@ public final class Invocation implements Closeable {
         }
     }
 
-    /** Selects the context that an operation belongs to, and rejects any other that was specified. */
-    public void requireContext(String name) {
-        options.requireContext(name, environment);
+    /** Returns a successor for the context that an operation belongs to, and rejects any other that was specified. */
+    public Invocation withRequiredContext(String name) {
+        return successor(options.requireContext(name, environment), hosts);
+    }
+
+    /** Returns a successor for a stored context, as if {@code --context} named it. */
+    public Invocation withContext(String name) {
+        return successor(options.withContext(name), hosts);
+    }
+
+    /** Returns a successor for a context that need not be stored. Its node IDs may refer to other hosts. */
+    public Invocation withContext(Context unstored) {
+        Invocation next = successor(options, null);
+        next.contextName = unstored.name();
+        next.context = unstored;
+        next.contextIsUnstored = true;
+        return next;
+    }
+
+    private Invocation successor(GlobalOptions selected, HostConnector sharedHosts) {
+        closeClient();
+        Invocation next = copy(selected, output);
+        next.hosts = sharedHosts;
+        next.reportsChanges = reportsChanges;
+        next.changed = changed;
+        last().successor = next;
+        return next;
+    }
+
+    /** Returns the invocation in which the command has ended, for its audit record and the advice after a failure. */
+    Invocation last() {
+        return successor == null ? this : successor.last();
+    }
+
+    /** Discards the cached {@link #context} and {@link #client}, so that the same context is read again. */
+    public void reloadContext() {
+        closeClient();
         context = null;
     }
 
-    /** Selects a stored context, as {@code --context} does. */
-    public void selectContext(String name) {
-        options.selectContext(name);
-        reloadContext();
-    }
-
-    /** Discards the cached {@link #context} and {@link #client} after the stored context has changed. */
-    public void reloadContext() {
+    private void closeClient() {
         if (client != null) {
             client.close();
         }
         client = null;
-        context = null;
     }
 
     /**
-     * Reads the context and its credentials again and replaces the {@link #client}, for long-running commands. The
-     * command stays with its context, even if the user has selected another one since. If a file is unusable, the
-     * previous settings remain.
+     * Reads the context and its credentials again and replaces the {@link #client}, for long-running commands. If a
+     * file is unusable, the previous settings remain.
      */
     public void reconnect() {
         Context previous = context();
@@ -193,10 +229,7 @@ public final class Invocation implements Closeable {
         addresses = new NodeAddressSelector();
         client = previousClient.withTimeout(timeout()); // the copy accepts a new epoch
         try {
-            if (!options.context(environment).name().equals(previous.name())) {
-                options.selectContext(previous.name());
-            }
-            context = options.context(environment);
+            context = options.reread(contextName, environment);
             client = newClient();
             previousClient.close();
         } catch (CtlException e) {
@@ -205,22 +238,13 @@ public final class Invocation implements Closeable {
         }
     }
 
-    /** Switches to a context that is not stored in any file. */
-    public void useContext(Context unstored) {
-        reloadContext();
-        context = unstored;
-        contextIsUnstored = true;
-        lastStatus = null;
-    }
-
     /**
      * Disables the cluster ID check in {@link #client}, for commands that may replace the context's cluster or find a
      * different one at its endpoints.
      */
     public void allowAnyCluster() {
-        if (client != null && !anyCluster) {
-            client.close();
-            client = null;
+        if (!anyCluster) {
+            closeClient();
         }
         anyCluster = true;
     }
@@ -413,8 +437,8 @@ public final class Invocation implements Closeable {
     }
 
     /** Returns the CA and node certificates of a context that may not exist yet. */
-    public NodeCertificateProvisioner certificates(String contextName) {
-        return new NodeCertificateProvisioner(this::contextStore, hosts(), output, contextName);
+    public NodeCertificateProvisioner certificates(String name) {
+        return new NodeCertificateProvisioner(this::contextStore, hosts(), output, name);
     }
 
     public ClusterProbe clusterProbe() {
@@ -537,7 +561,11 @@ public final class Invocation implements Closeable {
     @Override
     public void close() {
         closeActions.forEach(Runnable::run);
-        learnClusterId();
+        if (successor == null) {
+            learnClusterId();
+        } else {
+            successor.close();
+        }
         if (client != null) {
             client.close();
         }

@@ -24,10 +24,10 @@ public abstract class LeafCommand implements Callable<Integer> {
             try {
                 return exitStatus(invocation);
             } catch (CtlException e) {
-                if (needsContainerAdvice(invocation, e)) {
+                if (needsContainerAdvice(invocation.last(), e)) {
                     e.addRemedy(ContainerAdvice.TEXT);
                 }
-                throw new SudoAdvice(invocation, spec).applyTo(e);
+                throw new SudoAdvice(invocation.last(), spec).applyTo(e);
             } finally {
                 TildeExpander.flushWarnings(invocation::warn);
             }

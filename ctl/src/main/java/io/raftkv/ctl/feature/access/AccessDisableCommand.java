@@ -36,8 +36,9 @@ class AccessDisableCommand extends SetupCommand {
     private ChangeOptions change;
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
-        ClusterSecurity cluster = ClusterSecurity.fetchForChange(invocation);
+    protected ExitCode run(Invocation original) throws IOException {
+        ClusterSecurity cluster = ClusterSecurity.fetchForChange(original);
+        Invocation invocation = cluster.invocation();
         List<AccessMigrationPhase> phases = AccessMigrationPhase.toDisable(cluster.securityModes()).stream()
                 .filter(rolloutPhase -> !halfway || rolloutPhase.stage() == SecurityStage.CHANGING)
                 .toList();

@@ -59,19 +59,20 @@ class AccessEnableCommand extends SetupCommand {
     private ChangeOptions change;
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected ExitCode run(Invocation original) throws IOException {
         Duration quietPeriod = parseQuietPeriod();
+        ClusterSecurity before = ClusterSecurity.fetchForChange(original);
+        Invocation invocation = before.invocation();
         AccessEnablePlanner planner = new AccessEnablePlanner(invocation, plain);
-        AccessMigration migration = planner.plan(Optional.ofNullable(peerName), quietPeriod, anyway);
+        AccessMigration migration = planner.plan(before, Optional.ofNullable(peerName), quietPeriod, anyway);
         if (!migration.rounds().isEmpty()
-                && !RestartRoundCoordinator.confirm(
-                        invocation, change, migration.before(), planner.describe(migration))) {
+                && !RestartRoundCoordinator.confirm(invocation, change, before, planner.describe(migration))) {
             return ExitCode.OK;
         }
         if (migration.rounds().isEmpty()) {
             invocation.setChanged(!AdminTokenProvisioner.isAdministrator(invocation)); // only the login remains
         }
-        ClusterSecurity cluster = change.dryRun() ? migration.before() : migration.execute(invocation);
+        ClusterSecurity cluster = change.dryRun() ? before : migration.execute(invocation);
         boolean waitForClients = migration.waitsForClients();
         InsecureClients insecureClients = InsecureClients.of(cluster);
         CommandReport report = AccessStatusFormatter.of(invocation, cluster, insecureClients);

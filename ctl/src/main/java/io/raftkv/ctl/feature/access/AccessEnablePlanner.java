@@ -26,8 +26,8 @@ final class AccessEnablePlanner {
      * @param quietPeriod how long all clients must have been using TLS and a token
      * @param allowLockout whether to include the last round even if it locks out clients
      */
-    AccessMigration plan(Optional<String> peerName, Duration quietPeriod, boolean allowLockout) throws IOException {
-        ClusterSecurity cluster = ClusterSecurity.fetchForChange(invocation);
+    AccessMigration plan(ClusterSecurity cluster, Optional<String> peerName, Duration quietPeriod, boolean allowLockout)
+            throws IOException {
         boolean tokenExposed = !withoutTls
                 && cluster.securityModes().stream().anyMatch(node -> node.http() == SecurityStage.OPEN)
                 && cluster.members().stream()

@@ -42,9 +42,10 @@ final class AccessOffboardCommand extends CtlCommand {
     private ChangeOptions change;
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected ExitCode run(Invocation original) throws IOException {
         options.validate();
-        ClusterSecurity cluster = ClusterSecurity.fetchForChange(invocation);
+        ClusterSecurity cluster = ClusterSecurity.fetchForChange(original);
+        Invocation invocation = cluster.invocation();
         if (cluster.securityModes().stream().anyMatch(mode -> mode.tokens() != SecurityStage.CLOSED)) {
             throw new CtlException(
                     ExitCode.REFUSED,

@@ -49,8 +49,9 @@ final class AccessRotateCommand extends CtlCommand {
     private record Rotated(String cluster, boolean finished) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
-        ClusterSecurity cluster = ClusterSecurity.fetchForChange(invocation);
+    protected ExitCode run(Invocation original) throws IOException {
+        ClusterSecurity cluster = ClusterSecurity.fetchForChange(original);
+        Invocation invocation = cluster.invocation();
         cluster.members().forEach(member -> requireSecretInFile(invocation, member));
         SecretRotationOperation rotation = new SecretRotationOperation(invocation);
         List<String> files =

@@ -35,7 +35,7 @@ final class CaOffboarding {
         this.cluster = cluster;
         this.local = new LocalCaRotator(invocation.certificates().caFile().getParent());
         boolean builtIn = false;
-        for (NodeEntry node : usesTls() ? cluster.entries(invocation) : List.<NodeEntry>of()) {
+        for (NodeEntry node : usesTls() ? cluster.entries() : List.<NodeEntry>of()) {
             TlsDirectory directory = new TlsDirectory(invocation.hosts(), node);
             trusted.addAll(directory.certificates(directory.caFile()));
             if (directory.signers().stream().anyMatch(CertificateGenerator::isGeneratedCa)) {

@@ -20,9 +20,10 @@ import java.util.Optional;
 /**
  * The effective security configuration of a cluster's reachable members.
  *
+ * @param invocation the invocation that a change must use, because its context lists the members' hosts
  * @param silent the IDs of the unreachable members
  */
-record ClusterSecurity(ClusterStatus status, List<MemberSecurity> members, List<String> silent) {
+record ClusterSecurity(Invocation invocation, ClusterStatus status, List<MemberSecurity> members, List<String> silent) {
 
     static ClusterSecurity fetch(Invocation invocation) {
         invocation.client().nodes(); // throws with the cause if no node responds
@@ -39,6 +40,7 @@ record ClusterSecurity(ClusterStatus status, List<MemberSecurity> members, List<
                     return new MemberSecurity(node.id(), agent, agent.config());
                 });
         return new ClusterSecurity(
+                invocation,
                 status,
                 members,
                 status.members().stream()
@@ -71,14 +73,14 @@ record ClusterSecurity(ClusterStatus status, List<MemberSecurity> members, List<
                         "upgrade all nodes first: raftkvctl runbook show upgrade");
             }
         }
-        return cluster.requireHosts(invocation);
+        return cluster.requireHosts();
     }
 
     /**
      * Checks that the context lists every member's host. A single local node needs no context yet, because
      * {@link #storeContext} creates one.
      */
-    private ClusterSecurity requireHosts(Invocation invocation) {
+    private ClusterSecurity requireHosts() {
         Context context = invocation.context();
         if (!context.name().equals(Context.LOCAL.name()) || isStored(invocation)) {
             if (!invocation.selectedContext().stored().endpoints().equals(context.endpoints())) {
@@ -99,11 +101,10 @@ record ClusterSecurity(ClusterStatus status, List<MemberSecurity> members, List<
                     Optional.empty(),
                     sudo);
             if (localNode.isLocal()) {
-                invocation.useContext(context.withNodes(List.of(localNode)));
-                return fetch(invocation);
+                return fetch(invocation.withContext(context.withNodes(List.of(localNode))));
             }
         }
-        entries(invocation);
+        entries();
         return this;
     }
 
@@ -126,7 +127,7 @@ record ClusterSecurity(ClusterStatus status, List<MemberSecurity> members, List<
         }
     }
 
-    List<NodeEntry> entries(Invocation invocation) {
+    List<NodeEntry> entries() {
         return members.stream()
                 .map(member -> NodeArgument.entry(invocation.context(), member.id()))
                 .toList();

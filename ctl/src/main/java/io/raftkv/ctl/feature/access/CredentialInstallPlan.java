@@ -45,7 +45,7 @@ record CredentialInstallPlan(List<String> certified, List<String> moreNames, Str
         if (!withTls || nodes.stream().flatMap(SecurityMode::ports).noneMatch(SecurityStage.OPEN::equals)) {
             return new CredentialInstallPlan(List.of(), List.of(), NONE.peerName, withSecret);
         }
-        List<NodeEntry> entries = cluster.entries(invocation);
+        List<NodeEntry> entries = cluster.entries();
         NodeCertificateProvisioner certificates = invocation.certificates();
         List<Boolean> foreign = Parallel.map(entries, certificates::hasExternalCertificate);
         if (!foreign.contains(true)) {

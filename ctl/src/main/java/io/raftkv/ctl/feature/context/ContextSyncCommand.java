@@ -57,9 +57,9 @@ final class ContextSyncCommand extends SetupCommand {
         return host == null ? update(invocation) : create(invocation);
     }
 
-    private ExitCode update(Invocation invocation) throws IOException {
-        Context stored = argument.stored(invocation);
-        invocation.selectContext(stored.name());
+    private ExitCode update(Invocation original) throws IOException {
+        Context stored = argument.stored(original);
+        Invocation invocation = original.withContext(stored.name());
         ClusterInventory cluster = ClusterInventory.fetch(invocation, invocation.client(), invocation.context());
         requireOneCluster(cluster.status());
         ContextSyncPlan plan = new ContextSyncPlanner(stored, cluster).plan(keepHosts);

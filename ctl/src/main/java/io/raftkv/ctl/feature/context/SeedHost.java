@@ -127,14 +127,14 @@ final class SeedHost {
     /** Adds the CA and a token to the saved context, if the cluster requires them. */
     void logIn(Context saved) throws IOException {
         NodeEntry node = NodeArgument.entry(saved, settings.nodeId());
-        invocation.selectContext(saved.name());
+        Invocation selected = invocation.withContext(saved.name());
         try {
-            invocation.contextTls().enableTls(node);
+            selected.contextTls().enableTls(node);
             if (isEnabled("auth")) {
                 Optional<String> token = explicitToken();
                 WhoAmIResponse identity = token.isPresent()
-                        ? invocation.login().withToken(token.get())
-                        : invocation.login().viaHost(node);
+                        ? selected.login().withToken(token.get())
+                        : selected.login().viaHost(node);
                 invocation.success("logged in as " + identity.name());
             }
         } catch (CtlException e) {

@@ -130,8 +130,8 @@ final class ClusterCreateCommand extends SetupCommand {
 
     /** Returns false if no node responds. The creation's own checks then reject a host that has an agent or data. */
     private boolean isRunning(Invocation creation, List<NodeEntry> nodes) throws IOException {
-        try (Invocation invocation = creation.nested()) { // the creation must not reuse the old context's client
-            invocation.requireContext(name);
+        // The check is nested, so that a failed creation is not audited with the old cluster's ID.
+        try (Invocation invocation = creation.withRequiredContext(name).nested()) {
             new OperationConflicts(invocation).requireNoneOfThisUser("context " + name);
             ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
             if (status.verdict() == ClusterVerdict.UNREACHABLE) {

@@ -18,6 +18,7 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,17 +83,23 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
     }
 
     @Override
-    void prepare(MemberChangeParameters change) {
-        if (isCreation(change)) {
-            ContextStep context = contextStep(change);
-            if (change.closed() != null) {
-                invocation.certificates(change.cluster()).ensureAuthority(); // the context refers to the CA file
-            }
-            if (change.closed() != null || !context.isComplete()) { // an earlier cluster's token is not valid
-                context.execute(ProgressListener.NONE);
-            }
-            invocation.requireContext(change.cluster());
+    void executeConfirmed(MemberChangeParameters change, Procedure procedure, String id, Runnable onConfirmed)
+            throws IOException {
+        if (!isCreation(change)) {
+            super.executeConfirmed(change, procedure, id, onConfirmed);
+            return;
         }
+        ContextStep context = contextStep(change);
+        if (change.closed() != null) {
+            invocation.certificates(change.cluster()).ensureAuthority(); // the context refers to the CA file
+        }
+        if (change.closed() != null || !context.isComplete()) { // an earlier cluster's token is not valid
+            context.execute(ProgressListener.NONE);
+        }
+        Invocation created = invocation.withRequiredContext(change.cluster());
+        ClusterLifecycleOperation kind = new ClusterLifecycleOperation(created);
+        created.print(
+                kind.report(new OperationRunner(created).execute(kind, kind.procedure(change, id), id, onConfirmed)));
     }
 
     /**

@@ -102,8 +102,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
 
     /** @param onConfirmed runs before the first step */
     ExitCode execute(MemberChangeParameters change, ChangeOptions options, Runnable onConfirmed) throws IOException {
-        OperationRunner operationRunner = new OperationRunner(invocation);
-        String id = operationRunner.store().newId();
+        String id = OperationRunner.store(invocation.environment()).newId();
         Procedure procedure = procedure(change, id);
         boolean confirmed = false;
         try {
@@ -114,8 +113,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
             }
         }
         if (confirmed) {
-            prepare(change);
-            invocation.print(report(operationRunner.execute(this, procedure, id, onConfirmed)));
+            executeConfirmed(change, procedure, id, onConfirmed);
         }
         return ExitCode.OK;
     }
@@ -140,8 +138,10 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         return confirmation.confirm(plan);
     }
 
-    /** Creates any prerequisites before the operation journal is started. */
-    void prepare(MemberChangeParameters change) {}
+    void executeConfirmed(MemberChangeParameters change, Procedure procedure, String id, Runnable onConfirmed)
+            throws IOException {
+        invocation.print(report(new OperationRunner(invocation).execute(this, procedure, id, onConfirmed)));
+    }
 
     /** @return {@link ExitCode#PARTIAL} if a host that should be wiped was skipped */
     ExitCode executeAndWipe(MemberChangeParameters change, ChangeOptions options, Runnable onConfirmed)
@@ -156,7 +156,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         return procedure(operation.parameters(MemberChangeParameters.class), operation.id());
     }
 
-    private Procedure procedure(MemberChangeParameters change, String operation) {
+    Procedure procedure(MemberChangeParameters change, String operation) {
         MemberChangeSteps steps = new MemberChangeSteps(
                 change,
                 operation,

@@ -56,10 +56,12 @@ final class OpAbortCommand extends SingleOperationCommand {
         return ended.notUndone().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
-    private Optional<Operation> abortOwn(Invocation invocation) throws IOException {
-        OperationRunner runner = new OperationRunner(invocation);
-        try (LockedOperation open = runner.store().open(id, invocation::warn)) {
-            invocation.requireContext(open.operation().begun().context());
+    private Optional<Operation> abortOwn(Invocation original) throws IOException {
+        try (LockedOperation open =
+                OperationRunner.store(original.environment()).open(id, original::warn)) {
+            Invocation invocation =
+                    original.withRequiredContext(open.operation().begun().context());
+            OperationRunner runner = new OperationRunner(invocation);
             new OperationTakeover(invocation, change).reclaim(open, !asItStands);
             Operation operation = open.operation();
             if (operation.ended().isEmpty()

@@ -41,10 +41,12 @@ final class OpResumeCommand extends SingleOperationCommand {
         return ExitCode.OK;
     }
 
-    private Optional<CommandReport> resumeOwn(Invocation invocation) throws IOException {
-        OperationRunner runner = new OperationRunner(invocation);
-        try (LockedOperation open = runner.store().open(id, invocation::warn)) {
-            invocation.requireContext(open.operation().begun().context());
+    private Optional<CommandReport> resumeOwn(Invocation original) throws IOException {
+        try (LockedOperation open =
+                OperationRunner.store(original.environment()).open(id, original::warn)) {
+            Invocation invocation =
+                    original.withRequiredContext(open.operation().begun().context());
+            OperationRunner runner = new OperationRunner(invocation);
             OperationKind kind = invocation.kindOf(open.operation());
             new OperationTakeover(invocation, change).reclaim(open, true);
             Operation operation = open.operation();

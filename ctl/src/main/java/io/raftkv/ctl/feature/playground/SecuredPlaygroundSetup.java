@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.playground;
 
+import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.cli.Invocation;
@@ -58,11 +59,9 @@ record SecuredPlaygroundSetup(Invocation invocation, Playground playground) {
      * exist.
      */
     void logIn() throws IOException {
-        invocation.useContext(invocation.contextStore().require(playground.name()));
-        invocation
-                .login()
-                .viaHost(NodeArgument.entry(
-                        invocation.context(), playground.nodes().get(0).id()));
+        Context context = invocation.contextStore().require(playground.name());
+        NodeEntry node = NodeArgument.entry(context, playground.nodes().get(0).id());
+        invocation.withContext(context).login().viaHost(node);
     }
 
     /** Returns the CA certificate that the playground's context trusts. */

@@ -137,10 +137,9 @@ final class RecoverClusterCommand extends CtlCommand {
     private ChangeOptions change;
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
-        if (invocation
-                .globalOptions()
-                .token(Context.LOCAL, invocation.environment())
+    protected ExitCode run(Invocation original) throws IOException {
+        if (original.globalOptions()
+                .token(Context.LOCAL, original.environment())
                 .isPresent()) {
             throw new CtlException(
                     ExitCode.USAGE,
@@ -148,19 +147,20 @@ final class RecoverClusterCommand extends CtlCommand {
                     "omit --token-file, and unset RAFTKVCTL_TOKEN and RAFTKVCTL_TOKEN_FILE");
         }
         AgentPackage agent = AgentPackage.of(packageFile);
-        RebuildOperation kind = invocation.kind(RebuildOperation.class);
-        RebuildTarget target = target(invocation, kind.provisioner());
-        target.kit().ifPresent(kind::useKit);
+        RebuildTarget target =
+                target(original, original.kind(RebuildOperation.class).provisioner());
         ProvisioningRequest.requireTlsNames(tlsNames, target.requiresTokens());
         adapter(target).ifPresent(adapter -> adapter.requireUsable(target.nodes()));
-        invocation.useContext(target.previous().orElse(Context.LOCAL));
-        new OperationConflicts(invocation).requireNoneOfThisUser("context " + target.name());
+        new OperationConflicts(original.withContext(target.previous().orElse(Context.LOCAL)))
+                .requireNoneOfThisUser("context " + target.name());
 
         Optional<String> lostCluster = target.kit()
                 .map(RecoveryKit::clusterId)
                 .or(() -> target.previous().flatMap(Context::clusterId));
-        invocation.useContext(OptionValueParser.parse(() -> target.context(
-                lostCluster, invocation.certificates(target.name()).caFile())));
+        Invocation invocation = original.withContext(OptionValueParser.parse(() ->
+                target.context(lostCluster, original.certificates(target.name()).caFile())));
+        RebuildOperation kind = invocation.kind(RebuildOperation.class);
+        target.kit().ifPresent(kind::useKit);
         Optional<Operation> unfinished = new OperationTakeover(invocation, change).findUnfinished(kind, target.nodes());
         target.previous()
                 .ifPresent(previous ->
@@ -444,7 +444,7 @@ final class RecoverClusterCommand extends CtlCommand {
         Optional<String> pinned = target.previous().flatMap(Context::clusterId).map(lost -> clusterId);
         ContextFile file = invocation.contextStore().writable().with(target.context(pinned, certificates.caFile()));
         (file.contexts().size() == 1 ? file.withCurrent(target.name()) : file).save();
-        invocation.requireContext(target.name());
+        invocation.globalOptions().requireContext(target.name(), invocation.environment()); // may refuse
         invocation.reloadContext(); // An earlier client may have been created before the CA existed.
     }
 }
