@@ -1,6 +1,6 @@
 # bash completion for raftkvctl. Printed by: raftkvctl completion bash
 _raftkvctl() {
-    local line=${COMP_LINE:0:COMP_POINT} word words=() token typed option= kind= place
+    local line=${COMP_LINE:0:COMP_POINT} word words=() token typed option='' kind='' place
     # Bash splits words at "=" and ":", so join the parts that no blank separates.
     for word in "${COMP_WORDS[@]:0:COMP_CWORD+1}"; do
         [[ ${#words[@]} != 0 && $line != [[:blank:]]* ]] || words+=("")

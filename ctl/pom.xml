@@ -136,6 +136,20 @@
       <resource>
         <directory>src/main/resources</directory>
         <filtering>true</filtering>
+        <includes>
+          <include>**/version.properties</include>
+        </includes>
+      </resource>
+      <!-- Filtering would expand the shell scripts' variables. -->
+      <resource>
+        <directory>src/main/resources</directory>
+        <excludes>
+          <exclude>**/version.properties</exclude>
+        </excludes>
+      </resource>
+      <resource>
+        <directory>../completions</directory>
+        <targetPath>io/raftkv/ctl/scripts</targetPath>
       </resource>
       <resource>
         <directory>../runbooks</directory>

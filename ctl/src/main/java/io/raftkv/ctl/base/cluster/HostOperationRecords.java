@@ -7,6 +7,7 @@ import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
+import io.raftkv.ctl.base.host.ShellScript;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationRecord;
 import io.raftkv.ctl.base.output.CtlException;
@@ -30,50 +31,10 @@ public record HostOperationRecords(Host host, Path dataDirectory, String holder)
     private static final int LOCKED_STATUS = 9;
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-    /** The directory must belong to the user who runs the steps, because its parent may be writable by the agent. */
-    private static final String PREAMBLE = """
-            set -eu
-            directory=$1 ttl=$2 holder=$3; shift 3
-            enter() { [ ! -L "$directory" ] && cd -- "$directory" && [ -O . ]; }
-            lease() { if [ -s lease ] && [ $(($(date +%s) - $(stat -c %Y lease))) -le "$ttl" ]; then cat lease; else echo; fi; }
-            lock() {
-                (umask 022; mkdir -p -m 700 -- "$directory")
-                enter || { echo "$directory belongs to another user" >&2; exit 1; }
-                exec 9>>lock
-                flock 9
-                held=$(lease)
-                [ -z "$held" ] || [ "${held#* }" = "$holder" ] || { printf %s "$held"; exit 9; }
-            }
-            records() { for file; do [ ! -f "$file" ] || cat -- "$file"; done; }
-            """;
-
-    private static final String READ = """
-            enter 2>/dev/null || exit 0
-            lease
-            records ./*.json
-            """;
-
-    private static final String CLAIM = """
-            lock
-            printf '%s %s\\n' "$1" "$holder" >lease
-            records "$1.json"
-            """;
-
-    /** The size check detects a connection that was lost during the upload. */
-    private static final String WRITE = """
-            lock
-            cat >next
-            [ "$(stat -c %s next)" = "$2" ]
-            sync next
-            mv -fT next "$1"
-            ls -t | grep '^[0-9a-f]*[.]json$' | tail -n "+$(($3 + 1))" | xargs rm -f
-            sync . ..
-            """;
-
     private static final String PRESERVED_FILE = "preserved";
 
     public SharedOperations read() {
-        List<String> lines = run(command(READ));
+        List<String> lines = run(command(ShellScript.load("operation-records-read.sh")));
         List<OperationClaim> claims = lines.stream()
                 .limit(1)
                 .map(line -> line.split(" ", 2))
@@ -90,13 +51,13 @@ public record HostOperationRecords(Host host, Path dataDirectory, String holder)
      * @throws CtlException with exit code 9 if another machine holds the lease
      */
     public Optional<Operation> claim(Operation operation) {
-        return parse(run(command(CLAIM, operation.id()))).stream()
+        return parse(run(command(ShellScript.load("operation-records-claim.sh"), operation.id()))).stream()
                 .filter(operation::isSameAs)
                 .findFirst();
     }
 
     public void release() {
-        run(command("lock; rm -f lease"));
+        run(command(ShellScript.load("operation-records.sh") + "lock; rm -f lease"));
     }
 
     public void put(Operation operation) {
@@ -109,7 +70,7 @@ public record HostOperationRecords(Host host, Path dataDirectory, String holder)
     }
 
     public List<Operation> preserved() {
-        return parse(run(command("enter; records \"$1\"", PRESERVED_FILE)));
+        return parse(run(command(ShellScript.load("operation-records.sh") + "enter; records \"$1\"", PRESERVED_FILE)));
     }
 
     private void write(String file, List<Operation> operations) {
@@ -117,7 +78,8 @@ public record HostOperationRecords(Host host, Path dataDirectory, String holder)
                 .map(operation -> Json.text(OperationRecord.forHost(operation)) + "\n")
                 .collect(Collectors.joining())
                 .getBytes(StandardCharsets.UTF_8);
-        run(command(WRITE, file, Integer.toString(lines.length), Integer.toString(RECORDS_MAX))
+        String script = ShellScript.load("operation-records-write.sh");
+        run(command(script, file, Integer.toString(lines.length), Integer.toString(RECORDS_MAX))
                 .withInput(out -> out.write(lines)));
     }
 
@@ -138,7 +100,7 @@ public record HostOperationRecords(Host host, Path dataDirectory, String holder)
         Stream<String> common = Stream.of(
                 "sh",
                 "-c",
-                PREAMBLE + script,
+                script,
                 "operation records",
                 dataDirectory + ".operations",
                 Long.toString(HeldLease.TTL.toSeconds()),

@@ -13,28 +13,6 @@ import java.util.List;
  * the final name if the connection breaks.
  */
 public final class AtomicFileCopy {
-    /**
-     * The receiving script. A broken connection looks like end of file on the host, so only the hash detects
-     * truncation.
-     */
-    private static final String SCRIPT = """
-            set -eu
-            umask 077
-            part=$(mktemp -- "$1.XXXXXX")
-            trap 'rm -f -- "$part"' EXIT
-            trap 'exit 1' HUP INT TERM
-            cat >"$part"
-            case $(sha256sum <"$part") in
-                "$3 "*) ;;
-                *) echo 'the file was not copied completely' >&2; exit 74 ;;
-            esac
-            [ -z "$4" ] || chown -- "$4" "$part"
-            chmod -- "$2" "$part"
-            sync -- "$part"
-            mv -fT -- "$part" "$1"
-            sync -- "$(dirname -- "$1")"
-            """;
-
     /** EX_IOERR from sysexits.h. */
     static final int INCOMPLETE_STATUS = 74;
 
@@ -47,7 +25,7 @@ public final class AtomicFileCopy {
         List<String> arguments = List.of(
                 "sh",
                 "-c",
-                SCRIPT,
+                ShellScript.load("atomic-copy.sh"),
                 "copy to",
                 target.path(),
                 target.mode(),

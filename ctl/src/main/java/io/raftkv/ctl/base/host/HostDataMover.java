@@ -32,17 +32,6 @@ public final class HostDataMover implements DataMover {
 
     private static final List<String> PACKAGES = List.of("api", "datadir", "disk", "util");
 
-    /** Uses a private directory, because root must not run code that another user could have modified. */
-    private static final String UPLOAD_AND_RUN_SCRIPT = """
-            set -eu
-            umask 077
-            place=$(mktemp -d)
-            trap 'rm -rf -- "$place"' EXIT
-            trap 'exit 1' HUP INT TERM
-            cat >"$place/move.jar"
-            "${JAVA_HOME:+$JAVA_HOME/bin/}java" -cp "$place/move.jar" io.raftkv.datadir.MoveProgram "$@"
-            """;
-
     private final Host host;
     private final OfflineAgentRunner agent;
 
@@ -70,7 +59,7 @@ public final class HostDataMover implements DataMover {
             if (!isUnsupported(e)) {
                 throw e;
             }
-            arguments.addAll(0, List.of("sh", "-c", UPLOAD_AND_RUN_SCRIPT));
+            arguments.addAll(0, List.of("sh", "-c", ShellScript.load("move-data.sh")));
             agent.run(
                     host.privileged(arguments.toArray(String[]::new))
                             .withInput(HostDataMover::writeJar)

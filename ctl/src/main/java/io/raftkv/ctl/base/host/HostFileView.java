@@ -20,43 +20,7 @@ public final class HostFileView implements FileView {
     /** EX_NOINPUT from sysexits.h, which the scripts return for "not found". */
     private static final int ABSENT = 66;
 
-    /**
-     * Uses {@code stat}, because {@code test -e} is also false if permission is denied. The error is matched on the
-     * host, in the C locale, so that messages from a shell or sudo cannot be mistaken for it.
-     */
-    private static final String EXISTS = """
-            LC_ALL=C; export LC_ALL
-            problem=$(stat -- "$1" 2>&1 >/dev/null) && exit 0
-            case $problem in *": No such file or directory") exit 66 ;; esac
-            echo "$problem" >&2
-            exit 1
-            """;
-
-    private static final String LINK_TARGET = """
-            [ -L "$1" ] || exit 66
-            readlink -e -- "$1"
-            """;
-
-    /** Prints the available block count and block size of the file system that contains, or will contain, the path. */
-    private static final String USABLE = """
-            set -eu
-            there=$1
-            while [ ! -e "$there" ]; do there=$(dirname -- "$there"); done
-            stat -f -c "%a %S" -- "$there"
-            """;
-
     private static final String USED = "du -s -B1 -- \"$1\" 2>/dev/null; true";
-
-    private static final String HAS_CONTENTS = """
-            directory=$1; shift
-            [ -r "$directory" ] && [ -x "$directory" ] || { echo "it cannot be read" >&2; exit 1; }
-            for path in "$directory"/* "$directory"/.[!.]* "$directory"/..?*; do
-                [ -e "$path" ] || [ -L "$path" ] || continue
-                for name; do [ "${path##*/}" != "$name" ] || continue 2; done
-                exit 0
-            done
-            exit 66
-            """;
 
     /** Prints the directory's canonical path, a NUL and the mount table. */
     private static final String MOUNTS = "set -e; readlink -ez -- \"$1\"; cat " + MountPoints.FILE;
@@ -69,7 +33,7 @@ public final class HostFileView implements FileView {
 
     @Override
     public boolean exists(Path path) throws IOException {
-        return runScript(EXISTS, path, Set.of()).isPresent();
+        return runScript(ShellScript.load("file-exists.sh"), path, Set.of()).isPresent();
     }
 
     @Override
@@ -81,12 +45,15 @@ public final class HostFileView implements FileView {
 
     @Override
     public Optional<Path> linkTarget(Path path) throws IOException {
-        return runScript(LINK_TARGET, path, Set.of()).map(String::strip).map(Path::of);
+        return runScript(ShellScript.load("link-target.sh"), path, Set.of())
+                .map(String::strip)
+                .map(Path::of);
     }
 
     @Override
     public long usableBytes(Path path) throws IOException {
-        String[] blocks = require(USABLE, path).strip().split(" ");
+        String[] blocks =
+                require(ShellScript.load("usable-space.sh"), path).strip().split(" ");
         return Long.parseLong(blocks[0]) * Long.parseLong(blocks[1]);
     }
 
@@ -98,7 +65,7 @@ public final class HostFileView implements FileView {
 
     @Override
     public boolean hasContents(Path directory, Set<String> except) throws IOException {
-        return runScript(HAS_CONTENTS, directory, except).isPresent();
+        return runScript(ShellScript.load("has-contents.sh"), directory, except).isPresent();
     }
 
     private String require(String script, Path path) throws IOException {

@@ -20,17 +20,6 @@ public final class OfflineAgentRunner {
     private static final String MESSAGE_PREFIX = "raftkv-agent: ";
     private static final String REMEDY_PREFIX = "  try: ";
 
-    /**
-     * Switches to the directory's owner by numeric ID, because an account in a container may have no name. A non-root
-     * user must already be the owner.
-     */
-    private static final String AS_OWNER = """
-            directory=$1; shift
-            [ "$(id -u)" = 0 ] && [ -e "$directory" ] || exec "$@"
-            exec setpriv --reuid="$(stat -L -c %u -- "$directory")" --regid="$(stat -L -c %g -- "$directory")" \\
-                --clear-groups -- "$@"
-            """;
-
     /** A JSON line can contain a whole value of 64 MiB, and an escape takes up to six bytes per byte. */
     private static final int LINE_BYTES_MAX = 400 << 20;
 
@@ -63,7 +52,7 @@ public final class OfflineAgentRunner {
      * command writes.
      */
     public OfflineAgentRunner asOwnerOf(String directory) {
-        List<String> asOwner = List.of("sh", "-c", AS_OWNER, program, directory);
+        List<String> asOwner = List.of("sh", "-c", ShellScript.load("run-as-owner.sh"), program, directory);
         return new OfflineAgentRunner(host, program, asRoot, asOwner, exitWithParent);
     }
 

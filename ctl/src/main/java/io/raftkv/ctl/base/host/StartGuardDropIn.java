@@ -10,25 +10,6 @@ import java.util.Optional;
 record StartGuardDropIn(Host host, String unit) {
     private static final String READ = "[ ! -e \"$1\" ] || cat -- \"$1\"";
 
-    private static final String WRITE = """
-            set -eu
-            umask 022
-            mkdir -p -- "${1%/*}"
-            printf %s "$2" >"$1.part"
-            sync -- "$1.part"
-            mv -fT -- "$1.part" "$1"
-            sync -- "${1%/*}" "${1%/*/*}"
-            systemctl daemon-reload
-            """;
-
-    private static final String DELETE = """
-            set -eu
-            [ -e "$1" ] || exit 0
-            rm -- "$1"
-            sync -- "${1%/*}"
-            systemctl daemon-reload
-            """;
-
     private String path() {
         return "/etc/systemd/system/" + (unit.endsWith(".service") ? unit : unit + ".service") + ".d/"
                 + StartGuard.FILE_NAME;
@@ -48,10 +29,12 @@ record StartGuardDropIn(Host host, String unit) {
                 Description=RaftKV agent, %s
                 AssertPathExists=!%s
                 """.formatted(guard.description(), path());
-        host.require(host.privileged("sh", "-c", WRITE, "set the start guard", path(), text));
+        String script = ShellScript.load("start-guard-write.sh");
+        host.require(host.privileged("sh", "-c", script, "set the start guard", path(), text));
     }
 
     void delete() {
-        host.require(host.privileged("sh", "-c", DELETE, "lift the start guard", path()));
+        String script = ShellScript.load("start-guard-delete.sh");
+        host.require(host.privileged("sh", "-c", script, "lift the start guard", path()));
     }
 }

@@ -13,24 +13,6 @@ import java.util.regex.Pattern;
 
 /** Controls a node's systemd unit on its host. */
 public final class SystemdService implements HostService {
-    /** Defines a shell function that succeeds if the given unit would run with the package's default configuration. */
-    public static final String HAS_DEFAULT_CONFIG = """
-            has_default_config() {
-                systemctl show --property=FragmentPath --value "$1" 2>/dev/null | grep -q '/lib/systemd/system/raftkv.service$' &&
-                    cmp -s /etc/raftkv/config.yaml /usr/lib/raftkv-agent/etc/config.yaml &&
-                    ! grep -Eqs '^([^#]*RAFTKV_RAFT__|EnvironmentFile=|ExecStart=)' /etc/raftkv/raftkv.env \\
-                        /etc/systemd/system/raftkv.service.d/*
-            }
-            """;
-
-    private static final String IS_FRESH_SCRIPT = HAS_DEFAULT_CONFIG + """
-            if [ ! -e "$2/raft" ] && has_default_config "$1" &&
-                ! grep -qs '^[^#]*RAFTKV_STORAGE__DATA_DIR' /etc/raftkv/raftkv.env /etc/systemd/system/raftkv.service.d/*
-            then
-                echo fresh
-            fi
-            """;
-
     private static final int JOURNAL_TAIL_LINES = 10;
     /** systemctl(1), EXIT STATUS: the unit is not loaded. */
     private static final int NOT_LOADED_STATUS = 5;
@@ -141,8 +123,9 @@ public final class SystemdService implements HostService {
 
     @Override
     public boolean isFreshInstallation() {
+        String script = ShellScript.load("fresh-installation.sh");
         HostCommand inspection = host.privileged(
-                "sh", "-c", IS_FRESH_SCRIPT, "inspect the installation", unit, NodeEntry.DATA_DIRECTORY.toString());
+                "sh", "-c", script, "inspect the installation", unit, NodeEntry.DATA_DIRECTORY.toString());
         return host.require(inspection).lines().contains("fresh");
     }
 

@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.host.AgentBinaryLocator;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.host.OfflineAgentRunner;
+import io.raftkv.ctl.base.host.ShellScript;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
@@ -237,19 +238,6 @@ public final class SnapshotCommand extends GroupCommand {
             },
             footer = {"raftkvctl snapshot list", "raftkvctl snapshot list --data-dir /var/lib/raftkv"})
     static final class SnapshotListCommand extends CtlCommand {
-        /** Prints each snapshot's path, file list with sizes, and manifest, each terminated by NUL. */
-        private static final String LIST_SCRIPT = """
-                [ ! -e "$1" ] || ls -- "$1" >/dev/null || exit
-                for snapshot in "$1"/snapshots/snapshot-*; do
-                    [ -d "$snapshot" ] || continue
-                    printf '%s\\0' "$snapshot"
-                    find "$snapshot" -type f -printf '%P %s\\n'
-                    printf '\\0'
-                    cat -- "$snapshot/$2" | tr -d '\\0'
-                    printf '\\0'
-                done
-                """;
-
         @Option(
                 names = "--data-dir",
                 paramLabel = "DIR",
@@ -331,7 +319,7 @@ public final class SnapshotCommand extends GroupCommand {
             String[] parts = host.require(HostCommand.of(
                                     "sh",
                                     "-c",
-                                    LIST_SCRIPT,
+                                    ShellScript.load("list-snapshots.sh"),
                                     "list snapshots",
                                     data.toString(),
                                     SnapshotManifest.FILE_NAME)

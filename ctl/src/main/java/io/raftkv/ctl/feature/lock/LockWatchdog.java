@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.lock;
 
 import io.raftkv.ctl.base.host.LiveProcessState;
 import io.raftkv.ctl.base.host.ProcessIdentity;
+import io.raftkv.ctl.base.host.ShellScript;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,33 +21,7 @@ final class LockWatchdog {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
     private static final long NANOS_PER_HUNDREDTH = 10_000_000;
 
-    /**
-     * The watchdog script. Each input line holds the leader's PID and a deadline, as system uptime in hundredths of a
-     * second. The deadline is absolute because a line may be written late. {@code read} has no timeout in dash, so a
-     * timer writes "tick" to the same pipe. The timer does not hold the write end while it sleeps, so it cannot mask
-     * the exit of raftkvctl.
-     */
-    private static final String SCRIPT = ProcessTree.FUNCTIONS + """
-            trap '' INT TERM HUP PIPE
-            mark=$1
-            look() {
-                read -r now idle </proc/uptime
-                left=$((limit - ${now%%.*} * 100 - 1${now#*.} + 100))
-                [ "$left" -gt 0 ] || exit %d
-                pause=1
-                [ "$left" -ge 100 ] || pause=0.$((left / 10))$((left %% 10))
-                { sleep "$pause"; echo tick >/proc/self/fd/3; } >/dev/null &
-            }
-            exec 3<&0
-            read -r leader limit || exit 0
-            trap 'kill_members; trap "" USR1; kill -USR1 0' EXIT
-            look
-            echo go
-            while read -r first second; do
-                if [ "$first" = tick ]; then look; else limit=$second; fi
-            done
-            exit 0
-            """.formatted(EXIT_DEADLINE_EXCEEDED);
+    private static final String SCRIPT = ShellScript.load("lock-watchdog.sh");
 
     /**
      * Executes the command once the watchdog has confirmed on its stdout that it tracks this process. If the watchdog

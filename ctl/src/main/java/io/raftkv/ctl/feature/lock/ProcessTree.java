@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.lock;
 
+import io.raftkv.ctl.base.host.ShellScript;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -17,36 +18,12 @@ record ProcessTree(DetachedShell shell, long leader, String mark) {
     /** The environment variable that holds one marker for each lock that a process runs under. */
     static final String MARKER_VARIABLE = "RAFTKV_LOCK_RUN";
 
-    /**
-     * Shell functions that require {@code $leader} and {@code $mark}. Zombies are excluded. The kill is repeated
-     * because members may fork concurrently. The -F option is avoided because BusyBox grep would then stop after the
-     * first variable.
-     */
-    static final String FUNCTIONS = """
-            find_members() {
-                members=
-                for file in $(grep -lsE "[)] [^ZX] [0-9]+ [0-9]+ $leader [^)]*\\$" /proc/[0-9]*/stat
-                        grep -ls -e "$mark" /proc/[0-9]*/environ); do
-                    file=${file#/proc/}
-                    case "$members " in
-                        *" ${file%/*} "*) ;;
-                        *) members="$members ${file%/*}" ;;
-                    esac
-                done
-            }
-            kill_members() {
-                kill -KILL "-$leader"
-                for round in 1 2 3 4 5 6 7 8 9 10; do
-                    find_members
-                    [ -n "$members" ] || break
-                    kill -KILL $members
-                done
-            }
-            """;
+    /** Loaded in advance, because an upgrade may replace the JAR while the command runs. */
+    private static final String SCRIPT = ShellScript.load("lock-signal.sh");
 
     /** Returns the PIDs of all processes in the tree. */
     List<String> members() throws IOException, InterruptedException {
-        return run("find_members; echo $members");
+        return run("list", "");
     }
 
     /**
@@ -54,20 +31,19 @@ record ProcessTree(DetachedShell shell, long leader, String mark) {
      * handle it.
      */
     void forwardSignal(String signal) throws IOException, InterruptedException {
-        run("kill -" + signal + " -$leader || kill -" + signal + " $leader; kill -CONT -$leader");
+        run("forward", signal);
     }
 
     void terminate() throws IOException, InterruptedException {
-        run("find_members; kill -TERM $members; kill -CONT $members");
+        run("terminate", "");
     }
 
     void kill() throws IOException, InterruptedException {
-        run("kill_members");
+        run("kill", "");
     }
 
-    private List<String> run(String script) throws IOException, InterruptedException {
-        String fullScript = "trap '' INT TERM HUP; leader=$1 mark=$2\n" + FUNCTIONS + script + "; exit 0";
-        Process process = shell.builder(fullScript, "lock-signal", Long.toString(leader), mark)
+    private List<String> run(String action, String signal) throws IOException, InterruptedException {
+        Process process = shell.builder(SCRIPT, "lock-signal", Long.toString(leader), mark, action, signal)
                 .start();
         process.getOutputStream().close();
         try (InputStream out = process.getInputStream()) {

@@ -7,6 +7,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.host.RemoteFilePermissions;
+import io.raftkv.ctl.base.host.ShellScript;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
@@ -31,27 +32,6 @@ final class HostNodeProvisioner implements NodeProvisioner {
     static final String JOINING = "joining";
 
     private static final Pattern HEADER = Pattern.compile("\\A# Written for \\S+ by raftkvctl, operation \\S+\n");
-
-    /** Both scripts recognize the files that this operation wrote by their header line. */
-    private static final String BACK_UP = """
-            set -eu
-            mark=$1; shift
-            for file; do
-                if [ ! -e "$file" ]; then rm -f -- "$file.before"
-                elif ! grep -qxF -- "$mark" "$file"; then cp -a -- "$file" "$file.before"; sync -- "$file.before"
-                fi
-            done
-            """;
-
-    private static final String ROLL_BACK = """
-            set -eu
-            mark=$1; shift
-            for file; do
-                [ -e "$file" ] && grep -qxF -- "$mark" "$file" || continue
-                if [ -e "$file.before" ]; then mv -fT -- "$file.before" "$file"; else rm -- "$file"; fi
-                sync -- "$(dirname -- "$file")"
-            done
-            """;
 
     private final Invocation invocation;
     private final NodeEntry entry;
@@ -85,7 +65,7 @@ final class HostNodeProvisioner implements NodeProvisioner {
 
     @Override
     public void configure() {
-        run(BACK_UP, "save the previous configuration");
+        run(ShellScript.load("config-back-up.sh"), "save the previous configuration");
         String text;
         if (installation.source() == null && installation.file() != null) {
             text = new RemoteFile(host, installation.file()).text();
@@ -149,11 +129,12 @@ final class HostNodeProvisioner implements NodeProvisioner {
 
     @Override
     public void rollBackConfiguration() {
-        run(ROLL_BACK, "roll back the configuration");
+        String script = ShellScript.load("config-roll-back.sh");
+        run(script, "roll back the configuration");
         host.require(host.privileged(
                 "sh",
                 "-c",
-                ROLL_BACK,
+                script,
                 "roll back the certificate",
                 mark,
                 JoiningNodeCertificateIssuer.path(invocation.hosts(), entry)));

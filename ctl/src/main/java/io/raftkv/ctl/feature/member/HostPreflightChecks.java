@@ -8,6 +8,7 @@ import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.host.HostService;
+import io.raftkv.ctl.base.host.ShellScript;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
@@ -34,25 +35,6 @@ final class HostPreflightChecks {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern TLS_FILE = Pattern.compile("(raft\\.)?tls\\.(certificate|key|ca)");
     private static final int FILE_BYTES_MAX = 1 << 20;
-
-    /**
-     * Opens and closes a connection to each address. A refused connection means that the host is reachable and the port
-     * is free.
-     */
-    private static final String PROBE_SCRIPT = """
-            for target; do
-                host=${target%:*}
-                host=${host#[}
-                said=$(timeout 3 bash -c 'exec 3<>"/dev/tcp/$0/$1"' "${host%]}" "${target##*:}" 2>&1)
-                case $?/$said in
-                    0/*) echo "$target OPEN" ;;
-                    124/*) echo "$target SILENT" ;;
-                    *refused*) echo "$target REFUSED" ;;
-                    *"not known"* | *resolution* | *"No address"*) echo "$target UNKNOWN" ;;
-                    *) echo "$target UNREACHABLE" ;;
-                esac
-            done
-            """;
 
     private final Host host;
 
@@ -125,7 +107,7 @@ final class HostPreflightChecks {
     }
 
     private static Map<String, PortState> probePorts(Host from, List<String> addresses) {
-        List<String> command = new ArrayList<>(List.of("sh", "-c", PROBE_SCRIPT, "reach"));
+        List<String> command = new ArrayList<>(List.of("sh", "-c", ShellScript.load("probe-ports.sh"), "reach"));
         command.addAll(addresses);
         Map<String, PortState> reached = new LinkedHashMap<>();
         for (String line : from.require(

@@ -5,6 +5,7 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.host.ShellScript;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
@@ -94,39 +95,6 @@ final class SecureBootstrapSteps {
      * access to this cluster. The set-aside directory is created atomically and indicates that the step has started.
      */
     private final class CertificateStep implements Step {
-        /** Precedes each script. The arguments are the set-aside directory and the two certificate files. */
-        private static final String PREAMBLE = "set -eu; aside=$1; own=$2; shift\n";
-
-        private static final String SET_ASIDE = """
-                if [ ! -d "$aside" ]; then
-                    [ -d "${own%/*}" ] || mkdir -m 755 -- "${own%/*}"
-                    mkdir -p -m 700 -- "$aside.part"
-                    for file; do [ ! -e "$file" ] || cp -a -- "$file" "$aside.part"; done
-                    sync -f -- "$aside.part"
-                    mv -T -- "$aside.part" "$aside"
-                    sync -- "${own%/*}"
-                fi
-                rm -f -- "$@"
-                """;
-
-        private static final String IS_NEW = """
-                [ -d "$aside" ] && [ -f "$own" ] && [ ! -L "$own" ] && ! cmp -s -- "$own" "$aside/${own##*/}"
-                """;
-
-        private static final String ROLL_BACK = """
-                if [ -d "$aside" ]; then
-                    rm -f -- "$@"
-                    cp -a -- "$aside"/* "${own%/*}" 2>/dev/null || [ -z "$(ls -A -- "$aside")" ]
-                    sync -f -- "$aside"
-                    mv -T -- "$aside" "$aside.part"
-                fi
-                rm -rf -- "$aside.part"
-                """;
-
-        private static final String CLEAN_UP = """
-                [ ! -d "$aside" ] || rmdir --ignore-fail-on-non-empty -- "$aside"
-                """;
-
         private final JoiningNode joiningNode;
         private final NodeEntry node;
 
@@ -148,7 +116,8 @@ final class SecureBootstrapSteps {
         /** Also checks the issuer, because an administrator who takes a recovery over may have another CA. */
         @Override
         public boolean isComplete() {
-            return host().run(command(IS_NEW, "check the certificate")).isSuccess()
+            return host().run(command("certificate-is-new.sh", "check the certificate"))
+                            .isSuccess()
                     && certificates.hasValidCertificate(node);
         }
 
@@ -169,18 +138,18 @@ final class SecureBootstrapSteps {
 
         @Override
         public void execute(ProgressListener listener) {
-            host().require(command(SET_ASIDE, "set the previous certificates aside"));
+            host().require(command("certificate-set-aside.sh", "set the previous certificates aside"));
             certificates.issue(node, change.closed().names());
         }
 
         @Override
         public UndoResult undo(ProgressListener listener) {
-            host().require(command(ROLL_BACK, "roll back the certificate"));
+            host().require(command("certificate-roll-back.sh", "roll back the certificate"));
             return UndoResult.UNDONE;
         }
 
         void cleanUp() {
-            host().require(command(CLEAN_UP, "clean up the certificates"));
+            host().require(command("certificate-clean-up.sh", "clean up the certificates"));
         }
 
         private Host host() {
@@ -194,7 +163,7 @@ final class SecureBootstrapSteps {
             return host().privileged(
                             "sh",
                             "-c",
-                            PREAMBLE + script,
+                            ShellScript.load(script),
                             description,
                             aside.toString(),
                             nodeFile,

@@ -7,6 +7,7 @@ import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.host.HostException;
+import io.raftkv.ctl.base.host.ShellScript;
 import io.raftkv.ctl.cli.InitialAccess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,13 +25,8 @@ final class PlaygroundAgentInstaller implements AgentInstaller {
     /** Allows for a busy machine, on which all nodes are checked at once and each check starts several JVMs. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    private static final String EXAMINE = """
-            "$1" --formats 2>/dev/null </dev/null || "$1" --version </dev/null
-            """;
-
-    private static final String VALIDATE = """
-            problems=$("$1" --config "$2" --validate </dev/null 2>&1 >/dev/null) || echo "$problems"
-            """;
+    private static final String EXAMINE = ShellScript.load("playground-examine.sh");
+    private static final String VALIDATE = ShellScript.load("playground-validate.sh");
 
     private final Playground playground;
     private final PlaygroundNode node;

@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.host.RemoteFilePermissions;
 import io.raftkv.ctl.base.host.ServiceEnvFile;
+import io.raftkv.ctl.base.host.ShellScript;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
@@ -28,48 +29,6 @@ import java.util.stream.Collectors;
  */
 record KitFilesStep(Invocation invocation, String operation, KitAssignment assignment, Supplier<RecoveryKit> kit)
         implements Step {
-    /** Precedes each script. The arguments are the set-aside directory and the files that the step replaces. */
-    private static final String PREAMBLE = "set -eu; aside=$1; shift\n";
-
-    private static final String SET_ASIDE = """
-        if [ ! -d "$aside" ]; then
-            mkdir -p -m 700 -- "$aside.part"
-            # With an absolute path, cp --parents fails in coreutils 9.1.
-            for file; do [ ! -e "$file" ] || (cd / && cp -a --parents -- "${file#/}" "$aside.part"); done
-            sync -f -- "$aside.part"
-            mv -T -- "$aside.part" "$aside"
-        fi
-        umask 022
-        for file; do mkdir -p -- "${file%/*}"; done
-        sync -f -- "$aside"
-        """;
-
-    private static final String ROLL_BACK = """
-        if [ -d "$aside" ]; then
-            for file; do
-                rm -f -- "$file"
-                [ ! -e "$aside$file" ] && [ ! -L "$aside$file" ] || cp -a -- "$aside$file" "$file"
-            done
-            sync -f -- "$aside"
-            mv -T -- "$aside" "$aside.part"
-        fi
-        rm -rf -- "$aside.part"
-        systemctl daemon-reload
-        """;
-
-    /**
-     * Deletes the copies that equal the current or the packaged file, because a copied secret would survive rotation.
-     */
-    private static final String CLEAN_UP = """
-        [ -d "$aside" ] || exit 0
-        for file; do
-            if cmp -s -- "$aside$file" "$file" || cmp -s -- "$aside$file" "/usr/lib/raftkv-agent/etc/${file##*/}"; then
-                rm -- "$aside$file"
-            fi
-        done
-        find "$aside" -depth -type d -empty -delete
-        """;
-
     static String templatePath(String operation) {
         return asideDirectory(operation) + "/kit-config.yaml";
     }
@@ -108,7 +67,7 @@ record KitFilesStep(Invocation invocation, String operation, KitAssignment assig
     @Override
     public void execute(ProgressListener listener) {
         KitNode source = source();
-        run(SET_ASIDE, "set the previous files aside");
+        run("kit-files-set-aside.sh", "set the previous files aside");
         environmentFile()
                 .write(
                         withoutOverrides(new String(source.environment(), StandardCharsets.UTF_8)),
@@ -160,20 +119,20 @@ record KitFilesStep(Invocation invocation, String operation, KitAssignment assig
 
     @Override
     public UndoResult undo(ProgressListener listener) {
-        run(ROLL_BACK, "roll back the kit's files");
+        run("kit-files-roll-back.sh", "roll back the kit's files");
         return UndoResult.UNDONE;
     }
 
     void cleanUp() {
         template().delete();
-        run(CLEAN_UP, "clean up the kit's files");
+        run("kit-files-clean-up.sh", "clean up the kit's files");
     }
 
     private void run(String script, String description) {
         List<String> command = new ArrayList<>(List.of(
                 "sh",
                 "-c",
-                PREAMBLE + script,
+                ShellScript.load(script),
                 description,
                 asideDirectory(operation),
                 environmentFile().path()));
