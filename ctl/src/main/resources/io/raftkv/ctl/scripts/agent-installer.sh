@@ -303,6 +303,7 @@ install_agent() { # install_agent CHECKSUM
         kind=$(cat "$home/$1/kind")
         [ "$kind" != rpm ] || has_java || install_java
         [ "$kind" = file ] || ! is_single || rm "$single"
+        # set -e has no effect in these functions, because their status is tested.
         "install_$kind" "$home/$1" >"$home/log" 2>&1 </dev/null || {
             tail -n 5 "$home/log" >&2
             fail "the installation failed: $(grep -E '^(E|dpkg|error|rpm):' "$home/log" | head -n 1)"
@@ -345,13 +346,13 @@ install_rpm() {
     rpm --upgrade --oldpackage --replacepkgs --nodeps --nosignature "$1/package"
 }
 install_file() {
-    install -D -m 755 "$1/package" "$single.new"
+    install -D -m 755 "$1/package" "$single.new" || { rm -f "$single.new"; return 1; }
     mv -T "$single.new" "$single"
 }
 install_tree() {
     if is_deb; then dpkg --remove raftkv-agent; elif is_rpm; then rpm --erase raftkv-agent; fi
     rm -rf "$agent"
-    tar -xzf "$1/package" -C /
+    tar -xzf "$1/package" -C / || return
     chmod 755 "$agent"
     [ -e /usr/bin/raftkv-agent ] || ln -s ../lib/raftkv-agent/bin/raftkv-agent /usr/bin/raftkv-agent
 }
