@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Puts, deletes, batches, compare-and-set and reads, over few keys. */
+/** Sends random puts, deletes, batches, compare-and-set writes and reads to a small set of keys. */
 final class Clients {
     private static final int KEYS = 6;
     private static final int VALUE_BYTES_MAX = 900;
@@ -30,15 +30,14 @@ final class Clients {
     }
 
     void act() {
-        boolean findsLeader = world.random().nextBoolean();
-        world.any(machine -> machine.isUp() && (!findsLeader || machine.leads()))
-                .ifPresent(machine -> {
-                    if (world.random().nextInt(4) == 0) {
-                        read(machine);
-                    } else {
-                        write(machine);
-                    }
-                });
+        boolean leaderOnly = world.random().nextBoolean();
+        world.any(machine -> machine.isUp() && (!leaderOnly || machine.leads())).ifPresent(machine -> {
+            if (world.random().nextInt(4) == 0) {
+                read(machine);
+            } else {
+                write(machine);
+            }
+        });
     }
 
     private void write(Machine machine) {
@@ -59,7 +58,7 @@ final class Clients {
                 .whenComplete((result, failure) -> {
                     if (failure == null) {
                         acknowledged++;
-                        world.say("acknowledged " + result);
+                        world.recordEvent("acknowledged " + result);
                     }
                 });
     }
@@ -71,15 +70,14 @@ final class Clients {
         CompletableFuture<Optional<StoredValue>> read =
                 service.get(key, stale ? ReadConsistency.STALE : ReadConsistency.LINEARIZABLE, new RequestTrace());
         if (!read.isDone()) {
-            throw new Violation(machine.id() + " does not answer a read");
+            throw new Violation(machine.id() + " does not respond to a read");
         }
         if (read.isCompletedExceptionally() || stale) {
             return;
         }
-        StoredValue right = machine.engine().group().truth().keySpace().get(KeyNamespace.DATA, key);
-        if (!read.join().equals(Optional.ofNullable(right))) {
-            throw new Violation(
-                    machine.id() + " reads " + read.join() + " of " + key + " where " + right + " is right");
+        StoredValue expected = machine.engine().group().oracle().keySpace().get(KeyNamespace.DATA, key);
+        if (!read.join().equals(Optional.ofNullable(expected))) {
+            throw new Violation(machine.id() + " reads " + read.join() + " for " + key + ", expected " + expected);
         }
     }
 

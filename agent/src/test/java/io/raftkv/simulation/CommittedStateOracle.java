@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What one group has committed, kept outside of every node, and the state that follows from it. */
+/** Records one group's committed entries independently of any node, and computes the expected state from them. */
 final class CommittedStateOracle {
     private static final long REVISIONS_PER_EPOCH = 1L << 32;
 
@@ -27,14 +27,14 @@ final class CommittedStateOracle {
     private final MembershipOracle membership;
     private long committed;
 
-    /** @param beginning the state that the group was founded on */
-    CommittedStateOracle(long epoch, MemoryKeySpace beginning) {
+    /** @param initialState the state from which the group was bootstrapped */
+    CommittedStateOracle(long epoch, MemoryKeySpace initialState) {
         this.epoch = epoch;
-        this.keySpace = beginning;
-        this.reference = new KvStateMachine(beginning);
-        this.committed = beginning.header().applied().index();
-        this.membership = new MembershipOracle(beginning);
-        headers.put(committed, beginning.header());
+        this.keySpace = initialState;
+        this.reference = new KvStateMachine(initialState);
+        this.committed = initialState.header().applied().index();
+        this.membership = new MembershipOracle(initialState);
+        headers.put(committed, initialState.header());
     }
 
     MembershipOracle membership() {
@@ -63,17 +63,17 @@ final class CommittedStateOracle {
         headers.put(committed, applied.header());
         StateHeader after = applied.header();
         membership.onCommitted(committed, applied.changes(), after.epoch() >= epoch);
-        require(after.revision() >= before.revision(), "revision went back from %s to %s", before, after);
+        require(after.revision() >= before.revision(), "revision decreased from %s to %s", before, after);
         require(
                 after.epoch() == before.epoch() || after.revision() >= before.revision() + REVISIONS_PER_EPOCH,
-                "epoch %d opened, and the revision went from %d to %d only",
+                "epoch %d started, but the revision only advanced from %d to %d",
                 after.epoch(),
                 before.revision(),
                 after.revision());
     }
 
-    /** Whether this entry is what was committed under its index; true where nothing is known of that. */
-    boolean agrees(WalEntry entry) {
+    /** Returns whether the entry matches the committed entry at its index, or true if none is recorded there. */
+    boolean matchesCommitted(WalEntry entry) {
         WalEntry known = entries.get(entry.index());
         return known == null
                 || known.term() == entry.term()
@@ -81,44 +81,44 @@ final class CommittedStateOracle {
                         && Arrays.equals(known.payload(), entry.payload());
     }
 
-    /** The term of a committed entry, 0 when it is not known. */
+    /** Returns the term of a committed entry, or 0 if the term is unknown. */
     long termAt(long index) {
         WalEntry known = entries.get(index);
         if (known != null) {
             return known.term();
         }
-        StateHeader beginning = headers.firstEntry().getValue();
-        return beginning.applied().index() == index ? beginning.applied().term() : 0;
+        StateHeader initialState = headers.firstEntry().getValue();
+        return initialState.applied().index() == index ? initialState.applied().term() : 0;
     }
 
-    /** A node has applied entries up to here: its state must be the one that follows from them. */
-    void checkState(String who, StateHeader header) {
+    /** Checks a node's state against the expected state at the node's applied index. */
+    void checkState(String nodeId, StateHeader header) {
         if (header.applied().index() == 0) {
             return;
         }
         var known = headers.floorEntry(header.applied().index());
         if (known == null) {
-            // A joiner replays what lies before the state that the group was founded on.
+            // A joining node replays entries that precede the group's initial state.
             return;
         }
         if (header.applied().index() > committed) {
-            throw new Violation(who + " has applied " + header.applied() + ", committed are " + committed);
+            throw new Violation(nodeId + " has applied " + header.applied() + ", but the commit index is " + committed);
         }
         StateHeader expected = known.getValue();
         require(
                 expected.hash().equals(header.hash())
                         && expected.revision() == header.revision()
                         && expected.keyCount() == header.keyCount(),
-                "%s holds %s where %s is right",
-                who,
+                "%s has state %s, expected %s",
+                nodeId,
                 header,
                 expected);
     }
 
-    /** What one entry did on a node. */
-    void checkResults(String who, long index, List<CommandResult> seen) {
-        List<CommandResult> right = results.get(index);
-        require(right == null || seen.equals(right), "%s answers %s for entry %d", who, seen, index);
+    /** Checks the results that a node computed for one entry. */
+    void checkResults(String nodeId, long index, List<CommandResult> actual) {
+        List<CommandResult> expected = results.get(index);
+        require(expected == null || actual.equals(expected), "%s returns %s for entry %d", nodeId, actual, index);
     }
 
     /** Returns the state at a committed index, or empty if the index is outside this group's history. */
@@ -128,8 +128,8 @@ final class CommittedStateOracle {
                 .map(Map.Entry::getValue);
     }
 
-    private void require(boolean holds, String format, Object... arguments) {
-        if (!holds) {
+    private void require(boolean condition, String format, Object... arguments) {
+        if (!condition) {
             throw new Violation("epoch " + epoch + ": " + String.format(format, arguments));
         }
     }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The files below a directory at one moment, as {@code cp -r} takes them. */
+/** A point-in-time copy of all files under a directory, like the copy that {@code cp -r} makes. */
 record DirectoryImage(Map<String, byte[]> files) {
     static DirectoryImage of(SimulatedDisk disk, Path directory) {
         Map<String, byte[]> files = new TreeMap<>();
@@ -31,7 +31,7 @@ record DirectoryImage(Map<String, byte[]> files) {
         }
     }
 
-    /** By whoever may lose power meanwhile; nothing is forced. */
+    /** Writes the files without an fsync, as a node does. A power failure can interrupt the writes. */
     void write(SimulatedDisk disk, Path directory) throws IOException {
         disk.createDirectories(directory);
         for (Map.Entry<String, byte[]> file : files.entrySet()) {
@@ -41,7 +41,7 @@ record DirectoryImage(Map<String, byte[]> files) {
         }
     }
 
-    /** By an operator, who waits until it is on the disk. */
+    /** Stores the files durably, like an operator who copies them and then runs {@code sync}. */
     void place(SimulatedDisk disk, Path directory) {
         try {
             for (Map.Entry<String, byte[]> file : files.entrySet()) {

@@ -38,7 +38,7 @@ final class Faults {
         }
     }
 
-    /** A stale node stays cut off from Raft, whose guarantees need intact disks. */
+    /** A stale node stays isolated, because Raft's guarantees require intact disks. */
     private void endEngineFaults() {
         world.machines().stream()
                 .filter(machine ->
@@ -46,7 +46,10 @@ final class Faults {
                 .forEach(machine -> machine.engine().endFaults());
     }
 
-    /** The others elect a leader, and may replace a member while the frozen leader keeps its role and its records. */
+    /**
+     * Isolates the leader. The other nodes elect a new leader and may replace a member, while the frozen leader keeps
+     * its role and its outdated member records.
+     */
     private void freezeLeader() {
         world.any(Machine::leads).ifPresent(leader -> {
             leader.engine().isolate();
@@ -60,7 +63,7 @@ final class Faults {
     /** The follower keeps entries only in memory while the leader records its progress, and may then be killed. */
     private void stallDisk(Machine machine) {
         machine.engine().stallDisk();
-        world.pass(1000);
+        world.advanceClock(1000);
         world.electLeaders();
         world.settle();
         if (machine.isUp() && world.random().nextBoolean()) {
@@ -81,7 +84,7 @@ final class Faults {
     private void serveCopy(Machine host) {
         world.any(Machine::isUp).ifPresent(source -> {
             NodeIdentity original = source.node().self();
-            world.pass(2000);
+            world.advanceClock(2000);
             world.network()
                     .serveCopy(
                             host,

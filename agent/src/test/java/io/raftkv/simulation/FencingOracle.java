@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks the two promises of fencing for one data directory in one epoch. The oracle knows what really happened to the
+ * Checks the two fencing guarantees for one data directory in one epoch. The oracle knows what really happened to the
  * directory, which the node can only infer.
  *
  * <ul>
@@ -26,7 +26,7 @@ final class FencingOracle {
     private final World world;
     private final List<Obligation> obligations = new ArrayList<>();
 
-    /** The obligations of the current step, which a power failure may keep from reaching the disk. */
+    /** The obligations from the current step. A power failure may prevent the node from persisting them. */
     private final List<Obligation> unsynced = new ArrayList<>();
 
     private StoredIdentity identity;
@@ -47,12 +47,12 @@ final class FencingOracle {
         this.world = world;
     }
 
-    /** Records that an operator has put other files into the data directory. */
-    void onDirectoryReplaced(boolean withOldCopy) {
+    /** Records that an operator has replaced the contents of the data directory. */
+    void onDirectoryReplaced(boolean withStaleCopy) {
         obligations.clear();
         unsynced.clear();
         identity = null;
-        stale = withOldCopy;
+        stale = withStaleCopy;
         mayBeFenced = false;
     }
 
@@ -73,19 +73,19 @@ final class FencingOracle {
         return stale;
     }
 
-    /** Returns whether the promise of no harm covers this directory as a member of the group. */
+    /** Returns whether the no-harm guarantee covers this directory as a member of the group. */
     boolean isEntitledToServeIn(IdealGroup group) {
         return !stale
                 && !mayBeFenced
                 && group().equals(Optional.of(group))
-                && group.truth().membership().isCurrent(identity.instanceId());
+                && group.oracle().membership().isCurrent(identity.instanceId());
     }
 
     boolean isIn(IdealGroup group) {
         return group().equals(Optional.of(group));
     }
 
-    /** Judges a response by the facts at the moment of its creation, because no node can know later facts. */
+    /** Evaluates a response against the facts at the time of its creation, because no node can know later facts. */
     void onResponseCreated(HelloExchange exchange) {
         membershipFor(exchange).ifPresent(membership -> {
             PeerHello response = exchange.response();
@@ -102,22 +102,23 @@ final class FencingOracle {
         membershipFor(exchange).ifPresent(membership -> {
             PeerHello response = exchange.response();
             if (response.epoch() == identity.epoch()) {
-                obligations.removeIf(each -> hasReturned(each, exchange));
-                unsynced.removeIf(each -> hasReturned(each, exchange));
+                obligations.removeIf(each -> isRetractedBy(each, exchange));
+                unsynced.removeIf(each -> isRetractedBy(each, exchange));
             }
             Reaction reaction = Release15Rule.reaction(
                     exchange.request(), machine.knownLeader(), machine.lastIndex(), machine.hasAppliedJoin(), response);
             if (reaction != Reaction.NONE) {
-                world.say(machine.id() + " hears " + reaction + " from " + response.nodeId() + " at " + exchange.url());
+                world.recordEvent(
+                        machine.id() + " hears " + reaction + " from " + response.nodeId() + " at " + exchange.url());
             }
             Optional<MemberRecord> witness = knownMemberAt(exchange.url(), membership);
-            boolean deserved = switch (reaction) {
+            boolean justified = switch (reaction) {
                 case NONE -> false;
                 case STALE -> stale;
                 case REMOVED -> membership.wasRemovedBy(identity.instanceId(), response.appliedIndex());
                 case SUSPENDED, SUPERSEDED -> witness.isPresent();
             };
-            if (deserved) {
+            if (justified) {
                 // The cluster needs the suspended nodes' votes to remove a member whose address another node has taken.
                 boolean onlySuspends = reaction == Reaction.SUSPENDED
                         || (reaction == Reaction.SUPERSEDED
@@ -149,10 +150,10 @@ final class FencingOracle {
         return membership
                 .memberAt(url)
                 .filter(member -> member.intent() != MemberIntent.LEAVING
-                        || group().orElseThrow().counts(PeerAddress.parse(member.address())));
+                        || group().orElseThrow().isMember(PeerAddress.parse(member.address())));
     }
 
-    private static boolean hasReturned(Obligation obligation, HelloExchange exchange) {
+    private static boolean isRetractedBy(Obligation obligation, HelloExchange exchange) {
         return obligation.cause().response().epoch() > exchange.response().epoch()
                 && obligation.cause().url().equals(exchange.url())
                 && obligation.cause().sequence() < exchange.sequence();
@@ -170,7 +171,7 @@ final class FencingOracle {
         obligations.addAll(unsynced);
         unsynced.clear();
         group().ifPresent(group ->
-                obligations.removeIf(each -> isVoid(each, group.truth().membership())));
+                obligations.removeIf(each -> isObsolete(each, group.oracle().membership())));
         for (Obligation obligation : obligations) {
             if (machine.isUp()
                     && (machine.node().gate().faultRejection().isEmpty()
@@ -195,7 +196,7 @@ final class FencingOracle {
         }
     }
 
-    private boolean isVoid(Obligation obligation, MembershipOracle membership) {
+    private boolean isObsolete(Obligation obligation, MembershipOracle membership) {
         return switch (obligation.reason()) {
             case NONE, STALE -> false;
             case REMOVED -> !membership.wasRemovedBy(identity.instanceId(), Long.MAX_VALUE - 1);
@@ -206,7 +207,7 @@ final class FencingOracle {
         };
     }
 
-    /** Must be called when the node has refused to start, or has stored a fence that nothing lifts. */
+    /** Must be called when the node has refused to start, or has stored a permanent fence. */
     void onPermanentFence(String reason) {
         if (group().filter(this::isEntitledToServeIn).isPresent()) {
             throw new Violation("harm: " + machine.id() + " is a member with intact data, but " + reason);
@@ -219,7 +220,7 @@ final class FencingOracle {
                         && exchange.request()
                                 .clusterId()
                                 .equals(exchange.response().clusterId()))
-                .map(group -> group.truth().membership());
+                .map(group -> group.oracle().membership());
     }
 
     private Optional<IdealGroup> group() {

@@ -25,11 +25,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** A key space in memory whose checkpoints are two files on any disk: the keys, never changed again, and the header. */
+/** An in-memory key space that writes each checkpoint as two files: an immutable key file and a header. */
 final class FileKeySpace implements CheckpointableKeySpace {
     private static final String KEYS = "keys.sst";
     private static final String HEADER = "HEADER";
-    /** The local value that the product keeps. */
+    /** The name of the local value that the production code stores. */
     private static final String LOCAL = "membership";
 
     private final Disk disk;
@@ -49,13 +49,15 @@ final class FileKeySpace implements CheckpointableKeySpace {
         return new FileKeySpace(disk, read(disk, snapshot.directory()));
     }
 
-    /** What else happens on the apply thread when a checkpoint has its instant and is not published yet. */
-    void afterCopy(Runnable meanwhile) {
-        afterCopy = meanwhile;
+    /**
+     * Sets an action that simulates the apply thread running after a checkpoint is taken, but before it is published.
+     */
+    void afterCopy(Runnable action) {
+        afterCopy = action;
     }
 
-    /** An independent copy of this instant. */
-    MemoryKeySpace instant() {
+    /** Returns an independent copy of the current state. */
+    MemoryKeySpace copyState() {
         return state.copy();
     }
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Carries hellos. It drops, delays and reorders them, and lets a restored copy respond at a machine's URL. */
+/** Delivers hellos. It drops, delays and reorders them, and lets a restored copy respond at a machine's URL. */
 final class HelloNetwork {
     private final World world;
     private final List<Runnable> inTransit = new ArrayList<>();
@@ -26,7 +26,7 @@ final class HelloNetwork {
         faultPercent = percent;
     }
 
-    /** Runs the action while every new hello gets its response at once. */
+    /** Runs the action with faults disabled, so every new hello gets an immediate response. */
     void reliably(Runnable action) {
         int before = faultPercent;
         faultPercent = 0;
@@ -58,7 +58,7 @@ final class HelloNetwork {
                         null,
                         null,
                         null));
-        world.say("a copy serves as " + nodeId + " at " + host.url() + (leads ? ", and leads" : ""));
+        world.recordEvent("a copy serves as " + nodeId + " at " + host.url() + (leads ? ", and leads" : ""));
     }
 
     boolean hasCopyAt(Machine host) {
@@ -67,14 +67,15 @@ final class HelloNetwork {
 
     void stopCopies() {
         if (!copies.isEmpty()) {
-            world.say("the copies stop");
+            world.recordEvent("the copies stop");
         }
         copies.clear();
     }
 
     CompletableFuture<PeerHello> send(Machine from, String url, PeerHello request) {
         CompletableFuture<PeerHello> result = new CompletableFuture<>();
-        // The bootstrap check has no epoch. It takes silence for absence, which start-rules.md lists as a limit.
+        // The bootstrap check has no epoch, and is exempt from faults: it treats an unreachable node as absent, which
+        // start-rules.md lists as a limitation.
         boolean faulty = request.epoch() > 0 && world.random().nextInt(100) < faultPercent;
         int process = from.process();
         transmit(
@@ -101,10 +102,10 @@ final class HelloNetwork {
     }
 
     private void transmit(boolean faulty, CompletableFuture<PeerHello> result, Runnable arrival) {
-        int fate = faulty ? world.random().nextInt(6) : 0;
-        if (fate < 2) {
+        int faultRoll = faulty ? world.random().nextInt(6) : 0;
+        if (faultRoll < 2) {
             arrival.run();
-        } else if (fate < 5) {
+        } else if (faultRoll < 5) {
             inTransit.add(arrival);
         } else {
             result.completeExceptionally(new IOException("timed out"));

@@ -35,7 +35,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** One member of an {@link IdealGroup}: its real log and its real state, moved by the group. */
+/** One member of an {@link IdealGroup}. It uses the real log and state machine, and the group drives both. */
 final class IdealEngine extends RaftEngineStub {
     private final Machine machine;
     private final IdealGroup group;
@@ -46,14 +46,14 @@ final class IdealEngine extends RaftEngineStub {
     private final TreeMap<Long, CompletableFuture<ProposalResult>> proposals = new TreeMap<>();
     private long commitIndex;
     private long appliedIndex;
-    private long leadsSinceIndex = Long.MAX_VALUE;
+    private long termStartIndex = Long.MAX_VALUE;
     private boolean closed;
-    private boolean atOnce;
+    private boolean commitsImmediately;
     private boolean diskStalled;
     private boolean statusCached;
 
     /** The leader that last sent entries to this node. */
-    private IdealEngine contact;
+    private IdealEngine knownLeader;
 
     /** The status that an isolated engine keeps reporting, or {@code null} while the engine is connected. */
     private EngineStatus isolatedStatus;
@@ -103,27 +103,27 @@ final class IdealEngine extends RaftEngineStub {
         return closed;
     }
 
-    /** Cuts the engine off from Raft, but not from hellos. A leader keeps its role, like a process that was frozen. */
+    /** Isolates the engine from Raft, but not from hellos. A leader keeps its role, like a frozen process. */
     void isolate() {
         if (isolatedStatus == null) {
-            contact = null;
+            knownLeader = null;
             isolatedStatus = status();
-            group.left(this);
-            group.say(machine.id() + " is isolated as " + isolatedStatus.role());
+            group.disconnect(this);
+            group.recordEvent(machine.id() + " is isolated as " + isolatedStatus.role());
         }
     }
 
-    /** Makes a follower keep new entries in memory, from where it still acknowledges the leader's probes. */
+    /** Makes a follower keep new entries only in memory. The follower still acknowledges the leader's probes. */
     void stallDisk() {
         diskStalled = group.leader() != this;
-        group.say(machine.id() + " has a stalled disk: " + diskStalled);
+        group.recordEvent(machine.id() + " has a stalled disk: " + diskStalled);
     }
 
     boolean isDiskStalled() {
         return diskStalled;
     }
 
-    /** Makes the status omit the log's uncommitted entries, as an engine does whose lock has been busy since its start. */
+    /** Omits uncommitted entries from the status, like a real engine whose lock has been busy since startup. */
     void cacheStatus() {
         statusCached = true;
     }
@@ -133,14 +133,14 @@ final class IdealEngine extends RaftEngineStub {
         statusCached = false;
         if (isolatedStatus != null) {
             isolatedStatus = null;
-            deposed();
-            group.entered(this);
-            group.say(machine.id() + " is connected again");
+            onLeadershipLost();
+            group.connect(this);
+            group.recordEvent(machine.id() + " is connected again");
         }
     }
 
     void follow(IdealEngine leader) {
-        contact = leader;
+        knownLeader = leader;
     }
 
     long appliedIndex() {
@@ -161,28 +161,28 @@ final class IdealEngine extends RaftEngineStub {
         if (!isAlive() || !proposals.isEmpty()) {
             return Optional.empty();
         }
-        atOnce = true;
+        commitsImmediately = true;
         try {
             return Optional.of(request.apply(machine.node()));
         } catch (ApiException | NullPointerException failed) {
             return Optional.empty();
         } finally {
-            atOnce = false;
+            commitsImmediately = false;
         }
     }
 
-    void leads(long firstIndexOfTerm) {
-        leadsSinceIndex = firstIndexOfTerm;
+    void becomeLeader(long firstIndexOfTerm) {
+        termStartIndex = firstIndexOfTerm;
     }
 
-    /** This engine no longer leads, or ends: nobody here can say what became of its proposals. */
-    void deposed() {
-        boolean led = leadsSinceIndex <= appliedIndex;
-        leadsSinceIndex = Long.MAX_VALUE;
-        List<CompletableFuture<ProposalResult>> open = new ArrayList<>(proposals.values());
+    /** Handles a loss of leadership or a shutdown. Pending proposals fail with an unknown outcome. */
+    void onLeadershipLost() {
+        boolean wasLeader = termStartIndex <= appliedIndex;
+        termStartIndex = Long.MAX_VALUE;
+        List<CompletableFuture<ProposalResult>> pending = new ArrayList<>(proposals.values());
         proposals.clear();
-        open.forEach(future -> future.completeExceptionally(new OutcomeUnknownException("no longer the leader")));
-        if (led) {
+        pending.forEach(future -> future.completeExceptionally(new OutcomeUnknownException("no longer the leader")));
+        if (wasLeader) {
             listener.leadershipLost(0);
         }
     }
@@ -196,7 +196,7 @@ final class IdealEngine extends RaftEngineStub {
         CompletableFuture<ProposalResult> future = new CompletableFuture<>();
         long index = group.add(WalEntryType.DATA, commands.stampMillis(), CommandCodec.encode(commands));
         proposals.put(index, future);
-        if (atOnce) {
+        if (commitsImmediately) {
             group.settle();
             future.completeExceptionally(new OutcomeUnknownException("no majority"));
         }
@@ -227,7 +227,8 @@ final class IdealEngine extends RaftEngineStub {
         IdealEngine leader = group.leader();
         boolean leads = leader == this;
         EngineRole role = closed ? EngineRole.INACTIVE : leads ? EngineRole.LEADER : EngineRole.FOLLOWER;
-        boolean knowsLeader = !closed && leader != null && (leads || (contact == leader && group.replicatesTo(self)));
+        boolean knowsLeader =
+                !closed && leader != null && (leads || (knownLeader == leader && group.replicatesTo(self)));
         long lastIndex = leads ? group.lastIndex() : log.wal().lastIndex();
         return new EngineStatus(
                 role,
@@ -271,11 +272,11 @@ final class IdealEngine extends RaftEngineStub {
 
     @Override
     public CompletableFuture<SnapshotManifest> snapshot() {
-        throw new AssertionError("the world publishes");
+        throw new AssertionError("the simulation creates snapshots with publish()");
     }
 
     private CompletableFuture<Void> change(Membership next) {
-        if (!isAlive() || group.leader() != this || group.changes()) {
+        if (!isAlive() || group.leader() != this || group.hasPendingChange()) {
             return CompletableFuture.failedFuture(
                     new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, "not now"));
         }
@@ -287,11 +288,11 @@ final class IdealEngine extends RaftEngineStub {
                 : CompletableFuture.failedFuture(new OutcomeUnknownException("no majority"));
     }
 
-    /** Applies committed entries in runs, as the engine's apply thread does. */
+    /** Applies committed entries in batches, as the real engine's apply thread does. */
     void apply(int entriesMax) {
         long to = Math.min(commitIndex, appliedIndex + Math.min(entriesMax, Integer.MAX_VALUE / 2));
         while (isAlive() && appliedIndex < to) {
-            List<CommittedEntry> run = new ArrayList<>();
+            List<CommittedEntry> batch = new ArrayList<>();
             long index = appliedIndex + 1;
             for (; index <= to; index++) {
                 WalEntry entry = read(index);
@@ -299,12 +300,12 @@ final class IdealEngine extends RaftEngineStub {
                     break;
                 }
                 if (entry.type() == WalEntryType.DATA) {
-                    run.add(new CommittedEntry(
+                    batch.add(new CommittedEntry(
                             new LogPosition(entry.term(), index), CommandCodec.decode(entry.payload())));
                 }
             }
-            if (!run.isEmpty()) {
-                applyRun(run);
+            if (!batch.isEmpty()) {
+                applyBatch(batch);
             }
             if (index <= to) {
                 state.recordMembership(membershipAt(index));
@@ -312,26 +313,26 @@ final class IdealEngine extends RaftEngineStub {
             }
             appliedIndex = index - 1;
         }
-        if (isAlive() && leadsSinceIndex <= appliedIndex) {
-            leadsSinceIndex = Long.MIN_VALUE;
+        if (isAlive() && termStartIndex <= appliedIndex) {
+            termStartIndex = Long.MIN_VALUE;
             listener.leadershipGained(group.term());
         }
     }
 
-    private void applyRun(List<CommittedEntry> run) {
-        ApplyResult applied = state.apply(run);
+    private void applyBatch(List<CommittedEntry> batch) {
+        ApplyResult applied = state.apply(batch);
         listener.applied(applied);
-        group.truth().checkState(machine.id(), applied.header());
-        for (int i = 0; i < run.size(); i++) {
-            long index = run.get(i).position().index();
+        group.oracle().checkState(machine.id(), applied.header());
+        for (int i = 0; i < batch.size(); i++) {
+            long index = batch.get(i).position().index();
             if (!applied.results().get(i).isEmpty()) {
-                group.truth()
+                group.oracle()
                         .checkResults(machine.id(), index, applied.results().get(i));
             }
             CompletableFuture<ProposalResult> proposal = proposals.remove(index);
             if (proposal != null) {
                 proposal.complete(new ProposalResult(
-                        run.get(i).position(), applied.results().get(i), 0, -1));
+                        batch.get(i).position(), applied.results().get(i), 0, -1));
             }
         }
     }
@@ -343,12 +344,13 @@ final class IdealEngine extends RaftEngineStub {
     private WalEntry read(long index) {
         WalEntry entry = log.read(index);
         if (entry == null) {
-            throw new Violation(machine.id() + " lacks entry " + index + " of its log, which it had forced");
+            throw new Violation(
+                    machine.id() + " lacks entry " + index + " of its log, although it had synced the entry");
         }
         return entry;
     }
 
-    /** Publishes a snapshot and shortens the log, as the engine does it. */
+    /** Publishes a snapshot and compacts the log, as the real engine does. */
     void publish() throws IOException {
         if (appliedIndex == 0) {
             return;
@@ -357,10 +359,10 @@ final class IdealEngine extends RaftEngineStub {
         state.skip(new LogPosition(
                 log.wal().termAt(index) > 0
                         ? log.wal().termAt(index)
-                        : group.truth().termAt(index),
+                        : group.oracle().termAt(index),
                 index));
         PublishedSnapshot published = state.publish();
-        group.truth().checkState(machine.id() + "'s snapshot", header(published));
+        group.oracle().checkState(machine.id() + "'s snapshot", header(published));
         log.truncatePrefix(index + 1);
     }
 
@@ -368,8 +370,8 @@ final class IdealEngine extends RaftEngineStub {
         return machine.headerOf(published);
     }
 
-    /** The state was replaced by a snapshot from the leader. */
-    void installed(long index) {
+    /** Advances the indexes after a snapshot from the leader has replaced the state. */
+    void onSnapshotInstalled(long index) {
         appliedIndex = Math.max(appliedIndex, index);
         commitIndex = Math.max(commitIndex, index);
     }
@@ -378,8 +380,8 @@ final class IdealEngine extends RaftEngineStub {
     public void close() {
         if (!closed) {
             closed = true;
-            group.left(this);
-            deposed();
+            group.disconnect(this);
+            onLeadershipLost();
             machine.closeLog(log);
         }
     }

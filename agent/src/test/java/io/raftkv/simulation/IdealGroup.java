@@ -19,10 +19,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The members of one cluster and epoch, and the log between them as Raft promises it: a leader is elected by a majority
- * whose logs do not reach further, terms and votes are forced before they count, an entry is committed when a majority
- * has forced it in the leader's term. No message is lost or late, nobody is mistaken about who leads. What it does not
- * assume is that the disks remember: that is what is tested.
+ * An idealized Raft group for one cluster and epoch. A candidate needs votes from a majority whose logs are no more up
+ * to date than its own. Terms and votes count only after an fsync, and an entry from the leader's term is committed
+ * once a majority has synced it. Messages are never lost or delayed, and all connected members agree on the leader.
+ *
+ * <p>The group does not assume that synced data survives a crash. The simulation tests that property.
  */
 final class IdealGroup {
     private final String name;
@@ -32,7 +33,7 @@ final class IdealGroup {
     private final Map<Long, String> leaderOfTerm = new HashMap<>();
     private final Map<PeerAddress, IdealEngine> engines =
             new TreeMap<>(java.util.Comparator.comparing(PeerAddress::toString));
-    /** Entries that the leader has not written yet; followers may have. */
+    /** The entries that the leader has not written to its own log yet. Followers may already have written them. */
     private final List<WalEntry> unwritten = new ArrayList<>();
 
     private final Map<PeerAddress, Long> matched = new HashMap<>();
@@ -47,11 +48,16 @@ final class IdealGroup {
     private long term;
 
     IdealGroup(
-            String name, long epoch, PeerAddress bootstrapNode, MemoryKeySpace beginning, Random random, Trace trace) {
+            String name,
+            long epoch,
+            PeerAddress bootstrapNode,
+            MemoryKeySpace initialState,
+            Random random,
+            Trace trace) {
         this.name = name;
         this.random = random;
         this.trace = trace;
-        this.committedStateOracle = new CommittedStateOracle(epoch, beginning);
+        this.committedStateOracle = new CommittedStateOracle(epoch, initialState);
         this.members = new Membership(List.of(bootstrapNode), List.of());
     }
 
@@ -59,7 +65,7 @@ final class IdealGroup {
         return name;
     }
 
-    CommittedStateOracle truth() {
+    CommittedStateOracle oracle() {
         return committedStateOracle;
     }
 
@@ -79,19 +85,19 @@ final class IdealGroup {
         return members;
     }
 
-    boolean changes() {
+    boolean hasPendingChange() {
         return pending != null;
     }
 
-    void say(String event) {
-        trace.say(event);
+    void recordEvent(String event) {
+        trace.recordEvent(event);
     }
 
-    void entered(IdealEngine engine) {
+    void connect(IdealEngine engine) {
         engines.put(engine.self(), engine);
     }
 
-    void left(IdealEngine engine) {
+    void disconnect(IdealEngine engine) {
         engines.remove(engine.self(), engine);
         probed.remove(engine.self());
         if (leader == engine) {
@@ -100,8 +106,8 @@ final class IdealGroup {
         }
     }
 
-    /** All that the founder holds is committed: it is the only voter. */
-    void foundedOn(IdealEngine bootstrapNode, long bootstrapIndex) {
+    /** Commits the bootstrap node's log up to the bootstrap index, because that node is the only voter. */
+    void commitBootstrapEntries(IdealEngine bootstrapNode, long bootstrapIndex) {
         for (long index = committedStateOracle.committed() + 1; index <= bootstrapIndex; index++) {
             committedStateOracle.commit(bootstrapNode.log().read(index));
         }
@@ -111,39 +117,40 @@ final class IdealGroup {
         return engines.values().stream().filter(IdealEngine::isAlive).toList();
     }
 
-    boolean votes(PeerAddress peer) {
+    boolean isVoter(PeerAddress peer) {
         return members.voters().contains(peer)
                 || pending != null && pending.voters().contains(peer);
     }
 
     /** Returns whether the leader sends entries to this address. */
     boolean replicatesTo(PeerAddress peer) {
-        return counts(peer)
+        return isMember(peer)
                 || (pending != null
                         && (pending.voters().contains(peer)
                                 || pending.nonvoters().contains(peer)));
     }
 
-    boolean isMajority(Set<PeerAddress> who) {
-        return isMajority(who, members) && (pending == null || isMajority(who, pending));
+    boolean isMajority(Set<PeerAddress> peers) {
+        return isMajority(peers, members) && (pending == null || isMajority(peers, pending));
     }
 
-    private static boolean isMajority(Set<PeerAddress> who, Membership of) {
-        return new Quorum(of.voters().size())
-                .isReachedBy(of.voters().stream().filter(who::contains).count());
+    private static boolean isMajority(Set<PeerAddress> peers, Membership configuration) {
+        return new Quorum(configuration.voters().size())
+                .isReachedBy(
+                        configuration.voters().stream().filter(peers::contains).count());
     }
 
     boolean hasMajority() {
-        Set<PeerAddress> who = new HashSet<>();
-        alive().forEach(engine -> who.add(engine.self()));
-        return isMajority(who);
+        Set<PeerAddress> peers = new HashSet<>();
+        alive().forEach(engine -> peers.add(engine.self()));
+        return isMajority(peers);
     }
 
     boolean confirmsLeader() {
         return leader() != null && hasMajority();
     }
 
-    /** Raft paper, sections 5.2 and 5.4.1. */
+    /** Holds an election if there is no leader (Raft paper, sections 5.2 and 5.4.1). */
     void elect() {
         elect(voter -> true);
     }
@@ -152,35 +159,35 @@ final class IdealGroup {
     void transferTo(PeerAddress target) {
         settle();
         if (leader() != null) {
-            leader.deposed();
+            leader.onLeadershipLost();
             leader = null;
             elect(voter -> voter.self().equals(target));
             settle();
         }
     }
 
-    private void elect(Predicate<IdealEngine> mayStand) {
+    private void elect(Predicate<IdealEngine> mayCampaign) {
         if (leader() != null) {
             return;
         }
         if (leader != null) {
-            leader.deposed();
+            leader.onLeadershipLost();
             leader = null;
         }
         unwritten.clear();
         List<IdealEngine> voters = alive().stream()
-                .filter(engine -> votes(engine.self()) && !engine.isDiskStalled())
+                .filter(engine -> isVoter(engine.self()) && !engine.isDiskStalled())
                 .toList();
-        List<IdealEngine> candidates = voters.stream().filter(mayStand).toList();
+        List<IdealEngine> candidates = voters.stream().filter(mayCampaign).toList();
         if (candidates.isEmpty()) {
             return;
         }
         IdealEngine candidate = candidates.get(random.nextInt(candidates.size()));
         Set<PeerAddress> granting = new HashSet<>();
-        long next = 0;
+        long nextTerm = 0;
         List<IdealEngine> voting = new ArrayList<>();
         for (IdealEngine voter : voters) {
-            next = Math.max(next, voter.machine().term() + 1);
+            nextTerm = Math.max(nextTerm, voter.machine().term() + 1);
             if (isUpToDate(candidate, voter)) {
                 voting.add(voter);
                 granting.add(voter.self());
@@ -191,20 +198,20 @@ final class IdealGroup {
         }
         granting.clear();
         for (IdealEngine voter : voting) {
-            if (voter.machine().vote(next, candidate.self())) {
+            if (voter.machine().vote(nextTerm, candidate.self())) {
                 granting.add(voter.self());
             }
         }
         if (isMajority(granting) && candidate.isAlive()) {
-            lead(candidate, next);
+            lead(candidate, nextTerm);
         }
     }
 
     private static boolean isUpToDate(IdealEngine candidate, IdealEngine voter) {
-        long candidatesTerm = candidate.log().wal().lastTerm();
-        long votersTerm = voter.log().wal().lastTerm();
-        return candidatesTerm > votersTerm
-                || candidatesTerm == votersTerm
+        long candidateTerm = candidate.log().wal().lastTerm();
+        long voterTerm = voter.log().wal().lastTerm();
+        return candidateTerm > voterTerm
+                || candidateTerm == voterTerm
                         && candidate.log().wal().lastIndex()
                                 >= voter.log().wal().lastIndex();
     }
@@ -222,23 +229,24 @@ final class IdealGroup {
         if (pending != null && elected.log().wal().lastIndex() < pendingIndex) {
             pending = null;
         }
-        trace.say(name + " leader " + elected.self() + " term " + term + " last "
+        trace.recordEvent(name + " leader " + elected.self() + " term " + term + " last "
                 + elected.log().wal().lastIndex());
         long first = add(WalEntryType.NO_OP, 0, new byte[0]);
-        elected.leads(first);
+        elected.becomeLeader(first);
     }
 
-    /** Raft paper, section 5.4: what was acknowledged is on the disk of whoever a majority elects. */
+    /** Checks leader completeness: a new leader's log must contain every committed entry (Raft paper, section 5.4). */
     private void requireAllCommitted(IdealEngine elected) {
         long last = elected.log().wal().lastIndex();
         if (last < committedStateOracle.committed()) {
             throw new Violation(name + ": " + elected.self() + " is elected with entries up to " + last
-                    + ", committed are " + committedStateOracle.committed() + ": acknowledged writes are lost");
+                    + ", but the commit index is " + committedStateOracle.committed()
+                    + ": acknowledged writes are lost");
         }
         for (long index = elected.log().wal().firstIndex(); index <= committedStateOracle.committed(); index++) {
-            if (!committedStateOracle.agrees(elected.log().read(index))) {
-                throw new Violation(name + ": " + elected.self() + " is elected with another entry " + index
-                        + " than was committed");
+            if (!committedStateOracle.matchesCommitted(elected.log().read(index))) {
+                throw new Violation(name + ": " + elected.self() + " is elected although its entry " + index
+                        + " differs from the committed entry");
             }
         }
     }
@@ -258,7 +266,7 @@ final class IdealGroup {
         return index;
     }
 
-    /** The leader writes what it has sent already, perhaps. */
+    /** Appends the leader's unwritten entries to its own log. The entries may already have been replicated. */
     void write() {
         IdealEngine writing = leader();
         if (writing != null && !unwritten.isEmpty()) {
@@ -269,12 +277,12 @@ final class IdealGroup {
         }
     }
 
-    private WalEntry leadersEntry(long index) {
+    private WalEntry leaderEntry(long index) {
         long written = leader.log().wal().lastIndex();
         return index <= written ? leader.log().read(index) : unwritten.get((int) (index - written - 1));
     }
 
-    /** Raft paper, section 5.3, in one step. */
+    /** Replicates entries to a follower in a single step (Raft paper, section 5.3). */
     void replicate(IdealEngine follower, int entriesMax) {
         if (leader() == null || follower == leader || !follower.isAlive() || !replicatesTo(follower.self())) {
             return;
@@ -285,26 +293,26 @@ final class IdealGroup {
             return;
         }
         probed.remove(follower.self());
-        // Raft paper, section 5.1: a term is forced before anything of it is accepted.
-        if (follower.machine().term() < term && !follower.machine().enter(term)) {
+        // A follower must fsync a new term before it accepts entries in that term (Raft paper, section 5.1).
+        if (follower.machine().term() < term && !follower.machine().enterTerm(term)) {
             return;
         }
-        var theirs = follower.log().wal();
+        var followerLog = follower.log().wal();
         long first = leader.log().wal().firstIndex();
-        long match = Math.min(theirs.lastIndex(), lastIndex());
-        while (match >= theirs.firstIndex()
+        long match = Math.min(followerLog.lastIndex(), lastIndex());
+        while (match >= followerLog.firstIndex()
                 && match >= first
-                && theirs.termAt(match) != leadersEntry(match).term()) {
+                && followerLog.termAt(match) != leaderEntry(match).term()) {
             match--;
         }
-        boolean coveredBySnapshot = match < theirs.firstIndex() && match <= follower.appliedIndex();
+        boolean coveredBySnapshot = match < followerLog.firstIndex() && match <= follower.appliedIndex();
         boolean provenCommitted =
-                match == 0 || match >= first || theirs.termAt(match) == committedStateOracle.termAt(match);
+                match == 0 || match >= first || followerLog.termAt(match) == committedStateOracle.termAt(match);
         if (match < first - 1 || !(coveredBySnapshot || provenCommitted)) {
             leader.machine().sendSnapshot(follower);
             return;
         }
-        if (match < theirs.lastIndex()) {
+        if (match < followerLog.lastIndex()) {
             requireUncommitted(follower, match);
             if (!follower.log().truncateSuffix(match) || !follower.isAlive()) {
                 return;
@@ -312,7 +320,7 @@ final class IdealGroup {
         }
         List<WalEntry> batch = new ArrayList<>();
         for (long index = match + 1; index <= lastIndex() && batch.size() < entriesMax; index++) {
-            batch.add(leadersEntry(index));
+            batch.add(leaderEntry(index));
         }
         if (!batch.isEmpty() && !(follower.log().append(batch) && follower.isAlive())) {
             return;
@@ -324,13 +332,13 @@ final class IdealGroup {
     private void requireUncommitted(IdealEngine follower, long kept) {
         if (kept < committedStateOracle.committed() && follower.log().wal().lastIndex() > kept) {
             WalEntry dropped = follower.log().read(kept + 1);
-            if (committedStateOracle.agrees(dropped) && committedStateOracle.termAt(kept + 1) != 0) {
+            if (committedStateOracle.matchesCommitted(dropped) && committedStateOracle.termAt(kept + 1) != 0) {
                 throw new Violation(name + ": " + follower.self() + " drops the committed entry " + (kept + 1));
             }
         }
     }
 
-    /** An entry of the leader's term that a majority has forced is committed, and all before it. */
+    /** Commits the highest entry of the leader's term that a majority has synced, and all earlier entries. */
     void commit() {
         IdealEngine committing = leader();
         if (committing == null) {
@@ -339,29 +347,29 @@ final class IdealGroup {
         matched.put(committing.self(), committing.log().wal().lastIndex());
         for (long index = lastIndex(); index > committedStateOracle.committed(); index--) {
             long candidate = index;
-            Set<PeerAddress> forced = new HashSet<>();
+            Set<PeerAddress> synced = new HashSet<>();
             matched.forEach((peer, upTo) -> {
                 if (upTo >= candidate) {
-                    forced.add(peer);
+                    synced.add(peer);
                 }
             });
-            if (isMajority(forced) && leadersEntry(index).term() == term) {
+            if (isMajority(synced) && leaderEntry(index).term() == term) {
                 while (committedStateOracle.committed() < index) {
-                    committedStateOracle.commit(leadersEntry(committedStateOracle.committed() + 1));
+                    committedStateOracle.commit(leaderEntry(committedStateOracle.committed() + 1));
                 }
-                trace.say(name + " commits " + index);
+                trace.recordEvent(name + " commits " + index);
             }
         }
         if (pending != null && pendingIndex <= committedStateOracle.committed()) {
             members = pending;
             pending = null;
-            matched.keySet().removeIf(peer -> !counts(peer));
-            trace.say(name + " members " + members);
+            matched.keySet().removeIf(peer -> !isMember(peer));
+            trace.recordEvent(name + " members " + members);
         }
         committing.commitUpTo(committedStateOracle.committed());
     }
 
-    /** Everything that can be committed and applied now is, unless power fails meanwhile. */
+    /** Replicates, commits and applies as many entries as possible, unless a power failure intervenes. */
     void settle() {
         for (int round = 0; round < 3 && leader() != null; round++) {
             write();
@@ -408,7 +416,7 @@ final class IdealGroup {
                         .toList());
     }
 
-    boolean counts(PeerAddress peer) {
+    boolean isMember(PeerAddress peer) {
         return peers().contains(peer);
     }
 }

@@ -36,7 +36,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** A machine with one disk and, now and then, one process on it. */
+/** A simulated machine with one disk and at most one running agent process. */
 final class Machine {
     private final String id;
     private final World world;
@@ -50,11 +50,11 @@ final class Machine {
     private EngineListener listener;
     private FileKeySpace keySpace;
     private Wal wal;
-    private boolean spoiled;
+    private boolean knownStale;
     private int process;
     private boolean exited;
     private long checkedOperations;
-    /** As this process knows it; -1 before it has looked. */
+    /** The cached term, or -1 until the current process has read the term from disk. */
     private long term = -1;
 
     Machine(String id, World world, long diskSeed) {
@@ -108,7 +108,7 @@ final class Machine {
     boolean holdsCommitted(IdealGroup group, long index) {
         return wal != null
                 && (index < wal.firstIndex()
-                        || wal.termAt(index) == group.truth().termAt(index));
+                        || wal.termAt(index) == group.oracle().termAt(index));
     }
 
     boolean hasAppliedJoin() {
@@ -145,7 +145,7 @@ final class Machine {
     }
 
     void restart() {
-        world.say(id + " is restarted");
+        world.recordEvent(id + " is restarted");
         kill();
         start();
     }
@@ -158,17 +158,17 @@ final class Machine {
         return "http://" + id + ":8080";
     }
 
-    void bootstrap(boolean founds) {
-        bootstrap = founds;
+    void bootstrap(boolean enabled) {
+        bootstrap = enabled;
     }
 
-    /** Whether the data directory is a copy that others have seen a later life of. */
-    boolean isSpoiled() {
-        return spoiled;
+    /** Returns whether the data directory is a stale copy for which other members have recorded a later boot. */
+    boolean isKnownStale() {
+        return knownStale;
     }
 
-    void spoiled(boolean isOldCopy) {
-        spoiled = isOldCopy;
+    void knownStale(boolean stale) {
+        knownStale = stale;
     }
 
     boolean isUp() {
@@ -191,7 +191,7 @@ final class Machine {
         return disk.operations() >= cutAt;
     }
 
-    /** Lets the power fail inside one of the next operations of the disk. */
+    /** Schedules a power failure after the given number of disk operations. */
     void cutPowerIn(int operations) {
         cutAt = disk.operations() + operations;
         disk.cutPowerAt(cutAt);
@@ -228,12 +228,12 @@ final class Machine {
         return SteppedStart.config(settings);
     }
 
-    /** Looks at the disk, decides, prepares and runs, as a process does; afterwards it is up, or down again. */
+    /** Runs the real startup sequence. The machine stays down if the node refuses to start or loses power. */
     void start() {
         AgentConfig config = config();
         try {
             disk.createDirectories(data);
-            PreparedNode prepared = SteppedStart.prepare(config, disk, world.contacts(this), world);
+            PreparedNode prepared = SteppedStart.prepare(config, disk, world.peerClient(this), world);
             fencing.onStart(prepared.identity());
             wal = prepared.wal().wal();
             keySpace = prepared.snapshot().isPresent()
@@ -246,13 +246,13 @@ final class Machine {
                     disk,
                     keySpace,
                     world.random().nextLong(),
-                    world.contacts(this),
+                    world.peerClient(this),
                     (state, events) -> engine(prepared, state, events),
                     world::nowMillis,
                     this::fatal);
-            world.say(id + " starts, epoch " + node.self().epoch() + (engine == null ? ", silent" : ""));
+            world.recordEvent(id + " starts, epoch " + node.self().epoch() + (engine == null ? ", silent" : ""));
         } catch (StartRefusedException e) {
-            world.say(id + " refuses to start");
+            world.recordEvent(id + " refuses to start");
             if (!isPowerCut()) {
                 fencing.onPermanentFence("it refuses to start: " + e.reason());
             }
@@ -277,7 +277,7 @@ final class Machine {
         IdealGroup group = world.groupOf(this, prepared, keySpace);
         listener = events;
         engine = new IdealEngine(this, group, prepared.self(), log, state, events);
-        group.entered(engine);
+        group.connect(engine);
         if (world.random().nextInt(3) == 0) {
             engine.cacheStatus();
         }
@@ -285,7 +285,7 @@ final class Machine {
             engine.isolate();
         }
         if (prepared.identity().isFounder()) {
-            group.foundedOn(engine, prepared.identity().bootstrapIndex());
+            group.commitBootstrapEntries(engine, prepared.identity().bootstrapIndex());
         }
         return engine;
     }
@@ -301,13 +301,13 @@ final class Machine {
 
     private void requirePowerCut(Throwable cause) {
         if (!isPowerCut()) {
-            Violation violation = new Violation(id + " would end its process: " + cause);
+            Violation violation = new Violation(id + " would exit: " + cause);
             violation.initCause(cause);
             throw violation;
         }
     }
 
-    /** The process ends; the disk keeps what the operating system was given. */
+    /** Kills the process. Unsynced writes survive in the page cache. */
     void kill() {
         endProcess();
         disk.kill();
@@ -321,8 +321,8 @@ final class Machine {
     }
 
     private void endProcess() {
-        IdealEngine ending = engine;
-        SteppedNode stopping = node;
+        IdealEngine stoppedEngine = engine;
+        SteppedNode stoppedNode = node;
         engine = null;
         node = null;
         keySpace = null;
@@ -330,12 +330,12 @@ final class Machine {
         process++;
         exited = false;
         fencing.onProcessEnded();
-        if (ending != null) {
-            ending.group().left(ending);
-            ending.deposed();
+        if (stoppedEngine != null) {
+            stoppedEngine.group().disconnect(stoppedEngine);
+            stoppedEngine.onLeadershipLost();
         }
-        if (stopping != null) {
-            stopping.stop();
+        if (stoppedNode != null) {
+            stoppedNode.stop();
         }
     }
 
@@ -347,7 +347,7 @@ final class Machine {
         }
     }
 
-    /** The term that this member remembers. */
+    /** Returns this member's persisted term. */
     long term() {
         if (term < 0) {
             term = termOnDisk();
@@ -368,22 +368,22 @@ final class Machine {
         }
     }
 
-    /** Raft paper, section 5.1: forced before it counts. */
+    /** Votes for the candidate, and returns whether the vote was synced to disk (Raft paper, section 5.1). */
     boolean vote(long newTerm, PeerAddress candidate) {
-        for (NotServingReason never :
+        for (NotServingReason reason :
                 List.of(NotServingReason.SUPERSEDED, NotServingReason.REMOVED, NotServingReason.DISOWNED)) {
-            if (node.gate().isClosed(never)) {
-                throw new Violation(id + " votes although it is fenced: " + never);
+            if (node.gate().isClosed(reason)) {
+                throw new Violation(id + " votes although it is fenced: " + reason);
             }
         }
-        return remember(new TermAndVote(newTerm, Optional.of(candidate)));
+        return persist(new TermAndVote(newTerm, Optional.of(candidate)));
     }
 
-    boolean enter(long newTerm) {
-        return remember(TermAndVote.withoutVote(newTerm));
+    boolean enterTerm(long newTerm) {
+        return persist(TermAndVote.withoutVote(newTerm));
     }
 
-    private boolean remember(TermAndVote value) {
+    private boolean persist(TermAndVote value) {
         try {
             new JraftFileStore(disk, data.resolve("raft")).writeTermAndVote(value);
             term = value.term();
@@ -394,7 +394,7 @@ final class Machine {
         }
     }
 
-    /** Publishes a snapshot of this node's state; entries may be applied while it is made. */
+    /** Publishes a snapshot of this node's state. Entries may be applied while the snapshot is being created. */
     void publish() {
         keySpace.afterCopy(() -> engine.apply(world.random().nextInt(3)));
         try {
@@ -409,12 +409,12 @@ final class Machine {
         StateHeader header =
                 FileKeySpace.of(disk, SnapshotPublisher.source(published)).header();
         published.manifest().findMismatch(header).ifPresent(contradiction -> {
-            throw new Violation(id + " published a snapshot that contradicts itself: " + contradiction);
+            throw new Violation(id + " published a snapshot whose manifest does not match its state: " + contradiction);
         });
         return header;
     }
 
-    /** Sends the newest snapshot to a member that the log does not reach any more. */
+    /** Sends the newest snapshot to a follower that needs entries which have been compacted. */
     void sendSnapshot(IdealEngine follower) {
         Optional<PublishedSnapshot> newest = engine.state().newestSnapshot();
         if (newest.isPresent()) {
@@ -438,10 +438,10 @@ final class Machine {
                 engine.state().recordMembership(membership(manifest));
                 listener.stateReplaced(manifest);
             }
-            engine.installed(manifest.index());
-            engine.group().truth().checkState(id, engine.state().header());
+            engine.onSnapshotInstalled(manifest.index());
+            engine.group().oracle().checkState(id, engine.state().header());
             engine.log().truncatePrefix(index + 1);
-            world.say(id + " receives snapshot " + index);
+            world.recordEvent(id + " receives snapshot " + index);
         } catch (IOException | RuntimeException e) {
             requirePowerCut(e);
         }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Tracks the members that one group has committed. No node has this view without delay. */
+/** Tracks the membership that one group has committed. Unlike a node's view, this view never lags. */
 final class MembershipOracle {
     private final MemberRecordCache records = new MemberRecordCache();
     private final Map<String, Long> removalIndexByInstance = new HashMap<>();
@@ -21,8 +21,8 @@ final class MembershipOracle {
     private final Map<String, String> uncommittedJoinsByUrl = new HashMap<>();
     private List<MemberRecord> members = List.of();
 
-    MembershipOracle(KeySpaceReader beginning) {
-        records.load(beginning);
+    MembershipOracle(KeySpaceReader initialState) {
+        records.load(initialState);
     }
 
     /** @param isOpen false for the entries that the group has inherited from an earlier epoch */

@@ -17,16 +17,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What people do to machines: back up and restore, replace, remove, recover by force, and bring back old disks. */
+/**
+ * Simulates an operator who restores backups, replaces and removes members, forces recovery and restores stale disks.
+ */
 final class Operator {
     private final World world;
-    private final Map<Machine, OldDisk> oldDisks = new HashMap<>();
+    private final Map<Machine, StaleCopy> staleCopies = new HashMap<>();
 
     private final Map<Machine, DirectoryImage> images = new HashMap<>();
 
-    private int comebacks;
+    private int staleCopiesRefused;
 
-    private record OldDisk(DirectoryImage files, String instanceId, long bootCounter, Set<String> members) {}
+    private record StaleCopy(DirectoryImage files, String instanceId, long bootCounter, Set<String> members) {}
 
     Operator(World world) {
         this.world = world;
@@ -35,7 +37,7 @@ final class Operator {
     void act() {
         switch (world.random().nextInt(12)) {
             case 0, 1 -> copyDisk();
-            case 2, 3 -> bringBackOldDisk();
+            case 2, 3 -> restoreStaleCopy();
             case 4 -> restore();
             case 5 -> replace();
             case 6 -> recover();
@@ -45,40 +47,40 @@ final class Operator {
             case 10 -> world.any(machine -> true).ifPresent(this::invite);
             default ->
                 world.any(Machine::isUp).ifPresent(machine -> {
-                    world.say(machine.id() + " is killed");
+                    world.recordEvent(machine.id() + " is killed");
                     machine.kill();
                 });
         }
     }
 
-    /** The node is stopped, {@code cp -a} of its data directory, and started again, if it ran. */
+    /** Copies a data directory, like {@code cp -a}. A running node is stopped for the copy and then restarted. */
     private void copyDisk() {
         world.any(machine -> !machine.fencing().isStale()).ifPresent(machine -> {
-            boolean ran = machine.isUp();
-            Set<String> members = ran ? configured(machine) : Set.of();
-            if (ran) {
+            boolean wasRunning = machine.isUp();
+            Set<String> members = wasRunning ? configuredMembers(machine) : Set.of();
+            if (wasRunning) {
                 machine.kill();
             }
             identity(machine).ifPresent(identity -> {
-                oldDisks.put(
+                staleCopies.put(
                         machine,
-                        new OldDisk(
+                        new StaleCopy(
                                 DirectoryImage.of(machine.disk(), machine.data()),
                                 identity.instanceId(),
                                 identity.bootCounter(),
                                 members));
-                world.say(machine.id() + " is copied");
+                world.recordEvent(machine.id() + " is copied");
             });
-            if (ran) {
+            if (wasRunning) {
                 machine.start();
             }
         });
     }
 
-    /** The members that the log on this machine's disk is certain to name. */
-    private static Set<String> configured(Machine machine) {
+    /** Returns the members that this machine's log is certain to contain. */
+    private static Set<String> configuredMembers(Machine machine) {
         Set<String> members = new TreeSet<>();
-        if (machine.engine() != null && !machine.engine().group().changes()) {
+        if (machine.engine() != null && !machine.engine().group().hasPendingChange()) {
             Membership membership = machine.engine().status().membership();
             membership.voters().forEach(peer -> members.add(peer.host()));
             membership.nonvoters().forEach(peer -> members.add(peer.host()));
@@ -86,104 +88,109 @@ final class Operator {
         return members;
     }
 
-    /** Only while members run who have seen a later life of it: nobody else could tell. */
-    private void bringBackOldDisk() {
-        world.any(machine -> oldDisks.containsKey(machine) && knownLife(machine) > 0)
+    /** Restores a stale copy, but only if a running member has recorded a later boot and can therefore detect it. */
+    private void restoreStaleCopy() {
+        world.any(machine -> staleCopies.containsKey(machine) && recordedBootCounter(machine) > 0)
                 .ifPresent(machine -> {
-                    OldDisk old = oldDisks.get(machine);
-                    world.say(machine.id() + " gets its old disk back");
+                    StaleCopy copy = staleCopies.get(machine);
+                    world.recordEvent(machine.id() + " gets its old disk back");
                     if (machine.isUp()) {
                         machine.kill();
                     }
-                    empty(machine, machine.data());
-                    old.files().place(machine.disk(), machine.data());
+                    deleteTree(machine, machine.data());
+                    copy.files().place(machine.disk(), machine.data());
                     machine.fencing().onDirectoryReplaced(true);
-                    machine.spoiled(true);
-                    world.network().reliably(() -> startAgainAndAgain(machine, old));
-                    oldDisks.remove(machine);
+                    machine.knownStale(true);
+                    world.network().reliably(() -> restartRepeatedly(machine, copy));
+                    staleCopies.remove(machine);
                 });
     }
 
     /** Takes an image of a running host, whose boot counter does not reveal that it is stale. */
     private void copyRunningDisk() {
         world.any(Machine::isUp).ifPresent(machine -> {
-            world.say(machine.id() + " is imaged");
+            world.recordEvent(machine.id() + " is imaged");
             images.put(machine, DirectoryImage.of(machine.disk(), machine.data()));
         });
     }
 
-    /** Unlike {@link #bringBackOldDisk}, this works whether or not a member can reveal the stale directory. */
+    /** Unlike {@link #restoreStaleCopy}, this works whether or not a member can reveal the stale directory. */
     private void revertToImage() {
         world.any(images::containsKey).ifPresent(machine -> {
-            world.say(machine.id() + " is reverted to its image");
+            world.recordEvent(machine.id() + " is reverted to its image");
             machine.kill();
-            empty(machine, machine.data());
+            deleteTree(machine, machine.data());
             images.remove(machine).place(machine.disk(), machine.data());
-            oldDisks.remove(machine);
+            staleCopies.remove(machine);
             machine.fencing().onDirectoryReplaced(true);
-            machine.spoiled(false);
+            machine.knownStale(false);
             machine.start();
         });
     }
 
     /**
-     * A service is started again by itself, and each start raises the counter that gave the copy away: what members
-     * said at the first one must hold when the counter has left theirs behind, and when nobody is there to say it
-     * again.
+     * Restarts the node repeatedly, as systemd does. Each start increments the boot counter that revealed the stale
+     * copy, so the node must keep refusing to start after its counter has overtaken the value that the members
+     * recorded.
      */
-    private void startAgainAndAgain(Machine machine, OldDisk old) {
-        long starts = knownLife(machine) - old.bootCounter() + 2;
+    private void restartRepeatedly(Machine machine, StaleCopy copy) {
+        long starts = recordedBootCounter(machine) - copy.bootCounter() + 2;
         machine.start();
-        if (machine.isUp() && knownLife(machine) == 0) {
-            world.say(machine.id() + " lost who knew it while it asked, and gets an empty disk");
+        if (machine.isUp() && recordedBootCounter(machine) == 0) {
+            world.recordEvent(machine.id() + " lost who knew it while it asked, and gets an empty disk");
             machine.kill();
-            empty(machine, machine.data());
+            deleteTree(machine, machine.data());
             machine.fencing().onDirectoryReplaced(false);
-            machine.spoiled(false);
+            machine.knownStale(false);
             return;
         }
         for (long i = 1; i < starts && !machine.isUp(); i++) {
             machine.start();
         }
         if (machine.isUp()) {
-            throw new Violation(machine.id() + " runs on an old copy of its data directory");
+            throw new Violation(machine.id() + " runs on a stale data directory");
         }
-        comebacks++;
+        staleCopiesRefused++;
     }
 
-    /** How often an old copy came back, and was refused each time. */
-    int comebacks() {
-        return comebacks;
+    /** Returns how often a stale data directory was restored and then refused every start. */
+    int staleCopiesRefused() {
+        return staleCopiesRefused;
     }
 
-    /** The latest life of the copied directory that a running member knows, when it is later than the copy; else 0. */
-    private long knownLife(Machine machine) {
-        OldDisk old = oldDisks.get(machine);
-        if (!old.files().files().containsKey("raft/identity")) {
+    /**
+     * Returns the highest boot counter that a running member has recorded for the copied directory, or 0 if no recorded
+     * counter is higher than the copy's.
+     */
+    private long recordedBootCounter(Machine machine) {
+        StaleCopy copy = staleCopies.get(machine);
+        if (!copy.files().files().containsKey("raft/identity")) {
             return 0;
         }
         return world.machines().stream()
                 .filter(other -> other != machine && other.isUp() && !other.isPowerCut() && other.engine() != null)
                 .filter(other ->
                         !world.network().hasCopyAt(other) && other.node().sharesRecords())
-                // Whom the copy does not know it cannot ask: one of the time when it was alone, say.
-                .filter(other -> old.members().contains(other.id()) && namesAsMember(old, other))
-                .mapToLong(other -> other.node().bootCounterOf(machine.id(), old.instanceId()))
-                .filter(seen -> seen > old.bootCounter())
+                // The copy can only query the members that it knows. A copy of a single-node cluster knows none.
+                .filter(other -> copy.members().contains(other.id()) && sharesClusterAndEpoch(copy, other))
+                .mapToLong(other -> other.node().bootCounterOf(machine.id(), copy.instanceId()))
+                .filter(seen -> seen > copy.bootCounter())
                 .max()
                 .orElse(0);
     }
 
-    /** Whether the old disk knows whom to ask: its epoch and cluster are those of the one who knows better. */
-    private static boolean namesAsMember(OldDisk old, Machine other) {
-        String identity = new String(old.files().files().get("raft/identity"), java.nio.charset.StandardCharsets.UTF_8);
+    /** Returns whether the copy has the other node's cluster ID and epoch, and the expected boot counter. */
+    private static boolean sharesClusterAndEpoch(StaleCopy copy, Machine other) {
+        String identity =
+                new String(copy.files().files().get("raft/identity"), java.nio.charset.StandardCharsets.UTF_8);
         return identity.contains(other.node().self().clusterId().toString())
                 && identity.contains("\"epoch\" : " + other.node().self().epoch() + ",")
-                && identity.contains("\"boot_counter\" : " + old.bootCounter());
+                && identity.contains("\"boot_counter\" : " + copy.bootCounter());
     }
 
     /**
-     * All nodes down, a backup over one of them, {@code raft/} away, and it founds; the others come back as they are.
+     * Restores a backup on one node, deletes its {@code raft/} directory and bootstraps it. Usually all nodes are
+     * stopped first. The other nodes keep their data.
      */
     private void restore() {
         if (world.backups().isEmpty()) {
@@ -196,28 +203,28 @@ final class Operator {
             return;
         }
         Machine machine = chosen.get();
-        world.say(machine.id() + " is restored to " + backup.index());
+        world.recordEvent(machine.id() + " is restored to " + backup.index());
         if (world.random().nextInt(5) > 0) {
             world.machines().stream().filter(Machine::isUp).forEach(Machine::kill);
         } else if (machine.isUp()) {
             machine.kill();
         }
-        world.pass(2000);
+        world.advanceClock(2000);
         Path snapshot = machine.data().resolve("snapshots/snapshot-" + backup.index());
-        empty(machine, snapshot);
+        deleteTree(machine, snapshot);
         backup.files().place(machine.disk(), snapshot);
-        empty(machine, machine.data().resolve("raft"));
+        deleteTree(machine, machine.data().resolve("raft"));
         if (world.random().nextBoolean()) {
             machine.disk().list(machine.data()).stream()
                     .filter(path -> path.toString().endsWith(".wal"))
-                    .forEach(path -> empty(machine, path));
+                    .forEach(path -> deleteTree(machine, path));
         }
         machine.fencing().onDirectoryReplaced(false);
         world.machines().forEach(other -> other.bootstrap(other == machine));
         machine.start();
     }
 
-    /** A new disk under a member's id: refused until that member was removed. */
+    /** Gives a stopped member an empty disk. The node cannot join under its ID until the old member is removed. */
     private void replace() {
         world.any(machine -> !machine.isUp()).ifPresent(machine -> {
             wipe(machine);
@@ -239,11 +246,11 @@ final class Operator {
     }
 
     private void wipe(Machine machine) {
-        world.say(machine.id() + " gets an empty disk");
-        empty(machine, machine.data());
-        oldDisks.remove(machine);
+        world.recordEvent(machine.id() + " gets an empty disk");
+        deleteTree(machine, machine.data());
+        staleCopies.remove(machine);
         machine.fencing().onDirectoryReplaced(false);
-        machine.spoiled(false);
+        machine.knownStale(false);
         machine.bootstrap(false);
     }
 
@@ -258,7 +265,7 @@ final class Operator {
     void remove(IdealGroup group, String nodeId) {
         Optional.ofNullable(group.leader()).ifPresent(leader -> {
             boolean removed = leader.serve(node -> node.remove(nodeId)).isPresent();
-            world.say(nodeId + (removed ? " is removed from " : " is not removed from ") + group.name());
+            world.recordEvent(nodeId + (removed ? " is removed from " : " is not removed from ") + group.name());
         });
     }
 
@@ -267,9 +274,9 @@ final class Operator {
         JoinRequest request = new JoinRequest(
                 machine.id(), machine.address().toString(), machine.url(), null, null, null, null, null, null);
         leaders().forEach(leader -> {
-            leader.group().truth().membership().onJoinRequested(request);
+            leader.group().oracle().membership().onJoinRequested(request);
             boolean invited = leader.serve(node -> node.join(request)).isPresent();
-            world.say(machine.id() + (invited ? " is invited" : " is not invited"));
+            world.recordEvent(machine.id() + (invited ? " is invited" : " is not invited"));
         });
     }
 
@@ -280,13 +287,13 @@ final class Operator {
                 .toList();
     }
 
-    /** All nodes down, one is made the only voter of a new epoch with what it has. */
+    /** Stops all nodes, and forces one node to become the only voter of a new epoch with its existing data. */
     private void recover() {
         if (world.random().nextInt(3) > 0) {
             return;
         }
         world.machines().stream().filter(Machine::isUp).forEach(Machine::kill);
-        world.pass(2000);
+        world.advanceClock(2000);
         world.any(machine -> !machine.fencing().isStale() && identity(machine).isPresent())
                 .ifPresent(machine -> {
                     try {
@@ -297,10 +304,10 @@ final class Operator {
                                 machine.disk(), machine.data(), abandoned, Instant.ofEpochMilli(world.nowMillis()));
                         if (recovery.newEpoch().isPresent()) {
                             recovery.execute();
-                            world.say(machine.id() + " recovers alone");
+                            world.recordEvent(machine.id() + " recovers alone");
                         }
                     } catch (StartRefusedException e) {
-                        world.say(machine.id() + " is not recovered");
+                        world.recordEvent(machine.id() + " is not recovered");
                     } catch (IOException e) {
                         throw new Violation(machine.id() + " cannot be recovered: " + e);
                     }
@@ -316,7 +323,7 @@ final class Operator {
         }
     }
 
-    private static void empty(Machine machine, Path path) {
+    private static void deleteTree(Machine machine, Path path) {
         try {
             machine.disk().deleteTree(path);
             if (machine.disk().exists(path.getParent())) {

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs the leader's real placement steps on three or five voters with spares, while machines fail and leaders crash during and
- * after the steps. Once the faults end, the cluster must return to the best layout without a command.
+ * Runs the leader's real placement steps on three or five voters with spares, while machines fail and leaders crash
+ * during and after the steps. Once the faults end, the cluster must return to the best layout automatically.
  */
 final class PlacementSimulation {
     private static final int ROUNDS = 60;
@@ -44,11 +44,11 @@ final class PlacementSimulation {
         try {
             createCluster();
             for (int round = 0; round < ROUNDS; round++) {
-                disturb();
+                runRandomEvent();
                 advance(world.random().nextInt(1500));
                 runPlacementStep(world.random().nextInt(3) == 0);
             }
-            world.say("heal");
+            world.recordEvent("heal");
             world.machines().forEach(Machine::cancelPowerCut);
             for (int round = 0; round < HEALING_ROUNDS; round++) {
                 world.machines().stream().filter(machine -> !machine.isUp()).forEach(Machine::start);
@@ -57,7 +57,7 @@ final class PlacementSimulation {
             }
             requireBestLayout();
         } catch (RuntimeException | AssertionError e) {
-            throw new AssertionError(e + "\nthe last events:\n" + world.trace().end(), e);
+            throw new AssertionError(e + "\nthe last events:\n" + world.trace().tail(), e);
         }
     }
 
@@ -67,7 +67,7 @@ final class PlacementSimulation {
                 putRecord(PlacementRecords.SPARE + machine.id(), Map.of());
                 JoinRequest request = new JoinRequest(
                         machine.id(), machine.address().toString(), machine.url(), null, null, null, null, true, null);
-                group().truth().membership().onJoinRequested(request);
+                group().oracle().membership().onJoinRequested(request);
                 assertThat(onLeader(node -> node.join(request))).isPresent();
             }
             machine.start();
@@ -78,11 +78,11 @@ final class PlacementSimulation {
         }
         putRecord(PlacementRecords.SWAP_AFTER, new PlacementRecords.SwapAfter(PERIOD_MILLIS));
         putRecord(PlacementRecords.LEADER_ZONE, new PlacementRecords.Zone("a", null));
-        world.say("zones " + zones);
+        world.recordEvent("zones " + zones);
     }
 
-    private void disturb() {
-        // A swap is short, so an unaimed fault would rarely meet it.
+    private void runRandomEvent() {
+        // A swap is short, so a random fault would rarely interrupt it.
         onLeader(SteppedNode::placement)
                 .flatMap(placement -> placement.flatMap(Placement::unfinishedSwap))
                 .filter(swap -> world.random().nextInt(5) == 0)
@@ -92,13 +92,13 @@ final class PlacementSimulation {
         switch (world.random().nextInt(12)) {
             case 0 ->
                 world.any(Machine::isUp).ifPresent(machine -> {
-                    world.say(machine.id() + " is killed");
+                    world.recordEvent(machine.id() + " is killed");
                     machine.kill();
                 });
             case 1, 2, 3 -> world.any(machine -> !machine.isUp()).ifPresent(Machine::start);
             case 4 ->
-                world.any(machine -> group().votes(machine.address()))
-                        .ifPresent(voter -> world.any(machine -> !group().votes(machine.address()))
+                world.any(machine -> group().isVoter(machine.address()))
+                        .ifPresent(voter -> world.any(machine -> !group().isVoter(machine.address()))
                                 .ifPresent(spare -> onLeader(node -> node.swap(voter.id(), spare.id()))));
             default -> {
                 clients.act();
@@ -112,7 +112,7 @@ final class PlacementSimulation {
 
     /** Lets time pass, exchanges hellos, elects a leader and runs its other tasks. */
     private void advance(long millis) {
-        world.pass(millis);
+        world.advanceClock(millis);
         for (Machine machine : world.machines()) {
             if (machine.isUp()) {
                 machine.node().exchange();
@@ -124,7 +124,7 @@ final class PlacementSimulation {
         world.settle();
     }
 
-    /** @param crashes whether the leader loses power at one of the step's first disk operations, or else right after it */
+    /** @param crashes whether the leader loses power early in the step, or is killed right after the step */
     private void runPlacementStep(boolean crashes) {
         IdealEngine leader = group().leader();
         if (leader == null) {
@@ -141,7 +141,7 @@ final class PlacementSimulation {
                 // A node reports its step only while it leads.
                 .or(() -> Optional.of(PlacementAction.MOVE_LEADER)
                         .filter(any -> group().leader() != null && group().leader() != leader));
-        action.ifPresent(taken -> world.say(machine.id() + " takes the step " + taken));
+        action.ifPresent(taken -> world.recordEvent(machine.id() + " takes the step " + taken));
         if (crashes && action.isPresent()) {
             onInterrupted.accept(action.get());
             if (!machine.isPowerCut()) {
@@ -168,7 +168,7 @@ final class PlacementSimulation {
                 || placement.unfinishedSwap().isPresent()) {
             throw new Violation("the roles have not settled: " + group().membership() + ", " + placement);
         }
-        // The loss of any zone is survived if the seats can be filled with a minority from each zone.
+        // The cluster can survive the loss of any zone if no zone needs to hold more than a minority of the voters.
         int minority = voterCount / 2;
         int seats = ZONES.stream()
                 .mapToInt(zone -> Math.min(minority, Collections.frequency(zones.values(), zone)))

@@ -6,8 +6,9 @@ import io.raftkv.node.cluster.BootIdCodec;
 import java.util.Optional;
 
 /**
- * The responses on which version 1.5.0 stopped a node. This rule is only the baseline for how early a node must stop. It
- * does not decide whether a node deserves to stop, and it must not follow changes of the product.
+ * Reproduces the responses on which version 1.5.0 stopped a node. This rule is only the baseline for how early a node
+ * must stop. It does not decide whether a stop is justified, and it must not be updated when the production code
+ * changes.
  */
 final class Release15Rule {
     enum Reaction {

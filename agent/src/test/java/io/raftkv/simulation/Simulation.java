@@ -6,18 +6,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** One run: a world, and what happens in it, step by step; then everybody is let up, and must agree and serve. */
+/**
+ * One simulation run. It executes random steps, ends all faults, and then checks that the members converge and serve.
+ */
 final class Simulation {
     private static final int STEPS = 240;
     private static final int HEALING_ROUNDS = 12;
-    private static final int CANDIDATES_MAX = 10;
+    private static final int ELECTION_ATTEMPTS_MAX = 10;
 
     private final World world;
     private final Clients clients;
     private final Operator operator;
     private final Faults faults;
 
-    /** The share of the steps that inject one of the {@link Faults}. */
+    /** The percentage of steps that inject one of the {@link Faults}. */
     private final int faultPercent;
 
     Simulation(long seed) {
@@ -36,28 +38,28 @@ final class Simulation {
         return clients.acknowledged();
     }
 
-    /** How often an old copy of a data directory came back and was refused. */
-    int comebacks() {
-        return operator.comebacks();
+    /** Returns how often a stale data directory was restored and refused. */
+    int staleCopiesRefused() {
+        return operator.staleCopiesRefused();
     }
 
     void run() {
         try {
-            begin();
+            startCluster();
             world.network().faultPercent(List.of(0, 30, 80).get(world.random().nextInt(3)));
             for (int step = 0; step < STEPS; step++) {
-                world.pass(world.random().nextInt(20));
+                world.advanceClock(world.random().nextInt(20));
                 step();
                 settle();
             }
             heal();
         } catch (RuntimeException | AssertionError e) {
-            throw new AssertionError(e + "\nthe last events:\n" + world.trace().end(), e);
+            throw new AssertionError(e + "\nthe last events:\n" + world.trace().tail(), e);
         }
     }
 
-    /** Mostly a cluster that works: what begins broken has little to lose. */
-    private void begin() {
+    /** Starts most machines, because faults reveal few bugs in a cluster that has never worked. */
+    private void startCluster() {
         for (Machine machine : world.machines()) {
             if (machine == world.machines().get(0) || world.random().nextInt(6) > 0) {
                 machine.start();
@@ -76,42 +78,42 @@ final class Simulation {
     }
 
     private void step() {
-        int chance = world.random().nextInt(1000);
+        int roll = world.random().nextInt(1000);
         if (world.random().nextInt(100) < faultPercent) {
             faults.act();
-        } else if (chance < 200) {
+        } else if (roll < 200) {
             clients.act();
-        } else if (chance < 270) {
+        } else if (roll < 270) {
             world.network().deliverOne();
-        } else if (chance < 300) {
+        } else if (roll < 300) {
             exchangeHellos();
-        } else if (chance < 430) {
+        } else if (roll < 430) {
             world.any(Machine::isUp).ifPresent(machine -> machine.node().propose());
-        } else if (chance < 500) {
+        } else if (roll < 500) {
             world.groups().forEach(IdealGroup::write);
-        } else if (chance < 640) {
-            world.any(this::takesPart)
+        } else if (roll < 640) {
+            world.any(this::participatesInRaft)
                     .ifPresent(machine -> machine.engine()
                             .group()
                             .replicate(machine.engine(), 1 + world.random().nextInt(6)));
-        } else if (chance < 740) {
+        } else if (roll < 740) {
             world.groups().forEach(IdealGroup::commit);
-            world.any(this::takesPart)
+            world.any(this::participatesInRaft)
                     .ifPresent(
                             machine -> machine.engine().apply(1 + world.random().nextInt(4)));
-        } else if (chance < 780) {
-            world.any(this::takesPart).ifPresent(Machine::publish);
-        } else if (chance < 820) {
+        } else if (roll < 780) {
+            world.any(this::participatesInRaft).ifPresent(Machine::publish);
+        } else if (roll < 820) {
             exchangeHellos();
-        } else if (chance < 850) {
-            world.pass(world.random().nextInt(1000));
+        } else if (roll < 850) {
+            world.advanceClock(world.random().nextInt(1000));
             world.electLeaders();
-        } else if (chance < 880) {
+        } else if (roll < 880) {
             world.any(Machine::isUp)
                     .ifPresent(machine -> machine.cutPowerIn(1 + world.random().nextInt(40)));
-        } else if (chance < 900) {
+        } else if (roll < 900) {
             crash();
-        } else if (chance < 975) {
+        } else if (roll < 975) {
             world.any(machine -> !machine.isUp()).ifPresent(machine -> {
                 if (world.random().nextInt(6) == 0) {
                     machine.cutPowerIn(1 + world.random().nextInt(60));
@@ -129,13 +131,13 @@ final class Simulation {
         for (Machine machine : world.machines()) {
             if (machine.isUp()
                     && (all || world.random().nextInt(world.machines().size()) == 0)) {
-                world.say(machine.id() + " crashes " + survival);
+                world.recordEvent(machine.id() + " crashes " + survival);
                 machine.crash(survival);
             }
         }
     }
 
-    private boolean takesPart(Machine machine) {
+    private boolean participatesInRaft(Machine machine) {
         return machine.isUp() && machine.engine() != null && machine.engine().isAlive();
     }
 
@@ -148,9 +150,9 @@ final class Simulation {
         machine.node().look();
     }
 
-    /** Power is back and nothing fails any more. */
+    /** Ends all faults, restarts the machines, and checks that the cluster recovers. */
     private void heal() {
-        world.say("heal");
+        world.recordEvent("heal");
         world.machines().forEach(Machine::cancelPowerCut);
         faults.end();
         for (int round = 0; round < HEALING_ROUNDS; round++) {
@@ -163,10 +165,10 @@ final class Simulation {
             faults.end();
             world.machines().stream().filter(Machine::isUp).forEach(Simulation::exchangeHellos);
             settle();
-            world.pass(1000);
+            world.advanceClock(1000);
             for (IdealGroup group : world.groups()) {
-                // Who stands is drawn, and perhaps only one of them has a log that all others will vote for.
-                for (int attempt = 0; attempt < CANDIDATES_MAX; attempt++) {
+                // Candidates are chosen at random, and possibly only one has a log that is recent enough to win.
+                for (int attempt = 0; attempt < ELECTION_ATTEMPTS_MAX; attempt++) {
                     group.elect();
                 }
                 group.settle();
@@ -182,9 +184,9 @@ final class Simulation {
         world.groups().forEach(this::requireNoHarm);
     }
 
-    /** Follows a suspended node's remedy for the members that will never respond in this epoch again. */
+    /** Removes the members that will never respond in this epoch again, as a suspended node's remedy advises. */
     private void removeAbsentMembers(IdealGroup group) {
-        for (MemberRecord member : group.truth().membership().members()) {
+        for (MemberRecord member : group.oracle().membership().members()) {
             if (world.runningAt(member.http())
                     .filter(machine -> machine.fencing().isIn(group))
                     .isEmpty()) {
@@ -218,10 +220,10 @@ final class Simulation {
             }
             IdealEngine leader = group.leader();
             if (leader == null) {
-                throw new Violation(group.name() + " has a majority and nobody can lead");
+                throw new Violation(group.name() + " has a quorum but cannot elect a leader");
             }
             for (IdealEngine engine : group.alive()) {
-                if (group.counts(engine.self()) && engine.appliedIndex() < group.commitIndex()) {
+                if (group.isMember(engine.self()) && engine.appliedIndex() < group.commitIndex()) {
                     throw new Violation(engine.machine().id() + " does not catch up: " + engine.appliedIndex() + " of "
                             + group.commitIndex());
                 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** No fault of machines, disks or operators loses an acknowledged write, or breaks a promise of {@link FencingOracle}. */
+/** Checks that no machine, disk or operator fault loses an acknowledged write or violates the {@link FencingOracle}. */
 @Tag("slow")
 @Tag("seeded")
 final class SimulationTest {
@@ -24,13 +24,13 @@ final class SimulationTest {
 
     /** Thousands of expected crashes would flood the log. */
     @BeforeEach
-    void quiet() {
+    void disableLogging() {
         level = logger.getLevel();
         logger.setLevel(Level.OFF);
     }
 
     @AfterEach
-    void loud() {
+    void restoreLogging() {
         logger.setLevel(level);
     }
 
@@ -38,18 +38,18 @@ final class SimulationTest {
     void shouldPreserveInvariantsUnderRandomFaults() {
         AtomicLong acknowledged = new AtomicLong();
         AtomicLong events = new AtomicLong();
-        AtomicLong comebacks = new AtomicLong();
+        AtomicLong staleCopiesRefused = new AtomicLong();
         Campaign.of("simulation", 2_000, 200_000).forEachSeed(seed -> {
             Simulation simulation = new Simulation(seed);
             simulation.run();
             acknowledged.addAndGet(simulation.acknowledged());
             events.addAndGet(simulation.trace().events());
-            comebacks.addAndGet(simulation.comebacks());
+            staleCopiesRefused.addAndGet(simulation.staleCopiesRefused());
         });
-        System.out.println("simulation: " + acknowledged + " acknowledged writes, " + events + " events, " + comebacks
-                + " old copies came back");
+        System.out.println("simulation: " + acknowledged + " acknowledged writes, " + events + " events, "
+                + staleCopiesRefused + " stale data directories refused");
         assertThat(acknowledged).hasPositiveValue();
-        assertThat(comebacks).hasPositiveValue();
+        assertThat(staleCopiesRefused).hasPositiveValue();
     }
 
     @Test

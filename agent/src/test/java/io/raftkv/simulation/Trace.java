@@ -3,7 +3,7 @@ package io.raftkv.simulation;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** What happened in a run: a digest of all of it, and its end in words. */
+/** Records a run as a digest of all events and the text of the most recent events. */
 final class Trace {
     private static final int LINES_KEPT = Integer.getInteger("raftkv.simulation.lines", 60);
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
@@ -13,7 +13,7 @@ final class Trace {
     private long digest = FNV_OFFSET;
     private long events;
 
-    void say(String event) {
+    void recordEvent(String event) {
         for (int i = 0; i < event.length(); i++) {
             digest = (digest ^ event.charAt(i)) * FNV_PRIME;
         }
@@ -32,8 +32,8 @@ final class Trace {
         return events;
     }
 
-    /** The last events, oldest first. */
-    String end() {
+    /** Returns the most recent events, oldest first. */
+    String tail() {
         return String.join("\n", lines);
     }
 }

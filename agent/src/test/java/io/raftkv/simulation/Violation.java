@@ -1,6 +1,9 @@
 package io.raftkv.simulation;
 
-/** A promise was broken. The first one is remembered, for those who raise it below code that swallows exceptions. */
+/**
+ * Reports a violated invariant. The first violation is recorded for {@link #rethrow}, because it may be thrown inside
+ * code that swallows exceptions.
+ */
 final class Violation extends AssertionError {
     private static final long serialVersionUID = 1L;
     private static final ThreadLocal<Violation> FIRST = new ThreadLocal<>();
@@ -12,7 +15,7 @@ final class Violation extends AssertionError {
         }
     }
 
-    static void forget() {
+    static void reset() {
         FIRST.remove();
     }
 

@@ -25,9 +25,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** Machines, the groups among them, a clock that moves with every look at it, and one source of chance. */
+/** Holds the simulated machines, their Raft groups, a clock that advances on every read, and the only random source. */
 final class World implements SteppedStart.World {
-    private static final long BEGINNING_MILLIS = 1_800_000_000_000L;
+    private static final long START_MILLIS = 1_800_000_000_000L;
 
     private final java.util.Random random;
     private final Trace trace = new Trace();
@@ -35,18 +35,18 @@ final class World implements SteppedStart.World {
     private final Map<String, IdealGroup> groups = new LinkedHashMap<>();
     private final List<Backup> backups = new ArrayList<>();
     private final HelloNetwork network = new HelloNetwork(this);
-    private long nowMillis = BEGINNING_MILLIS;
+    private long nowMillis = START_MILLIS;
 
-    /** A published snapshot that somebody copied away. */
+    /** A copy of a published snapshot. */
     record Backup(DirectoryImage files, UUID clusterId, long index) {}
 
     World(long seed) {
         this(seed, List.of(1, 2, 3, 3, 4, 4, 5));
     }
 
-    /** @param sizes the numbers of machines from which one is drawn */
+    /** @param sizes the cluster sizes from which one is chosen at random */
     World(long seed, List<Integer> sizes) {
-        Violation.forget();
+        Violation.reset();
         random = new java.util.Random(seed);
         int count = sizes.get(random.nextInt(sizes.size()));
         for (int i = 1; i <= count; i++) {
@@ -63,8 +63,8 @@ final class World implements SteppedStart.World {
         return trace;
     }
 
-    void say(String event) {
-        trace.say(event);
+    void recordEvent(String event) {
+        trace.recordEvent(event);
     }
 
     List<Machine> machines() {
@@ -83,15 +83,15 @@ final class World implements SteppedStart.World {
         return network;
     }
 
-    PeerClient contacts(Machine from) {
-        return new Contacts(from);
+    PeerClient peerClient(Machine from) {
+        return new SimulatedPeerClient(from);
     }
 
     long nowMillis() {
         return ++nowMillis;
     }
 
-    void pass(long millis) {
+    void advanceClock(long millis) {
         nowMillis += millis;
     }
 
@@ -109,14 +109,14 @@ final class World implements SteppedStart.World {
     public Optional<String> caller(AgentConfig config) {
         PeerAddress address = PeerAddress.parse(config.raft().advertiseAddr());
         return groups.values().stream()
-                .filter(group -> group.leader() != null && group.counts(address))
+                .filter(group -> group.leader() != null && group.isMember(address))
                 .map(group -> group.leader().machine().id())
                 .findFirst();
     }
 
-    Optional<Machine> any(Predicate<Machine> which) {
-        List<Machine> fitting = machines.stream().filter(which).toList();
-        return fitting.isEmpty() ? Optional.empty() : Optional.of(fitting.get(random.nextInt(fitting.size())));
+    Optional<Machine> any(Predicate<Machine> condition) {
+        List<Machine> matching = machines.stream().filter(condition).toList();
+        return matching.isEmpty() ? Optional.empty() : Optional.of(matching.get(random.nextInt(matching.size())));
     }
 
     List<String> otherUrls(Machine machine) {
@@ -139,34 +139,35 @@ final class World implements SteppedStart.World {
             return known;
         }
         if (!identity.isFounder()) {
-            throw new Violation(machine.id() + " is in " + name + ", which nobody founded");
+            throw new Violation(machine.id() + " is in " + name + ", which no node has bootstrapped");
         }
-        MemoryKeySpace beginning = state.instant();
-        requireKnown(machine, identity, beginning.header());
-        say(machine.id() + " founds " + name + " on " + beginning.header().applied());
-        IdealGroup founded = new IdealGroup(name, identity.epoch(), prepared.self(), beginning, random, trace);
-        groups.put(name, founded);
-        return founded;
+        MemoryKeySpace initialState = state.copyState();
+        requireKnownState(machine, identity, initialState.header());
+        recordEvent(machine.id() + " founds " + name + " on "
+                + initialState.header().applied());
+        IdealGroup bootstrapped = new IdealGroup(name, identity.epoch(), prepared.self(), initialState, random, trace);
+        groups.put(name, bootstrapped);
+        return bootstrapped;
     }
 
-    /** Checks that a new epoch begins with a state that this cluster once had. */
-    private void requireKnown(Machine machine, StoredIdentity identity, StateHeader beginning) {
+    /** Checks that a new epoch starts from a state that this cluster once had. */
+    private void requireKnownState(Machine machine, StoredIdentity identity, StateHeader initialState) {
         List<IdealGroup> before = groups.values().stream()
                 .filter(group -> group.name().startsWith(identity.clusterId().toString()))
                 .toList();
         for (IdealGroup group : before) {
             long epoch = Long.parseLong(group.name().substring(group.name().indexOf('/') + 1));
-            if (epoch >= identity.epoch() && !machine.isSpoiled()) {
-                say(machine.id() + " founds below " + group.name());
+            if (epoch >= identity.epoch() && !machine.isKnownStale()) {
+                recordEvent(machine.id() + " founds below " + group.name());
             }
         }
         List<StateHeader> states = before.stream()
-                .flatMap(group -> group.truth().headerAt(beginning.applied().index()).stream())
+                .flatMap(group -> group.oracle().headerAt(initialState.applied().index()).stream())
                 .toList();
         boolean known = states.isEmpty()
-                || states.stream().anyMatch(state -> state.hash().equals(beginning.hash()));
+                || states.stream().anyMatch(state -> state.hash().equals(initialState.hash()));
         if (!known) {
-            throw new Violation(machine.id() + " founds on a state that its cluster never had: " + beginning);
+            throw new Violation(machine.id() + " bootstraps from a state that its cluster never had: " + initialState);
         }
     }
 
@@ -177,19 +178,19 @@ final class World implements SteppedStart.World {
                     snapshot.manifest().clusterId(),
                     snapshot.manifest().index()));
         }
-        say(machine.id() + " publishes " + snapshot.manifest().index());
+        recordEvent(machine.id() + " publishes " + snapshot.manifest().index());
     }
 
-    /** Machines whose power failed in the last step go down, and every promise is checked. */
+    /** Stops the machines that lost power or exited in the last step, and checks all invariants. */
     void settle() {
         for (Machine machine : machines) {
             if (machine.isPowerCut()) {
                 Survival survival = Survival.values()[random.nextInt(3)];
-                say(machine.id() + " power cut " + survival);
+                recordEvent(machine.id() + " power cut " + survival);
                 machine.crash(survival);
             }
             if (machine.hasExited()) {
-                say(machine.id() + " exits to restart its engine");
+                recordEvent(machine.id() + " exits to restart its engine");
                 machine.kill();
             }
             machine.fencing().check();
@@ -205,15 +206,15 @@ final class World implements SteppedStart.World {
         if (serves && machine.node().isSilenced()) {
             throw new Violation(machine.id() + " serves although it is fenced");
         }
-        if (machine.isSpoiled()) {
-            throw new Violation(machine.id() + " runs on an old copy that members know");
+        if (machine.isKnownStale()) {
+            throw new Violation(machine.id() + " runs on a data directory that members know to be stale");
         }
         if (machine.node().sawDifferingReplica()) {
-            throw new Violation(machine.id() + " saw a replica that differs, and none does");
+            throw new Violation(machine.id() + " reported a divergence, but no replica has diverged");
         }
         if (machine.engine() != null) {
             StateHeader header = machine.keySpace().header();
-            machine.engine().group().truth().checkState(machine.id(), header);
+            machine.engine().group().oracle().checkState(machine.id(), header);
         }
     }
 
@@ -235,10 +236,10 @@ final class World implements SteppedStart.World {
                 .findFirst();
     }
 
-    private final class Contacts implements PeerClient {
+    private final class SimulatedPeerClient implements PeerClient {
         private final Machine from;
 
-        Contacts(Machine from) {
+        SimulatedPeerClient(Machine from) {
             this.from = from;
         }
 
@@ -249,14 +250,14 @@ final class World implements SteppedStart.World {
 
         @Override
         public CompletableFuture<JoinOutcome> join(String baseUrl, JoinRequest request) {
-            Machine asked = runningAt(baseUrl).orElse(null);
-            IdealEngine leader = asked == null || asked.engine() == null
+            Machine contacted = runningAt(baseUrl).orElse(null);
+            IdealEngine leader = contacted == null || contacted.engine() == null
                     ? null
-                    : asked.engine().group().leader();
+                    : contacted.engine().group().leader();
             if (leader == null) {
                 return CompletableFuture.completedFuture(new JoinOutcome.Refused("nobody leads", false));
             }
-            leader.group().truth().membership().onJoinRequested(request);
+            leader.group().oracle().membership().onJoinRequested(request);
             return CompletableFuture.completedFuture(leader.serve(node -> node.join(request))
                     .<JoinOutcome>map(JoinOutcome.Accepted::new)
                     .orElse(new JoinOutcome.Refused("the leader has rejected the join", false)));
