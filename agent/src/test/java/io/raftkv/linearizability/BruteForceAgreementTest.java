@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The checker and the definition say the same of small histories, of which many are wrong and many are right. */
+/** Compares the checker with a brute-force search on small histories, both linearizable and not. */
 @Tag("seeded")
 class BruteForceAgreementTest {
     private static final List<String> KEYS = List.of("x", "y", "z");
@@ -35,20 +35,21 @@ class BruteForceAgreementTest {
         });
         System.out.println(
                 "small histories by " + checkMode + ": " + accepted[0] + " accepted, " + rejected[0] + " rejected");
-        int both = accepted[0] + rejected[0];
-        assertThat(Math.min(accepted[0], rejected[0])).isGreaterThan(both > 100 ? both / 10 : -1);
+        int total = accepted[0] + rejected[0];
+        assertThat(Math.min(accepted[0], rejected[0])).isGreaterThan(total > 100 ? total / 10 : -1);
     }
 
     private static List<Operation> history(long seed, List<String> keys, CheckMode checkMode) {
         RandomHistory random = new RandomHistory(seed, keys, 10, 0);
         List<Operation> history = random.of(3 + (int) (seed % 5), 1 + (int) (seed % 3));
-        for (int lies = (int) (seed % 4); lies > 0; lies--) {
-            history = random.falsified(history);
+        for (int mutations = (int) (seed % 4); mutations > 0; mutations--) {
+            history = random.mutate(history);
         }
         if (checkMode == CheckMode.VALUES) {
             return history;
         }
-        // Revisions are one counter for all keys, and the checker looks at those of one component: make it one.
+        // All keys share one revision counter, but the search orders revisions only within a component. An initial read
+        // of all keys merges them into one component.
         List<Operation> joined = new ArrayList<>(new HistoryBuilder()
                 .list(0, 1, keys.stream().collect(Collectors.toMap(key -> key, key -> "")))
                 .operations());

@@ -7,37 +7,37 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Tries every order of a small history, by the definition and without any of the checker's means: no components, no
- * numbers, no memory, nothing left out.
+ * Applies the definition of linearizability directly by trying every order of a small history. It uses none of the real
+ * checker's optimizations: partitioning, integer encoding, memoization and pruning.
  */
 final class BruteForceChecker {
     private final List<Operation> history;
-    private final boolean revisionsCount;
+    private final boolean checksRevisions;
     private final Map<String, Long> revisions = new HashMap<>();
 
     BruteForceChecker(List<Operation> history, CheckMode checkMode) {
         this.history = history;
-        this.revisionsCount = checkMode == CheckMode.VALUES_AND_REVISIONS;
+        this.checksRevisions = checkMode == CheckMode.VALUES_AND_REVISIONS;
     }
 
     boolean isLinearizable() {
         for (Operation operation : history) {
-            if (!learn(operation)) {
+            if (!recordRevisions(operation)) {
                 return false;
             }
         }
         return extend(history, new HashMap<>(), 0);
     }
 
-    /** @param state values of the keys that are there */
-    private boolean extend(List<Operation> left, Map<String, String> state, long lastRevision) {
-        if (left.stream().allMatch(Operation::isUnknown)) {
+    /** @param state the values of the keys that exist */
+    private boolean extend(List<Operation> remaining, Map<String, String> state, long lastRevision) {
+        if (remaining.stream().allMatch(Operation::isUnknown)) {
             return true;
         }
-        for (Operation next : left) {
-            boolean waits = left.stream().anyMatch(other -> other.returned() < next.invoked());
+        for (Operation next : remaining) {
+            boolean hasPredecessor = remaining.stream().anyMatch(other -> other.returned() < next.invoked());
             long lowest = bound(next, true);
-            if (waits || !fits(next, state) || lowest != 0 && lowest <= lastRevision) {
+            if (hasPredecessor || !isConsistent(next, state) || lowest != 0 && lowest <= lastRevision) {
                 continue;
             }
             Map<String, String> after = new HashMap<>(state);
@@ -50,7 +50,7 @@ final class BruteForceChecker {
                     }
                 });
             }
-            List<Operation> rest = new ArrayList<>(left);
+            List<Operation> rest = new ArrayList<>(remaining);
             rest.remove(next);
             if (extend(rest, after, Math.max(lastRevision, bound(next, false)))) {
                 return true;
@@ -59,7 +59,7 @@ final class BruteForceChecker {
         return false;
     }
 
-    private boolean fits(Operation operation, Map<String, String> state) {
+    private boolean isConsistent(Operation operation, Map<String, String> state) {
         if (operation.request() instanceof Request.Read read) {
             Outcome.Seen seen = (Outcome.Seen) operation.outcome();
             return read.keys().stream().allMatch(key -> {
@@ -69,10 +69,10 @@ final class BruteForceChecker {
         }
         Request.Write write = (Request.Write) operation.request();
         if (operation.outcome() instanceof Outcome.Refused refused) {
-            boolean named = !revisionsCount
+            boolean revisionMatches = !checksRevisions
                     || refused.revision() == Outcome.Refused.UNREPORTED
                     || mayHave(refused.key(), refused.revision(), state);
-            return named
+            return revisionMatches
                     && write.conditions().stream()
                             .anyMatch(condition -> !certainlyHas(condition.key(), condition.revision(), state));
         }
@@ -92,9 +92,9 @@ final class BruteForceChecker {
         return mayHave(key, revision, state) && (revision == 0 || revisions.containsValue(revision));
     }
 
-    /** The lowest or highest revision that is known of what the operation wrote, or 0. */
+    /** Returns the lowest or highest known revision that the operation wrote, or 0 if none is known. */
     private long bound(Operation operation, boolean lowest) {
-        if (!revisionsCount
+        if (!checksRevisions
                 || operation.outcome() instanceof Outcome.Refused
                 || !(operation.request() instanceof Request.Write write)) {
             return 0;
@@ -106,7 +106,7 @@ final class BruteForceChecker {
                 .orElse(0L);
     }
 
-    private boolean learn(Operation operation) {
+    private boolean recordRevisions(Operation operation) {
         Map<String, Long> reported = new HashMap<>();
         if (operation.outcome() instanceof Outcome.Seen seen) {
             seen.versions().forEach((key, version) -> reported.put(key + "=" + version.value(), version.revision()));

@@ -1,9 +1,9 @@
 package io.raftkv.linearizability;
 
-/** What a history is judged by. */
+/** Selects the evidence against which a history is checked. */
 public enum CheckMode {
-    /** Values that were read, and which conditions held; revisions only say what a condition meant. */
+    /** Checks read values and condition outcomes. Revisions only identify the write that a condition refers to. */
     VALUES,
-    /** Every revision that was told as well: it names one write, and they grow along the order. */
+    /** Also checks the reported revisions, which must increase along the linearization order. */
     VALUES_AND_REVISIONS
 }

@@ -8,19 +8,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The operations on keys that meet each other, with keys and values numbered for the search. */
+/** The operations on one connected set of keys, with keys and values encoded as integers for the search. */
 final class Component {
-    private final WriteRevisions names;
+    private final WriteRevisions writeRevisions;
     private final CheckMode checkMode;
     private final Map<String, Integer> keys = new LinkedHashMap<>();
     private final List<Map<String, Integer>> values = new ArrayList<>();
     private final List<SearchStep> definite;
     private final List<SearchStep> unknown;
 
-    Component(List<Operation> operations, WriteRevisions names, CheckMode checkMode) {
-        this.names = names;
+    Component(List<Operation> operations, WriteRevisions writeRevisions, CheckMode checkMode) {
+        this.writeRevisions = writeRevisions;
         this.checkMode = checkMode;
-        operations.forEach(this::number);
+        operations.forEach(this::assignNumbers);
         List<SearchStep> steps = operations.stream()
                 .map(this::step)
                 .sorted(Comparator.comparingLong(step -> step.operation().invoked()))
@@ -31,12 +31,14 @@ final class Component {
                 .toList();
     }
 
-    /** Those that were answered, in the order in which they were invoked. */
+    /** Returns the operations with a known outcome, in invocation order. */
     List<SearchStep> definite() {
         return definite;
     }
 
-    /** Those that may have taken effect, without the ones whose effect nobody can have noticed. */
+    /**
+     * Returns the operations with an unknown outcome, except those whose effect no other operation can have observed.
+     */
     List<SearchStep> unknown() {
         return unknown;
     }
@@ -45,19 +47,19 @@ final class Component {
         return List.copyOf(keys.keySet());
     }
 
-    /** Every key is absent. */
+    /** Returns the state in which every key is absent. */
     int[] initialState() {
         return new int[keys.size()];
     }
 
-    /** A state for people. */
+    /** Returns a human-readable form of the state. */
     Map<String, String> describe(int[] state) {
         Map<String, String> described = new LinkedHashMap<>();
         keys.forEach((key, number) -> {
             String value = "absent";
             for (Map.Entry<String, Integer> entry : values.get(number).entrySet()) {
                 if (entry.getValue() == state[number]) {
-                    long revision = names.revision(key, entry.getKey());
+                    long revision = writeRevisions.revision(key, entry.getKey());
                     value = entry.getKey() + (revision == 0 ? "" : " (" + revision + ")");
                 }
             }
@@ -66,7 +68,7 @@ final class Component {
         return described;
     }
 
-    private void number(Operation operation) {
+    private void assignNumbers(Operation operation) {
         for (String key : operation.request().keys()) {
             if (keys.putIfAbsent(key, keys.size()) == null) {
                 values.add(new HashMap<>());
@@ -85,7 +87,7 @@ final class Component {
     private SearchStep step(Operation operation) {
         if (operation.request() instanceof Request.Read read) {
             return new SearchStep(
-                    operation, seen(read, (Outcome.Seen) operation.outcome()), List.of(), List.of(), 0, 0);
+                    operation, readGuards(read, (Outcome.Seen) operation.outcome()), List.of(), List.of(), 0, 0);
         }
         Request.Write write = (Request.Write) operation.request();
         List<SearchStep.Guard> conditions = write.conditions().stream()
@@ -104,7 +106,7 @@ final class Component {
                 ? new long[0]
                 : write.changes().stream()
                         .filter(change -> change.value() != null)
-                        .mapToLong(change -> names.revision(change.key(), change.value()))
+                        .mapToLong(change -> writeRevisions.revision(change.key(), change.value()))
                         .filter(revision -> revision != 0)
                         .sorted()
                         .toArray();
@@ -114,42 +116,47 @@ final class Component {
                         operation, conditions, List.of(), changes, revisions[0], revisions[revisions.length - 1]);
     }
 
-    private List<SearchStep.Guard> seen(Request.Read read, Outcome.Seen seen) {
+    private List<SearchStep.Guard> readGuards(Request.Read read, Outcome.Seen seen) {
         List<SearchStep.Guard> guards = new ArrayList<>();
         for (String key : read.keys()) {
             Outcome.Version version = seen.versions().get(key);
-            BitSet held = new BitSet();
+            BitSet allowed = new BitSet();
             int number = number(key, version == null ? null : version.value());
             if (number >= 0) {
-                held.set(number);
+                allowed.set(number);
             }
-            guards.add(new SearchStep.Guard(keys.get(key), held, true));
+            guards.add(new SearchStep.Guard(keys.get(key), allowed, true));
         }
         return guards;
     }
 
-    /** @return 0 for {@code null}, -1 for what nobody wrote to the key */
+    /** Returns a value's number: 0 for {@code null}, or -1 if no operation wrote the value to the key. */
     private int number(String key, String value) {
         return value == null ? 0 : values.get(keys.get(key)).getOrDefault(value, -1);
     }
 
-    /** A revision that nobody was told the write of can belong to any write whose revision nobody was told. */
+    /**
+     * Builds the guard for a revision. If no response links the revision to a write, the guard accepts any write whose
+     * revision was never reported.
+     */
     private SearchStep.Guard guard(String key, long revision) {
-        BitSet held = new BitSet();
-        WriteRevisions.Name name = names.name(revision);
+        BitSet allowed = new BitSet();
+        WriteRevisions.WriteId writeId = writeRevisions.writeAt(revision);
         if (revision == 0) {
-            held.set(0);
-        } else if (name == null) {
-            values.get(keys.get(key)).forEach((value, number) -> held.set(number, names.revision(key, value) == 0));
-        } else if (name.key().equals(key) && number(key, name.value()) > 0) {
-            held.set(number(key, name.value()));
+            allowed.set(0);
+        } else if (writeId == null) {
+            values.get(keys.get(key))
+                    .forEach((value, number) -> allowed.set(number, writeRevisions.revision(key, value) == 0));
+        } else if (writeId.key().equals(key) && number(key, writeId.value()) > 0) {
+            allowed.set(number(key, writeId.value()));
         }
-        return new SearchStep.Guard(keys.get(key), held, revision == 0 || name != null);
+        return new SearchStep.Guard(keys.get(key), allowed, revision == 0 || writeId != null);
     }
 
     /**
-     * Leaving out an effect that no other operation waits for explains whatever including it would: what comes next at
-     * its keys overwrites it. An unknown deletion always may matter, its effect looks like many others.
+     * Returns whether a write with an unknown outcome can affect the verdict. If no other operation depends on its
+     * value, any valid order remains valid without the write. A delete is always kept, because an absent key does not
+     * identify the operation that deleted it.
      */
     private static boolean mayMatter(SearchStep unknown, List<SearchStep> steps) {
         return unknown.changes().stream()

@@ -7,22 +7,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Tells people where a search got stuck: the end of the longest order found, and why nothing follows it. */
+/** Describes a failed search: the end of the longest valid order, and the operations that cannot follow it. */
 final class Counterexample {
     private static final int PLACED_SHOWN = 8;
-    private static final int OPEN_SHOWN = 12;
+    private static final int UNPLACED_SHOWN = 12;
 
     private final Component component;
     private final List<SearchStep> order;
-    private final List<SearchStep> open = new ArrayList<>();
+    private final List<SearchStep> unplaced = new ArrayList<>();
 
     Counterexample(Component component, List<SearchStep> order) {
         this.component = component;
         this.order = order;
         Set<SearchStep> placed = Collections.newSetFromMap(new IdentityHashMap<>());
         placed.addAll(order);
-        component.definite().stream().filter(step -> !placed.contains(step)).forEach(open::add);
-        component.unknown().stream().filter(step -> !placed.contains(step)).forEach(open::add);
+        component.definite().stream().filter(step -> !placed.contains(step)).forEach(unplaced::add);
+        component.unknown().stream().filter(step -> !placed.contains(step)).forEach(unplaced::add);
     }
 
     @Override
@@ -30,14 +30,14 @@ final class Counterexample {
         List<SearchStep> shown = order.subList(Math.max(0, order.size() - PLACED_SHOWN), order.size());
         long origin = component.definite().get(0).operation().invoked();
         StringBuilder text = new StringBuilder("no order explains keys ").append(String.join(", ", component.keys()));
-        long answered = order.stream().filter(step -> !step.isUnknown()).count();
-        text.append("\nthe longest one holds ").append(answered).append(" of ");
+        long completed = order.stream().filter(step -> !step.isUnknown()).count();
+        text.append("\nthe longest one holds ").append(completed).append(" of ");
         text.append(component.definite().size()).append(" answered operations (times in ms); it ends with\n");
-        shown.forEach(step -> line(text, step, origin));
+        shown.forEach(step -> appendLine(text, step, origin));
         Map<String, String> state = component.describe(stateAtEnd());
         text.append("then the state is ").append(state).append(", and nothing of this can follow:\n");
-        candidates().stream().limit(OPEN_SHOWN).forEach(step -> line(text, step, origin));
-        long unknown = open.stream().filter(SearchStep::isUnknown).count();
+        candidates().stream().limit(UNPLACED_SHOWN).forEach(step -> appendLine(text, step, origin));
+        long unknown = unplaced.stream().filter(SearchStep::isUnknown).count();
         return text.append("operations of unknown outcome left: ")
                 .append(unknown)
                 .toString();
@@ -51,20 +51,20 @@ final class Counterexample {
         return state;
     }
 
-    /** What time allows to come next. */
+    /** Returns the unplaced operations that real-time order allows next. */
     private List<SearchStep> candidates() {
-        long earliestReturn = open.stream()
+        long earliestReturn = unplaced.stream()
                 .mapToLong(step -> step.operation().returned())
                 .min()
                 .orElse(Operation.NEVER);
-        return open.stream()
+        return unplaced.stream()
                 .filter(step -> step.operation().invoked() <= earliestReturn)
                 .sorted((one, other) -> Long.compare(
                         one.operation().invoked(), other.operation().invoked()))
                 .toList();
     }
 
-    private static void line(StringBuilder text, SearchStep step, long origin) {
+    private static void appendLine(StringBuilder text, SearchStep step, long origin) {
         text.append("  ").append(step.operation().describe(origin)).append('\n');
     }
 }

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Records operations while they happen. Safe for any thread. */
+/** Records operations as they run. This class is thread-safe. */
 public final class History {
     private final List<Operation> operations = new ArrayList<>();
-    private int begun;
+    private int lastNumber;
 
-    /** An operation under way. Exactly one of its methods is called, or none if it certainly had no effect. */
+    /** An operation in flight. Call exactly one of its methods, or none if the request definitely had no effect. */
     public final class Pending {
         private final int number;
         private final String client;
@@ -23,12 +23,12 @@ public final class History {
             this.invoked = System.nanoTime();
         }
 
-        /** The answer has come. */
+        /** Records the response. */
         public void returned(Outcome outcome) {
             add(new Operation(number, client, invoked, System.nanoTime(), request, outcome));
         }
 
-        /** No answer, or one that leaves it open. A read that told nothing has no part in a history. */
+        /** Records a missing or inconclusive response. A read without a result is omitted from the history. */
         public void unknown() {
             if (request instanceof Request.Write) {
                 add(new Operation(number, client, invoked, Operation.NEVER, request, new Outcome.Unknown()));
@@ -36,16 +36,16 @@ public final class History {
         }
     }
 
-    /** To be called immediately before the request is sent. */
+    /** Must be called immediately before the request is sent. */
     public Pending begin(String client, Request request) {
         int number;
         synchronized (this) {
-            number = ++begun;
+            number = ++lastNumber;
         }
         return new Pending(number, client, request);
     }
 
-    /** What was recorded so far, in the order in which it began. */
+    /** Returns the operations recorded so far, in invocation order. */
     public synchronized List<Operation> operations() {
         return operations.stream()
                 .sorted(Comparator.comparingInt(Operation::number))

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A history written down by hand: from when to when, what was asked, what was told. */
+/** Builds a history for a test from each operation's invocation time, return time, request and response. */
 final class HistoryBuilder {
     private final List<Operation> operations = new ArrayList<>();
 
@@ -30,7 +30,7 @@ final class HistoryBuilder {
         return add(from, to, write, new Outcome.Refused(key, revision));
     }
 
-    /** Reads what is given as value and revision, key by key; a value of {@code null} is absent. */
+    /** Adds a read that returns the value and revision. A {@code null} value means that the key was absent. */
     HistoryBuilder get(int from, int to, String key, String value, long revision) {
         return list(from, to, Map.of(key, value == null ? "" : value), revision);
     }
@@ -39,7 +39,7 @@ final class HistoryBuilder {
         return get(from, to, key, null, 0);
     }
 
-    /** Reads several keys at once, without revisions; an empty value is absent. */
+    /** Adds an atomic read of several keys, without revisions. An empty value means that the key was absent. */
     HistoryBuilder list(int from, int to, Map<String, String> values) {
         return list(from, to, values, 0);
     }

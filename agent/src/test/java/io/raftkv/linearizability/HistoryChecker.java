@@ -4,9 +4,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** Judges a history: is there an order of its operations that one copy of the data could have carried out? */
+/** Checks whether a history is linearizable, that is, whether a single copy of the data could have produced it. */
 public final class HistoryChecker {
-    /** Configurations that the search of one component may visit, about 100 bytes each. */
+    /** The maximum number of configurations that the search may visit per component. Each takes about 100 bytes. */
     public static final long CONFIGURATIONS_MAX = 2_000_000;
 
     private HistoryChecker() {}
@@ -15,10 +15,10 @@ public final class HistoryChecker {
         return check(history, checkMode, CONFIGURATIONS_MAX);
     }
 
-    /** @param configurationsMax the bound, for each component, after which the verdict is "undecided" */
+    /** @param configurationsMax the search limit per component, beyond which the verdict is "undecided" */
     public static Verdict check(List<Operation> history, CheckMode checkMode, long configurationsMax) {
-        WriteRevisions names = new WriteRevisions(history);
-        Optional<String> contradiction = names.contradiction();
+        WriteRevisions writeRevisions = new WriteRevisions(history);
+        Optional<String> contradiction = writeRevisions.contradiction();
         if (contradiction.isEmpty() && checkMode == CheckMode.VALUES_AND_REVISIONS) {
             contradiction = RevisionOrder.contradiction(history);
         }
@@ -28,7 +28,7 @@ public final class HistoryChecker {
         Collection<List<Operation>> parts = HistoryPartitioner.of(history);
         long configurations = 0;
         for (List<Operation> part : parts) {
-            Component component = new Component(part, names, checkMode);
+            Component component = new Component(part, writeRevisions, checkMode);
             LinearizationSearch search = new LinearizationSearch(component, configurationsMax);
             LinearizationSearch.Result result = search.run();
             configurations += search.configurations();
@@ -37,8 +37,8 @@ public final class HistoryChecker {
             }
             if (result == LinearizationSearch.Result.UNDECIDED) {
                 return new Verdict.Undecided("after " + configurations + " configurations of keys " + component.keys()
-                        + ", " + component.definite().size() + " answered operations and "
-                        + component.unknown().size() + " of unknown outcome");
+                        + ", " + component.definite().size() + " completed operations and "
+                        + component.unknown().size() + " with an unknown outcome");
             }
         }
         return new Verdict.Linearizable(history.size(), parts.size(), configurations);

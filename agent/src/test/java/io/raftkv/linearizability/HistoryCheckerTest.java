@@ -14,12 +14,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What the checker has to reject, and what it has to accept, history by history. */
+/** Tests the checker on example histories that it must reject or accept. */
 class HistoryCheckerTest {
-    private static final Request.Write BOTH =
+    private static final Request.Write BATCH_XY =
             new Request.Write(List.of(), List.of(new Request.Change("x", "x2"), new Request.Change("y", "y2")));
 
-    static Stream<Arguments> wrongByValues() {
+    static Stream<Arguments> valueViolations() {
         return Stream.of(
                 bad(
                         "a stale read",
@@ -38,7 +38,7 @@ class HistoryCheckerTest {
                                 .get(4, 5, "x", "b", 2)
                                 .get(6, 7, "x", "a", 1)),
                 bad(
-                        "a value that nobody wrote",
+                        "a value that was never written",
                         new HistoryBuilder().put(0, 1, "x", "a", 1).get(2, 3, "x", "ghost", 2)),
                 bad(
                         "a value of another key",
@@ -56,15 +56,15 @@ class HistoryCheckerTest {
                                 .written(2, 10, when(put("x", "b"), "x", 1), 2)
                                 .written(3, 11, when(put("x", "c"), "x", 1), 3)),
                 bad(
-                        "two that both created it",
+                        "two successful creates of the same key",
                         new HistoryBuilder()
                                 .written(0, 5, when(put("x", "a"), "x", 0), 1)
                                 .written(1, 6, when(put("x", "b"), "x", 0), 2)),
                 bad(
-                        "a refusal although the revision is right",
+                        "a failed condition although the revision matches",
                         new HistoryBuilder().put(0, 1, "x", "a", 1).refused(2, 3, when(put("x", "b"), "x", 1), "x", 1)),
                 bad(
-                        "a refused write that shows",
+                        "a rejected write that becomes visible",
                         new HistoryBuilder()
                                 .put(0, 1, "x", "a", 1)
                                 .put(2, 3, "x", "b", 2)
@@ -88,24 +88,24 @@ class HistoryCheckerTest {
                         new HistoryBuilder()
                                 .put(0, 1, "x", "x1", 1)
                                 .put(0, 1, "y", "y1", 2)
-                                .written(2, 9, BOTH, 3, 4)
+                                .written(2, 9, BATCH_XY, 3, 4)
                                 .list(3, 8, Map.of("x", "x2", "y", "y1"))),
                 bad(
                         "a torn batch in two reads",
                         new HistoryBuilder()
                                 .put(0, 1, "x", "x1", 1)
                                 .put(0, 1, "y", "y1", 2)
-                                .written(2, 20, BOTH, 3, 4)
+                                .written(2, 20, BATCH_XY, 3, 4)
                                 .get(3, 4, "x", "x2", 3)
                                 .get(5, 6, "y", "y1", 2)),
                 bad(
-                        "half of an unknown batch",
+                        "a partly applied batch with an unknown outcome",
                         new HistoryBuilder()
-                                .unknown(0, BOTH)
+                                .unknown(0, BATCH_XY)
                                 .get(3, 4, "x", "x2", 1)
                                 .absent(5, 6, "y")),
                 bad(
-                        "an unknown write that comes, goes and comes back",
+                        "an unknown write that appears, disappears and reappears",
                         new HistoryBuilder()
                                 .put(0, 1, "x", "a", 1)
                                 .unknown(2, put("x", "b"))
@@ -120,7 +120,7 @@ class HistoryCheckerTest {
                                 .delete(3, 4, "x")
                                 .get(5, 6, "x", "a", 1)),
                 bad(
-                        "an unknown write before it was sent",
+                        "an unknown write that is visible before it was sent",
                         new HistoryBuilder().get(0, 1, "x", "a", 1).unknown(2, put("x", "a"))),
                 bad(
                         "an unknown conditional write whose condition never held",
@@ -139,23 +139,23 @@ class HistoryCheckerTest {
                                 .get(11, 12, "x", "a2", 3)));
     }
 
-    static Stream<Arguments> wrongByRevisions() {
+    static Stream<Arguments> revisionViolations() {
         return Stream.of(
                 bad(
-                        "revisions that fall with time",
+                        "revisions that decrease over time",
                         new HistoryBuilder().put(0, 1, "x", "a", 5).put(2, 3, "x", "b", 4)),
                 bad(
-                        "revisions that fall with time on different keys",
+                        "revisions that decrease over time on different keys",
                         new HistoryBuilder().put(0, 1, "x", "a", 5).put(2, 3, "y", "b", 4)),
                 bad(
-                        "an order of concurrent writes that reads and revisions tell differently",
+                        "concurrent writes that reads and revisions order differently",
                         new HistoryBuilder()
                                 .put(0, 10, "x", "a", 2)
                                 .put(0, 10, "x", "b", 1)
                                 .get(3, 4, "x", "a", 2)
                                 .get(5, 6, "x", "b", 1)),
                 bad(
-                        "a refusal with the revision of an older write",
+                        "a failed condition that reports an outdated revision",
                         new HistoryBuilder()
                                 .put(0, 1, "x", "a", 1)
                                 .put(2, 3, "x", "b", 2)
@@ -163,11 +163,11 @@ class HistoryCheckerTest {
                                 .refused(6, 7, when(put("x", "d"), "x", 1), "x", 2)));
     }
 
-    static Stream<Arguments> right() {
+    static Stream<Arguments> linearizableHistories() {
         return Stream.of(
-                good("nothing", new HistoryBuilder()),
+                good("an empty history", new HistoryBuilder()),
                 good(
-                        "a read before and after",
+                        "reads before and after a write",
                         new HistoryBuilder()
                                 .absent(0, 1, "x")
                                 .put(2, 3, "x", "a", 1)
@@ -180,7 +180,7 @@ class HistoryCheckerTest {
                                 .get(3, 5, "x", "b", 2)
                                 .get(4, 6, "x", "a", 1)),
                 good(
-                        "writes in the other order than they began",
+                        "concurrent writes that take effect in reverse invocation order",
                         new HistoryBuilder()
                                 .put(0, 10, "x", "a", 2)
                                 .put(1, 9, "x", "b", 1)
@@ -208,26 +208,26 @@ class HistoryCheckerTest {
                                 .get(3, 4, "x", "a", 1)
                                 .absent(5, 6, "x")),
                 good(
-                        "an unknown write that only a refusal shows",
+                        "an unknown write that only a failed condition reveals",
                         new HistoryBuilder()
                                 .put(0, 1, "x", "a", 1)
                                 .unknown(2, put("x", "b"))
                                 .refused(3, 4, when(put("x", "c"), "x", 1), "x", 2)),
                 good(
-                        "a condition on a revision that only a refusal told",
+                        "a condition on a revision that only a failed condition reported",
                         new HistoryBuilder()
                                 .put(0, 1, "x", "a", 1)
                                 .unknown(2, put("x", "b"))
                                 .refused(3, 4, when(put("x", "c"), "x", 1), "x", 2)
                                 .written(5, 6, when(put("x", "d"), "x", 2), 3)),
                 good(
-                        "one of two that compare",
+                        "two concurrent compare-and-set writes of which one succeeds",
                         new HistoryBuilder()
                                 .put(0, 1, "x", "a", 1)
                                 .written(2, 10, when(put("x", "b"), "x", 1), 2)
                                 .refused(3, 11, when(put("x", "c"), "x", 1), "x", 2)),
                 good(
-                        "created, deleted and created again",
+                        "a key that is created, deleted and created again",
                         new HistoryBuilder()
                                 .written(0, 1, when(put("x", "a"), "x", 0), 1)
                                 .delete(2, 3, "x")
@@ -237,19 +237,19 @@ class HistoryCheckerTest {
                         "a whole batch in one read",
                         new HistoryBuilder()
                                 .put(0, 1, "x", "x1", 1)
-                                .written(2, 9, BOTH, 2, 3)
+                                .written(2, 9, BATCH_XY, 2, 3)
                                 .list(3, 8, Map.of("x", "x1", "y", ""))
                                 .list(4, 9, Map.of("x", "x2", "y", "y2"))),
                 good(
-                        "an unknown batch, whole",
+                        "a fully applied batch with an unknown outcome",
                         new HistoryBuilder()
-                                .unknown(0, BOTH)
+                                .unknown(0, BATCH_XY)
                                 .get(3, 4, "x", "x2", 1)
                                 .get(5, 6, "y", "y2", 2)));
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("wrongByValues")
+    @MethodSource("valueViolations")
     void shouldRejectByValuesAlone(String name, List<Operation> history) {
         assertThat(HistoryChecker.check(history, CheckMode.VALUES)).isInstanceOf(Verdict.Violation.class);
         assertThat(HistoryChecker.check(history, CheckMode.VALUES_AND_REVISIONS))
@@ -257,7 +257,7 @@ class HistoryCheckerTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("wrongByRevisions")
+    @MethodSource("revisionViolations")
     void shouldRejectByRevisions(String name, List<Operation> history) {
         assertThat(HistoryChecker.check(history, CheckMode.VALUES)).isInstanceOf(Verdict.Linearizable.class);
         assertThat(HistoryChecker.check(history, CheckMode.VALUES_AND_REVISIONS))
@@ -265,7 +265,7 @@ class HistoryCheckerTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("right")
+    @MethodSource("linearizableHistories")
     void shouldAcceptLinearizableHistories(String name, List<Operation> history) {
         assertThat(HistoryChecker.check(history, CheckMode.VALUES)).isInstanceOf(Verdict.Linearizable.class);
         assertThat(HistoryChecker.check(history, CheckMode.VALUES_AND_REVISIONS))
@@ -273,12 +273,12 @@ class HistoryCheckerTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("namesThatContradict")
+    @MethodSource("ambiguousRevisions")
     void shouldRejectRevisionsThatDoNotIdentifyOneWrite(String name, List<Operation> history) {
         assertThat(HistoryChecker.check(history, CheckMode.VALUES)).isInstanceOf(Verdict.Violation.class);
     }
 
-    static Stream<Arguments> namesThatContradict() {
+    static Stream<Arguments> ambiguousRevisions() {
         return Stream.of(
                 bad(
                         "one revision for two writes",

@@ -14,22 +14,22 @@ final class HistoryPartitioner {
     static Collection<List<Operation>> of(List<Operation> history) {
         HistoryPartitioner historyPartitioner = new HistoryPartitioner();
         for (Operation operation : history) {
-            String first = first(operation);
-            operation.request().keys().forEach(key -> historyPartitioner.join(first, key));
+            String first = firstKey(operation);
+            operation.request().keys().forEach(key -> historyPartitioner.union(first, key));
         }
         Map<String, List<Operation>> parts = new LinkedHashMap<>();
         for (Operation operation : history) {
-            parts.computeIfAbsent(historyPartitioner.root(first(operation)), root -> new ArrayList<>())
+            parts.computeIfAbsent(historyPartitioner.root(firstKey(operation)), root -> new ArrayList<>())
                     .add(operation);
         }
         return parts.values();
     }
 
-    private static String first(Operation operation) {
+    private static String firstKey(Operation operation) {
         return operation.request().keys().iterator().next();
     }
 
-    private void join(String one, String other) {
+    private void union(String one, String other) {
         parents.put(root(other), root(one));
     }
 

@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Looks for an order of one component's operations that keeps to the times at which they ran: depth first, never
- * visiting a configuration (which operations are placed, and the state after them) twice. Of two configurations that
- * differ only in operations of unknown outcome the one that has spent fewer of them can do whatever the other can, so
- * the other is not visited either.
+ * Searches depth-first for an order of one component's operations that respects real-time order. The search never
+ * visits a configuration twice. A configuration is the set of placed operations and the resulting state.
+ *
+ * <p>The search also skips a configuration that differs from a visited one only by having placed additional operations
+ * with an unknown outcome, because the visited configuration allows all the same continuations.
  */
 final class LinearizationSearch {
-    /** Those of unknown outcome, then the others in the order in which they were invoked. */
+    /** The operations with an unknown outcome, followed by the completed operations in invocation order. */
     private final List<SearchStep> steps = new ArrayList<>();
 
     private final int unknownCount;
@@ -33,7 +34,7 @@ final class LinearizationSearch {
     private int[] longest = new int[0];
     private int longestDefinite = -1;
 
-    /** A place in the order that is being tried. */
+    /** A stack frame of the search, which represents one position in the current order. */
     private static final class Position {
         final int[] state;
         final long lastRevision;
@@ -48,7 +49,7 @@ final class LinearizationSearch {
         }
     }
 
-    /** @param words which answered operations are placed, without those before the first that is not; the state */
+    /** @param words the bit set of placed completed operations without its leading full words, followed by the state */
     private record Configuration(long[] words) {
         @Override
         public boolean equals(Object other) {
@@ -82,27 +83,27 @@ final class LinearizationSearch {
         }
         path.push(new Position(initialState, 0, candidates(initialState, 0)));
         while (!path.isEmpty()) {
-            Position here = path.peek();
-            takeBack(here);
-            if (here.next == here.candidates.length) {
-                remember();
+            Position current = path.peek();
+            backtrack(current);
+            if (current.next == current.candidates.length) {
+                recordIfLongest();
                 path.pop();
                 continue;
             }
-            int index = here.candidates[here.next++];
+            int index = current.candidates[current.next++];
             SearchStep step = steps.get(index);
-            place(here, index);
+            place(current, index);
             if (placedDefinite == definiteCount) {
-                remember();
+                recordIfLongest();
                 return Result.FOUND;
             }
-            int[] state = step.after(here.state);
-            if (isNew(state)) {
+            int[] state = step.after(current.state);
+            if (markVisited(state)) {
                 if (visitedCount > configurationsMax) {
-                    remember();
+                    recordIfLongest();
                     return Result.UNDECIDED;
                 }
-                long revision = Math.max(here.lastRevision, step.highest());
+                long revision = Math.max(current.lastRevision, step.highest());
                 path.push(new Position(state, revision, candidates(state, revision)));
             }
         }
@@ -113,26 +114,26 @@ final class LinearizationSearch {
         return visitedCount;
     }
 
-    /** The longest order that was found, as steps. */
+    /** Returns the longest valid order that the search found. */
     List<SearchStep> longest() {
         return Arrays.stream(longest).mapToObj(steps::get).toList();
     }
 
-    private void place(Position here, int index) {
-        here.chosen = index;
+    private void place(Position current, int index) {
+        current.chosen = index;
         placed.set(index);
         placedDefinite += index < unknownCount ? 0 : 1;
     }
 
-    private void takeBack(Position here) {
-        if (here.chosen >= 0) {
-            placed.clear(here.chosen);
-            placedDefinite -= here.chosen < unknownCount ? 0 : 1;
-            here.chosen = -1;
+    private void backtrack(Position current) {
+        if (current.chosen >= 0) {
+            placed.clear(current.chosen);
+            placedDefinite -= current.chosen < unknownCount ? 0 : 1;
+            current.chosen = -1;
         }
     }
 
-    private void remember() {
+    private void recordIfLongest() {
         if (placedDefinite > longestDefinite) {
             longestDefinite = placedDefinite;
             int[] order = path.stream()
@@ -149,8 +150,9 @@ final class LinearizationSearch {
     }
 
     /**
-     * What may come next: whatever no unplaced answered operation had to precede. One that changes nothing and fits is
-     * taken at once and alone: placing it now forbids nothing later.
+     * Returns the steps that may come next, because they are valid in this state and no unplaced operation returned
+     * before they were invoked. A valid read-only step is returned as the only candidate, because placing it now cannot
+     * rule out any later step.
      */
     private int[] candidates(int[] state, long lastRevision) {
         List<Integer> found = new ArrayList<>();
@@ -179,20 +181,20 @@ final class LinearizationSearch {
         return found.stream().mapToInt(index -> index).toArray();
     }
 
-    private boolean isNew(int[] state) {
+    private boolean markVisited(int[] state) {
         int unknownWords = (unknownCount + Long.SIZE - 1) / Long.SIZE;
-        long[] spent = Arrays.copyOf(placed.toLongArray(), unknownWords);
+        long[] placedUnknown = Arrays.copyOf(placed.toLongArray(), unknownWords);
         if (unknownCount % Long.SIZE != 0) {
-            spent[unknownWords - 1] &= (1L << unknownCount % Long.SIZE) - 1;
+            placedUnknown[unknownWords - 1] &= (1L << unknownCount % Long.SIZE) - 1;
         }
-        List<long[]> spentBefore = visited.computeIfAbsent(configuration(state), is -> new ArrayList<>(1));
-        for (long[] before : spentBefore) {
-            if (isSubset(before, spent)) {
+        List<long[]> visitedSets = visited.computeIfAbsent(configuration(state), key -> new ArrayList<>(1));
+        for (long[] before : visitedSets) {
+            if (isSubset(before, placedUnknown)) {
                 return false;
             }
         }
-        spentBefore.removeIf(before -> isSubset(spent, before));
-        spentBefore.add(spent);
+        visitedSets.removeIf(before -> isSubset(placedUnknown, before));
+        visitedSets.add(placedUnknown);
         visitedCount++;
         return true;
     }
@@ -207,13 +209,13 @@ final class LinearizationSearch {
     }
 
     private Configuration configuration(int[] state) {
-        int firstOpen = placed.nextClearBit(unknownCount) / Long.SIZE;
+        int firstIncompleteWord = placed.nextClearBit(unknownCount) / Long.SIZE;
         long[] bits = placed.toLongArray();
-        int tail = Math.max(0, bits.length - firstOpen);
+        int tail = Math.max(0, bits.length - firstIncompleteWord);
         long[] words = new long[1 + tail + state.length];
-        words[0] = firstOpen;
+        words[0] = firstIncompleteWord;
         System.arraycopy(bits, bits.length - tail, words, 1, tail);
-        if (firstOpen * Long.SIZE < unknownCount && tail > 0) {
+        if (firstIncompleteWord * Long.SIZE < unknownCount && tail > 0) {
             words[1] &= -1L << unknownCount % Long.SIZE;
         }
         for (int i = 0; i < state.length; i++) {

@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Histories as long as those of the tests with real nodes are judged in seconds, right and wrong. */
+/** Checks that the search reaches a verdict on histories as long as those from real clusters, valid or mutated. */
 @Tag("seeded")
 class LongHistoryTest {
-    private static final int OPERATIONS_OF_A_COMPONENT = 100;
+    private static final int OPERATIONS_PER_COMPONENT = 100;
 
     @ParameterizedTest
     @EnumSource
@@ -36,20 +36,21 @@ class LongHistoryTest {
     void shouldDecideLongMutatedHistories(CheckMode checkMode) {
         int[] rejected = new int[1];
         long[] started = {System.nanoTime()};
-        Campaign.of("long falsified histories by " + checkMode, 30, 3000).forEachSeed(seed -> {
+        Campaign.of("long mutated histories by " + checkMode, 30, 3000).forEachSeed(seed -> {
             List<String> keys = List.of("x", "y", "z");
             RandomHistory random = new RandomHistory(seed, keys, 0, 0);
-            List<Operation> history = random.of(OPERATIONS_OF_A_COMPONENT, 4);
-            Verdict verdict = HistoryChecker.check(random.falsified(random.falsified(history)), checkMode);
+            List<Operation> history = random.of(OPERATIONS_PER_COMPONENT, 4);
+            Verdict verdict = HistoryChecker.check(random.mutate(random.mutate(history)), checkMode);
             assertThat(verdict).isNotInstanceOf(Verdict.Undecided.class);
             rejected[0] += verdict instanceof Verdict.Violation ? 1 : 0;
         });
-        System.out.printf("of these, rejected: %d, in %.1f s%n", rejected[0], (System.nanoTime() - started[0]) / 1e9);
+        System.out.printf(
+                "mutated histories rejected: %d, in %.1f s%n", rejected[0], (System.nanoTime() - started[0]) / 1e9);
     }
 
-    /** Components follow each other, so that revisions of all of them grow with time. */
+    /** Components do not overlap in time, so revisions increase over time across all components. */
     private static List<Operation> component(int number) {
         List<String> keys = List.of(number + "/x", number + "/y", number + "/z");
-        return new RandomHistory(number, keys, number * 1_000_000L, number * 1_000L).of(OPERATIONS_OF_A_COMPONENT, 4);
+        return new RandomHistory(number, keys, number * 1_000_000L, number * 1_000L).of(OPERATIONS_PER_COMPONENT, 4);
     }
 }

@@ -3,12 +3,12 @@ package io.raftkv.linearizability;
 import java.util.Locale;
 
 /**
- * One request and what became of it.
+ * One request and its outcome.
  *
- * @param number in the order in which operations began
- * @param client who asked whom, for people
- * @param invoked nanoseconds, before the request was sent
- * @param returned nanoseconds, after the answer had come; {@link #NEVER} when the outcome is unknown
+ * @param number the operation's position in invocation order
+ * @param client a label for the client and the node that it contacted, used in reports
+ * @param invoked the time in nanoseconds just before the request was sent
+ * @param returned the time in nanoseconds just after the response arrived, or {@link #NEVER} if the outcome is unknown
  */
 public record Operation(int number, String client, long invoked, long returned, Request request, Outcome outcome) {
     public static final long NEVER = Long.MAX_VALUE;
@@ -26,7 +26,7 @@ public record Operation(int number, String client, long invoked, long returned, 
         return outcome instanceof Outcome.Unknown;
     }
 
-    /** One line, times in milliseconds since {@code origin}. */
+    /** Formats the operation as one line, with times in milliseconds since {@code origin}. */
     public String describe(long origin) {
         return String.format(
                 Locale.ROOT,

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a client was told. A request that certainly had no effect and told nothing is no part of a history. */
+/** The result that a client observed. A history omits requests that definitely had no effect and returned no data. */
 public sealed interface Outcome {
-    /** What one key held. */
+    /** A key's value and revision. */
     record Version(String value, long revision) {
         @Override
         public String toString() {
@@ -14,7 +14,7 @@ public sealed interface Outcome {
         }
     }
 
-    /** @param versions of the keys that were read; one that is missing was absent */
+    /** @param versions the keys that the read returned; a requested key that is missing here was absent */
     record Seen(Map<String, Version> versions) implements Outcome {
         @Override
         public String toString() {
@@ -22,7 +22,7 @@ public sealed interface Outcome {
         }
     }
 
-    /** @param revisions one for each change; 0 where none was told, as for a deletion */
+    /** @param revisions the revision of each change, or 0 if none was reported, as for a delete */
     record Written(List<Long> revisions) implements Outcome {
         @Override
         public String toString() {
@@ -42,7 +42,7 @@ public sealed interface Outcome {
         }
     }
 
-    /** Nobody knows: it took effect once, at any time since it was sent, or will, or never. */
+    /** The write may take effect once, at any time after it was sent, or never. */
     record Unknown() implements Outcome {
         @Override
         public String toString() {

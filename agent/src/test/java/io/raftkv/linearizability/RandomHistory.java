@@ -8,25 +8,25 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Histories as a store makes them: each operation takes effect at one moment between its invocation and its return,
- * some answers are lost, and then, for some histories, one answer or one time is falsified.
+ * Generates linearizable histories from a model store. Each operation takes effect at one instant between its
+ * invocation and its return, and some responses are lost. {@link #mutate} then alters a response or a timestamp.
  */
 final class RandomHistory {
-    private static final long TIME = 1000;
-    private static final int LIES = 7;
+    private static final long SPACING_NANOS = 1000;
+    private static final int MUTATION_CHOICES = 7;
 
     private final Random random;
     private final List<String> keys;
     private final Map<String, Outcome.Version> store = new HashMap<>();
     private final long start;
     private long revision;
-    private int values;
+    private int valueCount;
 
     private record Interval(long invoked, long effect, long returned) {}
 
     /**
-     * @param start a time before all operations
-     * @param revision one below all of theirs
+     * @param start the earliest invocation time
+     * @param revision the initial revision, which is lower than the revision of every write
      */
     RandomHistory(long seed, List<String> keys, long start, long revision) {
         this.random = new Random(seed);
@@ -35,12 +35,12 @@ final class RandomHistory {
         this.revision = revision;
     }
 
-    /** @param concurrency how many operations run at a time, about */
+    /** @param concurrency the approximate number of concurrent operations */
     List<Operation> of(int count, int concurrency) {
         List<Interval> intervals = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            long invoked = start + random.nextLong(TIME * count);
-            long length = 1 + random.nextLong(2 * TIME * concurrency);
+            long invoked = start + random.nextLong(SPACING_NANOS * count);
+            long length = 1 + random.nextLong(2 * SPACING_NANOS * concurrency);
             intervals.add(new Interval(invoked, invoked + random.nextLong(length), invoked + length));
         }
         intervals.sort((one, other) -> Long.compare(one.effect(), other.effect()));
@@ -51,17 +51,18 @@ final class RandomHistory {
         return operations;
     }
 
-    /** One answer or time changed; the history may be linearizable all the same. */
-    List<Operation> falsified(List<Operation> history) {
+    /** Returns a copy with one response or invocation time altered. The copy may still be linearizable. */
+    List<Operation> mutate(List<Operation> history) {
         List<Operation> changed = new ArrayList<>(history);
         int at = random.nextInt(history.size());
         Operation operation = history.get(at);
         long invoked = operation.invoked();
         Outcome outcome = operation.outcome();
-        switch (random.nextInt(LIES)) {
-            case 0, 1, 2, 3 -> outcome = lie(operation, history);
+        switch (random.nextInt(MUTATION_CHOICES)) {
+            case 0, 1, 2, 3 -> outcome = alteredOutcome(operation, history);
             case 4 ->
-                invoked = Math.max(0, Math.min(operation.returned(), start + random.nextLong(TIME * history.size())));
+                invoked = Math.max(
+                        0, Math.min(operation.returned(), start + random.nextLong(SPACING_NANOS * history.size())));
             default -> {
                 if (!operation.isUnknown()) {
                     invoked = operation.returned() - 1;
@@ -70,7 +71,7 @@ final class RandomHistory {
         }
         long returned = outcome instanceof Outcome.Unknown
                 ? Operation.NEVER
-                : operation.isUnknown() ? invoked + random.nextLong(TIME) : operation.returned();
+                : operation.isUnknown() ? invoked + random.nextLong(SPACING_NANOS) : operation.returned();
         changed.set(
                 at,
                 new Operation(operation.number(), operation.client(), invoked, returned, operation.request(), outcome));
@@ -80,8 +81,8 @@ final class RandomHistory {
     private Operation operation(int number, Interval interval) {
         Request request = request();
         boolean lost = request instanceof Request.Write && random.nextInt(5) == 0;
-        boolean happens = !lost || random.nextBoolean();
-        Outcome outcome = happens ? carryOut(request) : new Outcome.Unknown();
+        boolean takesEffect = !lost || random.nextBoolean();
+        Outcome outcome = takesEffect ? execute(request) : new Outcome.Unknown();
         return lost
                 ? new Operation(number, "client", interval.invoked(), Operation.NEVER, request, new Outcome.Unknown())
                 : new Operation(number, "client", interval.invoked(), interval.returned(), request, outcome);
@@ -94,7 +95,7 @@ final class RandomHistory {
             case 0, 1, 2 -> Request.get(key);
             case 3 -> Request.get(keys.toArray(String[]::new));
             case 4, 5 -> write;
-            case 6, 7 -> Request.when(write, key, someRevision(key));
+            case 6, 7 -> Request.when(write, key, conditionRevision(key));
             default -> batch();
         };
     }
@@ -106,10 +107,10 @@ final class RandomHistory {
         }
         Request.Write batch = new Request.Write(List.of(), changes);
         String key = key();
-        return random.nextBoolean() ? batch : Request.when(batch, key, someRevision(key));
+        return random.nextBoolean() ? batch : Request.when(batch, key, conditionRevision(key));
     }
 
-    private long someRevision(String key) {
+    private long conditionRevision(String key) {
         Outcome.Version current = store.get(key);
         return switch (random.nextInt(6)) {
             case 0 -> 0;
@@ -118,7 +119,7 @@ final class RandomHistory {
         };
     }
 
-    private Outcome carryOut(Request request) {
+    private Outcome execute(Request request) {
         if (request instanceof Request.Read read) {
             Map<String, Outcome.Version> seen = new HashMap<>(store);
             seen.keySet().retainAll(read.keys());
@@ -147,8 +148,11 @@ final class RandomHistory {
         return new Outcome.Written(revisions);
     }
 
-    /** What another operation saw or wrote, or the opposite of what was told. */
-    private Outcome lie(Operation operation, List<Operation> history) {
+    /**
+     * Returns an altered outcome: a read takes one key's version from another read, a successful conditional write
+     * fails, and a failed or unknown write succeeds.
+     */
+    private Outcome alteredOutcome(Operation operation, List<Operation> history) {
         if (operation.request() instanceof Request.Read read) {
             List<Operation> others = new ArrayList<>(history);
             Collections.shuffle(others, random);
@@ -185,6 +189,6 @@ final class RandomHistory {
     }
 
     private String value() {
-        return "v" + ++values;
+        return "v" + ++valueCount;
     }
 }

@@ -7,12 +7,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** What a client asked for. */
+/** A client's read or write request. */
 public sealed interface Request {
-    /** Every key that the answer speaks of. */
+    /** Returns every key that the request reads, writes or has a condition on. */
     Set<String> keys();
 
-    /** One key, or several at one instant. */
+    /** Reads one or more keys atomically. */
     record Read(Set<String> keys) implements Request {
         @Override
         public String toString() {
@@ -20,7 +20,7 @@ public sealed interface Request {
         }
     }
 
-    /** All changes in order, if every condition holds; else nothing. */
+    /** Applies all changes in order if every condition holds, and otherwise applies none. */
     record Write(List<Condition> conditions, List<Change> changes) implements Request {
         /** Returns whether this write has one change and at most one condition, both on the same key. */
         public boolean isSingle() {
@@ -47,7 +47,7 @@ public sealed interface Request {
         }
     }
 
-    /** @param revision which the key must have; 0: it must be absent */
+    /** @param revision the revision that the key must have, or 0 if the key must be absent */
     record Condition(String key, long revision) {
         @Override
         public String toString() {
@@ -55,7 +55,7 @@ public sealed interface Request {
         }
     }
 
-    /** @param value what the key holds afterwards; {@code null} deletes it */
+    /** @param value the new value, or {@code null} to delete the key */
     record Change(String key, String value) {
         @Override
         public String toString() {
@@ -75,7 +75,7 @@ public sealed interface Request {
         return new Write(List.of(), List.of(new Change(key, null)));
     }
 
-    /** The same write under a further condition. */
+    /** Returns a copy of the write with an additional condition. */
     static Write when(Write write, String key, long revision) {
         List<Condition> conditions = new ArrayList<>(write.conditions());
         conditions.add(new Condition(key, revision));

@@ -64,7 +64,10 @@ public final class RevisionHistoryChecker {
                 .containsExactly(key, version);
     }
 
-    /** Each response must contain exactly the changes since the previous response, so no event can follow its progress. */
+    /**
+     * Checks that each response contains exactly the changes since the previous response. An event therefore cannot
+     * arrive after a progress notification that covers it.
+     */
     public void check(Watch watch) {
         long position = watch.after();
         for (Delivery delivery : watch.deliveries()) {

@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Revisions are one counter for all keys: what was written after another write had been acknowledged has the higher
- * one, whatever the keys. This sees across components.
+ * Checks that a write has a higher revision than every write that was acknowledged before it was invoked. All keys
+ * share one revision counter, so this check spans components.
  */
 final class RevisionOrder {
     private RevisionOrder() {}
 
     private record Acknowledged(Operation operation, long lowest, long highest) {}
 
-    /** @return two writes in an order that their revisions deny */
+    /** Describes two writes whose revisions contradict their real-time order, if there are any. */
     static Optional<String> contradiction(List<Operation> history) {
         List<Acknowledged> writes = history.stream()
                 .filter(operation -> operation.outcome() instanceof Outcome.Written)
@@ -36,7 +36,7 @@ final class RevisionOrder {
             }
             if (highest != null && highest.highest() >= write.lowest()) {
                 long origin = highest.operation().invoked();
-                return Optional.of("revisions do not grow:\n"
+                return Optional.of("revisions do not increase:\n"
                         + highest.operation().describe(origin) + "\n"
                         + write.operation().describe(origin));
             }

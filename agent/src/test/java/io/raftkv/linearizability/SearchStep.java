@@ -4,13 +4,14 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * One operation as the search sees it: keys and values are numbers, value 0 is "absent", and a state is the value of
- * each key.
+ * An operation encoded for the search. Keys and values are integers, value 0 means "absent", and a state is an array
+ * with the value of each key.
  *
- * @param guards what must hold when it takes effect
- * @param denied of a refusal judged by values: at least one of these must not hold; empty for all others
- * @param changes what it writes, in order
- * @param lowest the lowest revision that it is known to have given, 0 when none is known or revisions are not looked at
+ * @param guards the conditions that must hold when the operation takes effect
+ * @param denied the conditions of a rejected write, of which at least one must fail; empty for other operations
+ * @param changes the operation's changes, in order
+ * @param lowest the lowest revision that the operation is known to have written, or 0 if none is known or revisions are
+ *     not checked
  * @param highest the highest such revision
  */
 record SearchStep(
@@ -22,8 +23,8 @@ record SearchStep(
         long highest) {
 
     /**
-     * @param values which of them the key may hold
-     * @param certain whether holding one of them is all it takes; else the condition may fail all the same
+     * @param values the values that can satisfy the guard
+     * @param certain whether these values definitely satisfy the guard; if false, the guard may still fail
      */
     record Guard(int key, BitSet values, boolean certain) {
         boolean mayHold(int[] state) {
@@ -41,7 +42,7 @@ record SearchStep(
         return operation.isUnknown();
     }
 
-    /** A read or a refusal: it changes nothing, whenever it takes effect. */
+    /** Returns whether this step is a read or a rejected write. */
     boolean changesNothing() {
         return changes.isEmpty();
     }
@@ -66,7 +67,7 @@ record SearchStep(
         return false;
     }
 
-    /** The state after it. */
+    /** Returns the state after this step, without modifying the argument. */
     int[] after(int[] state) {
         if (changes.isEmpty()) {
             return state;
@@ -78,7 +79,7 @@ record SearchStep(
         return after;
     }
 
-    /** Whether a state in which {@code key} holds {@code value} can be what this operation waits for. */
+    /** Returns whether this operation's outcome may depend on {@code key} having {@code value}. */
     boolean mayNeed(int key, int value) {
         for (Guard guard : guards) {
             if (guard.key() == key && guard.values().get(value)) {

@@ -1,18 +1,18 @@
 package io.raftkv.linearizability;
 
-/** What a checker has to say about a history. */
+/** The result of checking a history. */
 public sealed interface Verdict {
     /**
-     * An order exists.
+     * The history has a valid linearization.
      *
-     * @param components sets of keys that were judged by themselves
-     * @param steps configurations that the searches visited, a measure of the effort
+     * @param components the number of key sets that were checked independently
+     * @param steps the number of configurations that the searches visited
      */
     record Linearizable(int operations, int components, long steps) implements Verdict {}
 
-    /** @param counterexample what cannot be explained, for people */
+    /** @param counterexample a human-readable description of the violation */
     record Violation(String counterexample) implements Verdict {}
 
-    /** The search reached its bound: neither a pass nor a finding. */
+    /** The search reached its limit, so the history has neither passed nor failed. */
     record Undecided(String where) implements Verdict {}
 }

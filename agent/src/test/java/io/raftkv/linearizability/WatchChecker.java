@@ -15,48 +15,48 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Judges what watchers of all keys of a history were told, by what the writers were told and by each other:
+ * Checks watches on all keys of a history against the writers' responses and against each other:
  *
  * <ol>
- *   <li>Bookmarks of a client never fall and its changes rise strictly, from node to node too.
- *   <li>Between two bookmarks are exactly the changes that were made there, each command whole under one bookmark.
- *   <li>A reset shows the state at its bookmark, and nothing is shown of a write that was refused.
- *   <li>A bookmark that a round confirmed is not below a write that was acknowledged before.
+ *   <li>A client's bookmarks never decrease and its changes have strictly increasing revisions, even across nodes.
+ *   <li>A client receives exactly the changes between two bookmarks, and a command is never split across bookmarks.
+ *   <li>A reset contains the state at its bookmark, and a rejected write never appears.
+ *   <li>A stream's first confirmed bookmark covers every write that was acknowledged before the stream was opened.
  * </ol>
  *
- * No key may get the same value twice, so that a put names its request.
+ * <p>The values of each key must be unique, so that a put identifies its request.
  */
 public final class WatchChecker {
     private final List<Operation> operations;
     private final Map<Request.Change, Operation> byPut = new HashMap<>();
     private final NavigableMap<Long, Request.Change> acknowledged = new TreeMap<>();
-    private final List<Stretch> stretches = new ArrayList<>();
+    private final List<WatchSpan> spans = new ArrayList<>();
 
     /**
-     * One stream.
+     * One watch stream.
      *
-     * @param begunNanos before it was asked for
-     * @param after {@code null} if it named none
+     * @param begunNanos the time just before the watch request was sent
+     * @param after the revision from which the client resumed, or {@code null} if the request had none
      */
     public record Connection(String node, long begunNanos, Long after, List<WatchLine> lines) {}
 
-    /** What a client knows without a gap: a content, and the commands after it by their bookmarks. */
-    private static final class Stretch {
+    /** A gapless part of a client's view: the contents at a reset, and the subsequent commands by bookmark. */
+    private static final class WatchSpan {
         private final long from;
-        private final Map<String, Outcome.Version> content = new TreeMap<>();
-        private final Map<String, Outcome.Version> copy = new TreeMap<>();
+        private final Map<String, Outcome.Version> initialState = new TreeMap<>();
+        private final Map<String, Outcome.Version> currentState = new TreeMap<>();
         private final NavigableMap<Long, List<WatchChange>> commands = new TreeMap<>();
         private long upTo;
 
-        Stretch(long from, List<WatchChange> keys) {
+        WatchSpan(long from, List<WatchChange> keys) {
             this.from = from;
             this.upTo = from;
-            keys.forEach(key -> apply(content, key));
-            copy.putAll(content);
+            keys.forEach(key -> apply(initialState, key));
+            currentState.putAll(initialState);
         }
 
         Map<String, Outcome.Version> stateAt(long revision) {
-            Map<String, Outcome.Version> state = new TreeMap<>(content);
+            Map<String, Outcome.Version> state = new TreeMap<>(initialState);
             commands.headMap(revision, true)
                     .values()
                     .forEach(changes -> changes.forEach(change -> apply(state, change)));
@@ -83,26 +83,27 @@ public final class WatchChecker {
     }
 
     /**
-     * @param clients of each, its connections in order
-     * @return what was judged, for a report
-     * @throws AssertionError if a rule is broken
+     * @param clients each client's connections, in order
+     * @return a summary of the checks, for the test report
+     * @throws AssertionError if a rule is violated
      */
     public static String check(List<Operation> operations, List<List<Connection>> clients) {
         WatchChecker checker = new WatchChecker(operations);
-        clients.forEach(checker::follow);
-        checker.stretches.forEach(checker::compareWithWriters);
+        clients.forEach(checker::checkClient);
+        checker.spans.forEach(checker::compareWithWriters);
         int compared = checker.compareWithEachOther();
-        int commands = checker.stretches.stream()
-                .mapToInt(timeRange -> timeRange.commands.size())
-                .sum();
+        int commands =
+                checker.spans.stream().mapToInt(span -> span.commands.size()).sum();
         assertThat(commands).as("commands that watchers saw").isPositive();
-        assertThat(compared).as("resets that another watcher could judge").isPositive();
+        assertThat(compared)
+                .as("resets that could be compared with another watcher")
+                .isPositive();
         return clients.stream().mapToInt(List::size).sum() + " streams, " + commands + " commands, "
-                + checker.stretches.size() + " resets, " + compared + " comparisons";
+                + checker.spans.size() + " resets, " + compared + " comparisons";
     }
 
-    private void follow(List<Connection> connections) {
-        Stretch timeRange = null;
+    private void checkClient(List<Connection> connections) {
+        WatchSpan span = null;
         for (Connection connection : connections) {
             List<WatchChange> pending = new ArrayList<>();
             boolean reset = false;
@@ -119,16 +120,16 @@ public final class WatchChecker {
                 String where = connection.node() + " after " + connection.after() + ": " + line;
                 assertThat(line.revision())
                         .as("the bookmark of %s", where)
-                        .isGreaterThanOrEqualTo(timeRange == null ? 0 : timeRange.upTo);
+                        .isGreaterThanOrEqualTo(span == null ? 0 : span.upTo);
                 if (reset) {
-                    timeRange = new Stretch(line.revision(), pending);
-                    stretches.add(timeRange);
+                    span = new WatchSpan(line.revision(), pending);
+                    spans.add(span);
                     pending.forEach(this::requestOf);
                 } else {
                     assertThat(connection.after() != null || confirmed)
                             .as("a reset comes first: %s", where)
                             .isTrue();
-                    add(timeRange, line.revision(), pending, where);
+                    add(span, line.revision(), pending, where);
                 }
                 if (!confirmed && line.changes() == null) {
                     confirmed = true;
@@ -142,8 +143,8 @@ public final class WatchChecker {
         }
     }
 
-    private void add(Stretch timeRange, long bookmark, List<WatchChange> changes, String where) {
-        long last = timeRange.upTo;
+    private void add(WatchSpan span, long bookmark, List<WatchChange> changes, String where) {
+        long last = span.upTo;
         Set<Operation> requests = new HashSet<>();
         for (WatchChange change : changes) {
             assertThat(change.revision())
@@ -151,42 +152,42 @@ public final class WatchChecker {
                     .isGreaterThan(last)
                     .isLessThanOrEqualTo(bookmark);
             last = change.revision();
-            Outcome.Version had = timeRange.copy.get(change.key());
+            Outcome.Version previous = span.currentState.get(change.key());
             assertThat(change.previous())
-                    .as("what was replaced in %s", where)
-                    .isEqualTo(had == null ? null : had.revision());
-            apply(timeRange.copy, change);
+                    .as("the previous revision in %s", where)
+                    .isEqualTo(previous == null ? null : previous.revision());
+            apply(span.currentState, change);
             if (change.value() != null) {
                 requests.add(requestOf(change));
             }
         }
         assertThat(requests).as("the requests under one bookmark in %s", where).hasSizeLessThan(2);
         for (Operation request : requests) {
-            List<Request.Change> shown =
-                    changes.stream().map(WatchChecker::asked).toList();
+            List<Request.Change> delivered =
+                    changes.stream().map(WatchChecker::toRequestChange).toList();
             // Deleting a key that is absent changes nothing.
-            List<Request.Change> due = ((Request.Write) request.request())
+            List<Request.Change> expected = ((Request.Write) request.request())
                     .changes().stream()
                             .filter(change -> change.value() != null
-                                    || shown.contains(change)
-                                    || timeRange.copy.containsKey(change.key()))
+                                    || delivered.contains(change)
+                                    || span.currentState.containsKey(change.key()))
                             .toList();
-            assertThat(shown).as("the whole batch in %s", where).isEqualTo(due);
+            assertThat(delivered).as("the whole batch in %s", where).isEqualTo(expected);
         }
         if (!changes.isEmpty()) {
-            timeRange.commands.put(bookmark, changes);
+            span.commands.put(bookmark, changes);
         }
-        timeRange.upTo = bookmark;
+        span.upTo = bookmark;
     }
 
     private Operation requestOf(WatchChange put) {
-        Operation request = byPut.get(asked(put));
+        Operation request = byPut.get(toRequestChange(put));
         assertThat(request).as("a request that may have had the effect %s", put).isNotNull();
         // A put through the Consul API does not return its revision.
         if (!request.isUnknown() && !request.outcome().equals(new Outcome.Written(List.of(0L)))) {
             assertThat(acknowledged.get(put.revision()))
-                    .as("%s, of which its writer was told %s", put, request.outcome())
-                    .isEqualTo(asked(put));
+                    .as("%s, whose writer received %s", put, request.outcome())
+                    .isEqualTo(toRequestChange(put));
         }
         return request;
     }
@@ -200,23 +201,23 @@ public final class WatchChecker {
                 .reduce(0L, Math::max);
     }
 
-    private void compareWithWriters(Stretch timeRange) {
-        Set<Long> shown = new HashSet<>();
-        timeRange.commands.values().forEach(changes -> changes.forEach(change -> shown.add(change.revision())));
-        assertThat(acknowledged
-                        .subMap(timeRange.from, false, timeRange.upTo, true)
-                        .keySet())
-                .as("acknowledged puts from %d to %d", timeRange.from, timeRange.upTo)
-                .allMatch(shown::contains);
+    private void compareWithWriters(WatchSpan span) {
+        Set<Long> delivered = new HashSet<>();
+        span.commands.values().forEach(changes -> changes.forEach(change -> delivered.add(change.revision())));
+        assertThat(acknowledged.subMap(span.from, false, span.upTo, true).keySet())
+                .as("acknowledged puts from %d to %d", span.from, span.upTo)
+                .allMatch(delivered::contains);
     }
 
     private int compareWithEachOther() {
         int compared = 0;
-        for (Stretch one : stretches) {
-            for (Stretch other : stretches) {
+        for (WatchSpan one : spans) {
+            for (WatchSpan other : spans) {
                 if (one != other && one.from <= other.from && other.from <= one.upTo) {
                     compared++;
-                    assertThat(other.content).as("the reset at %d", other.from).isEqualTo(one.stateAt(other.from));
+                    assertThat(other.initialState)
+                            .as("the reset at %d", other.from)
+                            .isEqualTo(one.stateAt(other.from));
                     long upTo = Math.min(one.upTo, other.upTo);
                     assertThat(other.commands.headMap(upTo, true))
                             .as("the commands from %d to %d", other.from, upTo)
@@ -227,7 +228,7 @@ public final class WatchChecker {
         return compared;
     }
 
-    private static Request.Change asked(WatchChange change) {
+    private static Request.Change toRequestChange(WatchChange change) {
         return new Request.Change(change.key(), change.value());
     }
 

@@ -6,32 +6,32 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Which revision belongs to which write, as far as anybody was told. Within a key a value names its write, so a name is
- * a key with a value.
+ * Maps revisions to writes and back, as far as the responses in a history report them. The values of each key are
+ * unique, so a key and a value identify a write.
  */
 final class WriteRevisions {
-    private final Map<Long, Name> named = new HashMap<>();
-    private final Map<Name, Told> revisions = new HashMap<>();
+    private final Map<Long, WriteId> writesByRevision = new HashMap<>();
+    private final Map<WriteId, Report> revisions = new HashMap<>();
     private String contradiction;
 
-    /** One write to one key. */
-    record Name(String key, String value) {}
+    /** Identifies one write to one key. */
+    record WriteId(String key, String value) {}
 
-    private record Told(long revision, Operation by) {}
+    private record Report(long revision, Operation source) {}
 
     WriteRevisions(List<Operation> history) {
         for (Operation operation : history) {
             if (operation.outcome() instanceof Outcome.Seen seen) {
                 seen.versions()
-                        .forEach(
-                                (key, version) -> learn(new Name(key, version.value()), version.revision(), operation));
+                        .forEach((key, version) ->
+                                record(new WriteId(key, version.value()), version.revision(), operation));
             } else if (operation.outcome() instanceof Outcome.Written written
                     && operation.request() instanceof Request.Write write) {
                 for (int i = 0; i < written.revisions().size(); i++) {
                     Request.Change change = write.changes().get(i);
                     if (change.value() != null) {
-                        learn(
-                                new Name(change.key(), change.value()),
+                        record(
+                                new WriteId(change.key(), change.value()),
                                 written.revisions().get(i),
                                 operation);
                     }
@@ -40,37 +40,38 @@ final class WriteRevisions {
         }
     }
 
-    /** Two writes under one revision, or two revisions of one write. */
+    /** Describes the first revision that was reported for two writes, or the first write that has two revisions. */
     Optional<String> contradiction() {
         return Optional.ofNullable(contradiction);
     }
 
-    /** @return {@code null} when nobody was told to which write it belongs */
-    Name name(long revision) {
-        return named.get(revision);
+    /** Returns the write that has the revision, or {@code null} if no response reported it. */
+    WriteId writeAt(long revision) {
+        return writesByRevision.get(revision);
     }
 
-    /** @return 0 when nobody was told */
+    /** Returns the write's revision, or 0 if no response reported it. */
     long revision(String key, String value) {
-        Told reported = revisions.get(new Name(key, value));
+        Report reported = revisions.get(new WriteId(key, value));
         return reported == null ? 0 : reported.revision();
     }
 
-    private void learn(Name name, long revision, Operation by) {
+    private void record(WriteId writeId, long revision, Operation source) {
         if (revision == 0) {
             return;
         }
-        Told before = revisions.putIfAbsent(name, new Told(revision, by));
-        Name other = named.putIfAbsent(revision, name);
+        Report before = revisions.putIfAbsent(writeId, new Report(revision, source));
+        WriteId other = writesByRevision.putIfAbsent(revision, writeId);
         if (contradiction != null) {
             return;
         }
         if (before != null && before.revision() != revision) {
-            contradiction = "the write " + name.key() + "=" + name.value() + " has two revisions:\n"
-                    + before.by().describe(by.invoked()) + "\n" + by.describe(by.invoked());
-        } else if (other != null && !other.equals(name)) {
-            contradiction = "revision " + revision + " names two writes:\n"
-                    + revisions.get(other).by().describe(by.invoked()) + "\n" + by.describe(by.invoked());
+            contradiction = "the write " + writeId.key() + "=" + writeId.value() + " has two revisions:\n"
+                    + before.source().describe(source.invoked()) + "\n" + source.describe(source.invoked());
+        } else if (other != null && !other.equals(writeId)) {
+            contradiction = "revision " + revision + " belongs to two writes:\n"
+                    + revisions.get(other).source().describe(source.invoked()) + "\n"
+                    + source.describe(source.invoked());
         }
     }
 }
