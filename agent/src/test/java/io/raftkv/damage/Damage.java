@@ -8,43 +8,50 @@ import java.util.Arrays;
 import java.util.OptionalLong;
 
 /**
- * One thing that happened to a data directory.
+ * One corruption of a data directory.
  *
- * @param what for the message of a failure
- * @param names a refusal must name one of these
- * @param prefix the last entry that may remain where this looks like a torn tail; empty where nothing may be lost
+ * @param description the text for failure messages
+ * @param names the strings of which a startup refusal must contain at least one
+ * @param prefix the last index that remains if the damage looks like a torn tail, or empty if no entry may be lost
  */
-record Damage(String what, String[] names, OptionalLong prefix, Damage.Spoiling spoiling) {
-    /** Does it to a copy. */
+record Damage(String description, String[] names, OptionalLong prefix, Damage.Corruption corruption) {
+    /** Applies the damage to a copy of the data directory. */
     @FunctionalInterface
-    interface Spoiling {
-        void spoil(Path data) throws Exception;
+    interface Corruption {
+        void apply(Path data) throws Exception;
     }
 
-    static Damage of(String description, Spoiling spoiling, String... names) {
-        return new Damage(description, names, OptionalLong.empty(), spoiling);
+    static Damage of(String description, Corruption corruption, String... names) {
+        return new Damage(description, names, OptionalLong.empty(), corruption);
     }
 
-    /** New content of a file from an offset on, as a bad disk has it: its time does not change. */
-    interface Bytes {
-        byte[] spoil(byte[] content);
+    /** Transforms a file's content. */
+    interface ContentChange {
+        byte[] apply(byte[] content);
     }
 
-    static void rot(Path file, Bytes bytes) throws IOException {
+    /** Rewrites a file but keeps its modification time, as bit rot does. */
+    static void corrupt(Path file, ContentChange change) throws IOException {
         FileTime time = Files.getLastModifiedTime(file);
-        // Over the same inode: hard links see it too.
-        Files.write(file, bytes.spoil(Files.readAllBytes(file)));
+        // Overwrite the same inode, so that hard links are corrupted too.
+        Files.write(file, change.apply(Files.readAllBytes(file)));
         Files.setLastModifiedTime(file, time);
     }
 
-    /** Bytes {@code from} to {@code to} of a file of the log or of another file are not what was written. */
+    /** Creates damage that affects the bytes from {@code from} up to {@code to} in one file. */
     static Damage inFile(
-            StoppedNode node, Path relative, long from, long to, boolean cutOff, String description, Bytes bytes) {
+            StoppedNode node,
+            Path relative,
+            long from,
+            long to,
+            boolean truncated,
+            String description,
+            ContentChange change) {
         return new Damage(
                 relative + " bytes " + from + " to " + to + " " + description,
                 names(relative),
-                prefix(node, relative, from, to, cutOff),
-                data -> rot(data.resolve(relative), bytes));
+                prefix(node, relative, from, to, truncated),
+                data -> corrupt(data.resolve(relative), change));
     }
 
     static Damage flip(StoppedNode node, Path relative, int at, int mask) {
@@ -54,7 +61,9 @@ record Damage(String what, String[] names, OptionalLong prefix, Damage.Spoiling 
         });
     }
 
-    /** Where zeros stood before, nothing changes. */
+    /**
+     * Zeroes a range. The range is first trimmed of leading and trailing zeros, because those bytes would not change.
+     */
     static Damage zeros(StoppedNode node, Path relative, int first, int end) throws IOException {
         byte[] original = Files.readAllBytes(node.data.resolve(relative));
         int from = first;
@@ -75,20 +84,22 @@ record Damage(String what, String[] names, OptionalLong prefix, Damage.Spoiling 
         });
     }
 
-    static Damage cut(StoppedNode node, Path relative, int length) {
+    static Damage truncate(StoppedNode node, Path relative, int length) {
         return inFile(
-                node, relative, length, Long.MAX_VALUE, true, "cut off", content -> Arrays.copyOf(content, length));
+                node, relative, length, Long.MAX_VALUE, true, "truncated", content -> Arrays.copyOf(content, length));
     }
 
-    /** A snapshot is named by its directory, a file of the log or of {@code raft/} by itself. */
+    /** Returns the name that an error must mention: the directory for a snapshot file, and otherwise the file name. */
     static String[] names(Path relative) {
         return relative.startsWith("snapshots")
                 ? new String[] {relative.getName(1).toString()}
                 : new String[] {relative.getFileName().toString()};
     }
 
-    /** Only where nothing that was forced later is left may the log end before what is damaged. */
-    private static OptionalLong prefix(StoppedNode node, Path relative, long from, long to, boolean cutOff) {
+    /**
+     * Returns the last index before the damage if it can pass for a torn tail, that is, if no synced entry follows it.
+     */
+    private static OptionalLong prefix(StoppedNode node, Path relative, long from, long to, boolean truncated) {
         if (!relative.equals(node.lastSegment()) || from < StoppedNode.SEGMENT_HEADER_BYTES) {
             return OptionalLong.empty();
         }
@@ -96,13 +107,13 @@ record Damage(String what, String[] names, OptionalLong prefix, Damage.Spoiling 
                 .filter(record -> record.file().equals(relative) && record.end() > from && record.offset() < to)
                 .mapToLong(StoppedNode.Record::index)
                 .min();
-        boolean forcedLater = !cutOff
+        boolean hasLaterEntry = !truncated
                 && node.records.stream().anyMatch(record -> record.file().equals(relative) && record.offset() >= to);
-        return touched.isEmpty() || forcedLater ? OptionalLong.empty() : OptionalLong.of(touched.getAsLong() - 1);
+        return touched.isEmpty() || hasLaterEntry ? OptionalLong.empty() : OptionalLong.of(touched.getAsLong() - 1);
     }
 
     @Override
     public String toString() {
-        return what;
+        return description;
     }
 }

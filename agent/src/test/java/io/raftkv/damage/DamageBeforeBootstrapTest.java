@@ -29,14 +29,14 @@ class DamageBeforeBootstrapTest {
     private Path data;
 
     @BeforeAll
-    static void stopNodes() throws Exception {
+    static void createStoppedNodes() throws Exception {
         tmpfsDirectory = new TmpfsDirectory();
         whole = new StoppedNode(Shape.WHOLE_LOG, tmpfsDirectory.path().resolve("whole"));
         compacted = new StoppedNode(Shape.COMPACTED_LOG, tmpfsDirectory.path().resolve("compacted"));
     }
 
     @AfterAll
-    static void leave() throws IOException {
+    static void deleteDirectory() throws IOException {
         tmpfsDirectory.close();
     }
 
@@ -54,7 +54,7 @@ class DamageBeforeBootstrapTest {
     void shouldBootstrapFromOlderSnapshotWhenLogContinuesIt() throws Exception {
         copy(whole);
         flip("snapshots/snapshot-121/MANIFEST.json");
-        DamagedRestartResult restart = found();
+        DamagedRestartResult restart = bootstrap();
         assertThat(restart.refusal()).isEmpty();
         assertThat(restart.content()).isEqualTo(whole.contentAt(whole.lastIndex()));
     }
@@ -64,8 +64,8 @@ class DamageBeforeBootstrapTest {
         flip("snapshots/snapshot-121/MANIFEST.json");
         assertRefused("snapshot-121", "snapshot-61", "move snapshot-121 away");
         new LocalDisk().deleteTree(data.resolve("snapshots/snapshot-121"));
-        assertThat(found().content())
-                .as("once the operator said so")
+        assertThat(bootstrap().content())
+                .as("after the operator removed the corrupt snapshot")
                 .isEqualTo(compacted.contentAt(compacted.snapshots.get(0)));
     }
 
@@ -76,27 +76,29 @@ class DamageBeforeBootstrapTest {
         assertRefused("snapshot-121", "000011.sst", "snapshot-61");
     }
 
-    /** The node's own snapshots still stand beside the copy: neither they nor nothing at all are what was restored. */
+    /**
+     * The node must fall back neither to its own older snapshot nor to an empty state, because neither was restored.
+     */
     @Test
     void shouldRejectCorruptImportedSnapshot() throws Exception {
         removeLog();
-        Path broughtIn = data.resolve("snapshots/snapshot-121");
-        for (Path file : files(broughtIn)) {
+        Path imported = data.resolve("snapshots/snapshot-121");
+        for (Path file : files(imported)) {
             byte[] content = Files.readAllBytes(file);
             Files.delete(file);
             Files.write(file, content);
         }
-        Files.write(broughtIn.resolve("000011.sst"), new byte[10]);
+        Files.write(imported.resolve("000011.sst"), new byte[10]);
         assertRefused("snapshot-121", "000011.sst");
     }
 
-    /** A copy that lost its manifest on the way, over the node's own older snapshot. */
+    /** The imported snapshot lost its manifest in transit, and the node still has its own older snapshots. */
     @Test
     void shouldRejectImportedSnapshotWithoutManifest() throws Exception {
         removeLog();
-        Path broughtIn = data.resolve("snapshots/snapshot-500");
-        Files.createDirectory(broughtIn);
-        Files.write(broughtIn.resolve("CURRENT"), new byte[16]);
+        Path imported = data.resolve("snapshots/snapshot-500");
+        Files.createDirectory(imported);
+        Files.write(imported.resolve("CURRENT"), new byte[16]);
         assertRefused("snapshot-500");
     }
 
@@ -118,25 +120,25 @@ class DamageBeforeBootstrapTest {
         assertRefused("snapshot-12345.gob: is not a snapshot-<index>/ directory");
     }
 
-    /** Which of two snapshots an operator restored is what this file knows. */
+    /** The {@code published} file distinguishes a restored snapshot from the node's own snapshots. */
     @Test
     void shouldRefuseToGuessWhichSnapshotWasRestored() throws Exception {
-        Damage.rot(data.resolve("published"), content -> Arrays.copyOf(content, content.length / 2));
+        Damage.corrupt(data.resolve("published"), content -> Arrays.copyOf(content, content.length / 2));
         assertRefused("published is corrupt", "delete that file to use the newest one");
         Files.delete(data.resolve("published"));
-        assertThat(found().content()).isEqualTo(compacted.contentAt(compacted.lastIndex()));
+        assertThat(bootstrap().content()).isEqualTo(compacted.contentAt(compacted.lastIndex()));
     }
 
-    /** Rule 7: the operator gave the log up together with raft/, and the journal says what it held. */
+    /** Start rule 7: by removing {@code raft/}, the operator has allowed the node to set an unusable WAL aside. */
     @Test
     void shouldQuarantineCorruptLogUnchanged() throws Exception {
         Path segment = data.resolve(compacted.lastSegment());
-        Damage.rot(segment, content -> {
+        Damage.corrupt(segment, content -> {
             content[200] ^= 1;
             return content;
         });
         byte[] damaged = Files.readAllBytes(segment);
-        assertThat(found().content()).isEqualTo(compacted.contentAt(compacted.newestSnapshot()));
+        assertThat(bootstrap().content()).isEqualTo(compacted.contentAt(compacted.newestSnapshot()));
         try (Stream<Path> aside = Files.walk(data.resolve("set-aside"))) {
             assertThat(aside.filter(file -> file.endsWith(compacted.lastSegment())))
                     .singleElement()
@@ -145,21 +147,21 @@ class DamageBeforeBootstrapTest {
     }
 
     private void assertRefused(String... fragments) throws Exception {
-        assertThat(found().refusal())
+        assertThat(bootstrap().refusal())
                 .hasValueSatisfying(
                         message -> assertThat(message).contains(fragments).contains("Remedy: "));
         assertThat(data.resolve("raft")).doesNotExist();
-        DamagedRestartResult.Checked checked = DamagedRestartResult.Checked.of(data);
+        DamagedRestartResult.OfflineCheck checked = DamagedRestartResult.OfflineCheck.of(data);
         assertThat(checked.exitCode()).as(checked.text()).isEqualTo(11);
         assertThat(checked.text()).contains(fragments[0]);
     }
 
-    private DamagedRestartResult found() throws Exception {
+    private DamagedRestartResult bootstrap() throws Exception {
         return DamagedRestartResult.of(data, "raft.bootstrap=true");
     }
 
     private void flip(String file) throws IOException {
-        Damage.rot(data.resolve(file), content -> {
+        Damage.corrupt(data.resolve(file), content -> {
             content[120] ^= 0x10;
             return content;
         });

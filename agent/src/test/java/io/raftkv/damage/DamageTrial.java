@@ -11,45 +11,45 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** Damages copies of a stopped node's directory, starts them, and judges what came of it. */
+/** Damages copies of a stopped node's data directory, starts a node on each copy, and checks the outcome. */
 final class DamageTrial {
     /** The possible outcomes of starting on corrupt data. */
-    enum Ending {
+    enum Outcome {
         SAME_DATA,
         CLEAN_PREFIX,
         REFUSED
     }
 
-    /** A directory that failed stays open: its name is not used again. */
+    /** Gives each trial a unique directory, because a failed trial may leave its directory open. */
     private static final AtomicInteger TRIALS = new AtomicInteger();
 
     private final StoppedNode node;
-    private final Path room;
-    private final Map<Ending, Integer> endings = new EnumMap<>(Ending.class);
+    private final Path workDirectory;
+    private final Map<Outcome, Integer> outcomeCounts = new EnumMap<>(Outcome.class);
 
-    DamageTrial(StoppedNode node, Path room) {
+    DamageTrial(StoppedNode node, Path workDirectory) {
         this.node = node;
-        this.room = room;
+        this.workDirectory = workDirectory;
     }
 
-    /** How many ended how. */
-    Map<Ending, Integer> endings() {
-        return endings;
+    /** Returns the number of trials with each outcome. */
+    Map<Outcome, Integer> outcomeCounts() {
+        return outcomeCounts;
     }
 
-    Ending of(Damage damage) throws Exception {
-        Path data = room.resolve("trial-" + TRIALS.incrementAndGet());
+    Outcome of(Damage damage) throws Exception {
+        Path data = workDirectory.resolve("trial-" + TRIALS.incrementAndGet());
         TreeCopy.of(node.data, data);
-        damage.spoiling().spoil(data);
+        damage.corruption().apply(data);
         Map<String, String> before = TreeCopy.digests(data);
-        DamagedRestartResult.Checked checked = DamagedRestartResult.Checked.of(data);
+        DamagedRestartResult.OfflineCheck check = DamagedRestartResult.OfflineCheck.of(data);
         DamagedRestartResult restart = restart(damage, data);
-        Ending ending = restart.refusal().isPresent()
-                ? refused(damage, restart.refusal().get(), checked, data, before)
-                : started(damage, restart, checked);
-        endings.merge(ending, 1, Integer::sum);
+        Outcome outcome = restart.refusal().isPresent()
+                ? verifyRefusal(damage, restart.refusal().get(), check, data, before)
+                : verifyStart(damage, restart, check);
+        outcomeCounts.merge(outcome, 1, Integer::sum);
         new LocalDisk().deleteTree(data);
-        return ending;
+        return outcome;
     }
 
     private static DamagedRestartResult restart(Damage damage, Path data) {
@@ -60,54 +60,58 @@ final class DamageTrial {
         }
     }
 
-    private static Ending refused(
-            Damage damage, String message, DamagedRestartResult.Checked checked, Path data, Map<String, String> before)
+    private static Outcome verifyRefusal(
+            Damage damage,
+            String message,
+            DamagedRestartResult.OfflineCheck check,
+            Path data,
+            Map<String, String> before)
             throws IOException {
-        assertThat(message).as(damage.what()).contains("Remedy: ").doesNotContain("\tat ");
-        requireNamed(damage, message);
-        assertThat(checked.exitCode())
-                .as("%s: refused, check says\n%s", damage, checked.text())
+        assertThat(message).as(damage.description()).contains("Remedy: ").doesNotContain("\tat ");
+        requireFileNamed(damage, message);
+        assertThat(check.exitCode())
+                .as("%s: startup was refused, and offline check printed\n%s", damage, check.text())
                 .isEqualTo(11);
-        requireNamed(damage, checked.text());
+        requireFileNamed(damage, check.text());
         Map<String, String> after = TreeCopy.digests(data);
-        Stream.of(before, after).forEach(files -> files.keySet().removeIf(DamageTrial::isOfTheStart));
-        assertThat(after).as("%s: refused, and changed files", damage).isEqualTo(before);
-        return Ending.REFUSED;
+        Stream.of(before, after).forEach(files -> files.keySet().removeIf(DamageTrial::isChangedByEveryStart));
+        assertThat(after).as("%s: files after the refused start", damage).isEqualTo(before);
+        return Outcome.REFUSED;
     }
 
-    /** The boot counter rises before anything is decided. */
-    private static boolean isOfTheStart(String file) {
+    /** Startup changes the lock file and increments the boot counter before it decides whether to refuse. */
+    private static boolean isChangedByEveryStart(String file) {
         return file.equals("LOCK") || file.equals("raft/identity");
     }
 
-    private static void requireNamed(Damage damage, String text) {
+    private static void requireFileNamed(Damage damage, String text) {
         assertThat(Stream.of(damage.names()).anyMatch(text::contains))
-                .as("%s: none of its names in: %s", damage, text)
+                .as("%s: the damaged file must be named in: %s", damage, text)
                 .isTrue();
     }
 
-    private Ending started(Damage damage, DamagedRestartResult restart, DamagedRestartResult.Checked checked) {
-        assertThat(checked.exitCode())
-                .as("%s: started, check says\n%s", damage, checked.text())
+    private Outcome verifyStart(Damage damage, DamagedRestartResult restart, DamagedRestartResult.OfflineCheck check) {
+        assertThat(check.exitCode())
+                .as("%s: the node started, and offline check printed\n%s", damage, check.text())
                 .isIn(0, 10);
         assertThat(restart.identity().orElseThrow())
-                .as(damage.what())
+                .as(damage.description())
                 .usingRecursiveComparison()
                 .ignoringFields("bootCounter")
                 .isEqualTo(node.identity);
-        assertThat(restart.termAndVote()).as(damage.what()).contains(node.termAndVote);
+        assertThat(restart.termAndVote()).as(damage.description()).contains(node.termAndVote);
         restart.manifest()
-                .ifPresent(
-                        manifest -> assertThat(node.manifests).as(damage.what()).contains(manifest));
+                .ifPresent(manifest ->
+                        assertThat(node.manifests).as(damage.description()).contains(manifest));
         assertThat(restart.content())
                 .as("%s: content at %s", damage, restart.lastIndex())
                 .isEqualTo(node.contentAt(restart.lastIndex()));
         if (restart.lastIndex() == node.lastIndex()) {
-            return Ending.SAME_DATA;
+            return Outcome.SAME_DATA;
         }
         assertThat(damage.prefix())
-                .as("%s: only entries up to %s of %s", damage, restart.lastIndex(), node.lastIndex())
+                .as("%s: the log ends at index %s instead of %s", damage, restart.lastIndex(), node.lastIndex())
                 .hasValue(restart.lastIndex());
-        return Ending.CLEAN_PREFIX;
+        return Outcome.CLEAN_PREFIX;
     }
 }

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Bytes of one file that are not what was written: flipped, zeroed, cut off, anywhere below the data directory of a
- * voter. The node starts with the same data and the same identity, vote and members, or with all entries before a torn
- * tail, or it refuses, names the file, and changes nothing. {@code offline check} agrees.
+ * Flips, zeroes or truncates bytes in a random file of a voter's data directory. The node must either start with the
+ * same identity, vote, members and data, except for a torn tail, or refuse to start, name the file and change nothing.
+ * {@code offline check} must predict the outcome.
  */
 @Tag("slow")
 @Tag("seeded")
@@ -28,7 +28,7 @@ class DamagedFilesTest {
     private static final Map<Shape, StoppedNode> NODES = new EnumMap<>(Shape.class);
 
     @BeforeAll
-    static void stopNodes() throws Exception {
+    static void createStoppedNodes() throws Exception {
         tmpfsDirectory = new TmpfsDirectory();
         for (Shape shape : Shape.values()) {
             NODES.put(shape, new StoppedNode(shape, tmpfsDirectory.path().resolve(shape.name())));
@@ -36,7 +36,7 @@ class DamagedFilesTest {
     }
 
     @AfterAll
-    static void leave() throws IOException {
+    static void deleteDirectory() throws IOException {
         tmpfsDirectory.close();
     }
 
@@ -47,20 +47,20 @@ class DamagedFilesTest {
         Campaign.of("damaged bytes", 250, 20_000).forEachSeed(seed -> {
             Random random = random(seed);
             Shape shape = Shape.values()[random.nextInt(Shape.values().length)];
-            trials.get(shape).of(bytes(NODES.get(shape), random));
+            trials.get(shape).of(randomDamage(NODES.get(shape), random));
         });
-        trials.forEach((shape, trial) -> System.out.println("damaged bytes, " + shape + ": " + trial.endings()));
+        trials.forEach((shape, trial) -> System.out.println("damaged bytes, " + shape + ": " + trial.outcomeCounts()));
     }
 
-    /** Neighbouring seeds of {@link Random} begin alike; these do not. */
+    /** Scrambles the seed, because {@link Random} returns similar first values for consecutive seeds. */
     static Random random(long seed) {
         return new Random(seed * 0x9E3779B97F4A7C15L);
     }
 
-    private static Damage bytes(StoppedNode node, Random random) throws IOException {
-        Path file = file(node, random);
+    private static Damage randomDamage(StoppedNode node, Random random) throws IOException {
+        Path file = randomFile(node, random);
         int size = (int) Files.size(node.data.resolve(file));
-        int at = place(node, file, size, random);
+        int at = randomOffset(node, file, size, random);
         int kind = random.nextInt(20);
         if (kind < 11) {
             return Damage.flip(node, file, at, 1 << random.nextInt(8));
@@ -74,11 +74,11 @@ class DamagedFilesTest {
         if (kind < 18) {
             return Damage.zeros(node, file, at, Math.min(size, at + 4096));
         }
-        return kind == 18 ? Damage.zeros(node, file, 0, size) : Damage.cut(node, file, at);
+        return kind == 18 ? Damage.zeros(node, file, 0, size) : Damage.truncate(node, file, at);
     }
 
-    /** Mostly where something was written: zeros fill a segment up. */
-    private static int place(StoppedNode node, Path file, int size, Random random) {
+    /** Chooses an offset. In a segment, the offset is usually in the written part instead of the zero padding. */
+    private static int randomOffset(StoppedNode node, Path file, int size, Random random) {
         boolean log = node.segments().contains(file);
         return random.nextInt(log && random.nextInt(8) > 0 ? (int) node.endOf(file) + 48 : size);
     }
@@ -87,16 +87,16 @@ class DamagedFilesTest {
         return file.startsWith("snapshots") && file.endsWith(SnapshotManifest.FILE_NAME);
     }
 
-    /** The log most often, then what is small and decides much. */
-    private static Path file(StoppedNode node, Random random) {
+    /** Chooses a file, favoring WAL segments and then the small metadata files on which startup depends. */
+    private static Path randomFile(StoppedNode node, Random random) {
         List<Path> log = node.segments();
-        List<Path> small = new ArrayList<>(List.of(Path.of("raft/identity"), Path.of("raft/term-and-vote")));
+        List<Path> metadata = new ArrayList<>(List.of(Path.of("raft/identity"), Path.of("raft/term-and-vote")));
         List<Path> others = new ArrayList<>(node.files());
-        others.stream().filter(DamagedFilesTest::isManifest).forEach(small::add);
+        others.stream().filter(DamagedFilesTest::isManifest).forEach(metadata::add);
         others.removeAll(log);
-        others.removeAll(small);
-        int share = random.nextInt(10);
-        List<Path> among = share < 4 ? log : share < 7 || others.isEmpty() ? small : others;
-        return among.get(random.nextInt(among.size()));
+        others.removeAll(metadata);
+        int roll = random.nextInt(10);
+        List<Path> candidates = roll < 4 ? log : roll < 7 || others.isEmpty() ? metadata : others;
+        return candidates.get(random.nextInt(candidates.size()));
     }
 }

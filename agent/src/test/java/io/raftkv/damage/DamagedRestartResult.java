@@ -22,8 +22,8 @@ import java.util.Optional;
 /**
  * The result of starting a node on a corrupt data directory.
  *
- * @param refusal why it did not start; then the rest is empty
- * @param manifest of the snapshot that it builds on; empty without one
+ * @param refusal the reason why the node refused to start; if present, the other components are empty
+ * @param manifest the manifest of the snapshot that the node loaded, if any
  */
 record DamagedRestartResult(
         Optional<String> refusal,
@@ -33,7 +33,7 @@ record DamagedRestartResult(
         Optional<TermAndVote> termAndVote,
         Optional<SnapshotManifest> manifest) {
 
-    /** Any exception but a refusal is a failure of the product. */
+    /** Starts a node. Any exception other than a startup refusal indicates a bug, and is propagated. */
     static DamagedRestartResult of(Path data, String... settings) throws Exception {
         try (PreparedNode prepared = new StartingNode(data, StoppedNode.NODE_ID, settings).start()) {
             TermReadResult term = new JraftFileStore(new LocalDisk(), data.resolve("raft")).readTermAndVote();
@@ -53,15 +53,15 @@ record DamagedRestartResult(
     }
 
     /** The result of {@code raftkv-agent offline check}. */
-    record Checked(int exitCode, String text) {
-        static Checked of(Path data) {
+    record OfflineCheck(int exitCode, String text) {
+        static OfflineCheck of(Path data) {
             StringWriter out = new StringWriter();
             StringWriter err = new StringWriter();
             int exitCode = OfflineCommand.forArguments(List.of("check"))
                     .setOut(new PrintWriter(out))
                     .setErr(new PrintWriter(err))
                     .execute("check", data.toString());
-            return new Checked(exitCode, out.toString() + err);
+            return new OfflineCheck(exitCode, out.toString() + err);
         }
     }
 }

@@ -24,25 +24,25 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The undamaged data directory of a stopped voter, and what its clients had been told after each entry. */
+/** The intact data directory of a stopped voter, and the expected key-value contents after each log entry. */
 final class StoppedNode {
     static final String NODE_ID = "node1";
     static final String[] MEMBERS = {"node1=node1:7000", "node2=node2:7000", "node3=node3:7000"};
     static final long TERM = 3;
-    /** agent/docs/formats/wal.md. */
+    /** The header size that agent/docs/formats/wal.md specifies. */
     static final int SEGMENT_HEADER_BYTES = 80;
 
-    /** How much there is of what. */
+    /** The layout of the log and the snapshots. */
     enum Shape {
-        /** One segment with some kilobytes of entries, and no snapshot. */
+        /** One segment with a few kilobytes of entries, and no snapshot. */
         SMALL_LOG,
-        /** Segments from the first entry on, and two snapshots among them. */
+        /** A complete log in several segments, and two snapshots. */
         WHOLE_LOG,
-        /** The same after compaction: only the newer snapshot is continued by the log. */
+        /** Like {@link #WHOLE_LOG}, but compacted, so that the log only continues from the newer snapshot. */
         COMPACTED_LOG
     }
 
-    /** An entry, which was a force of its own; its file by its name in the data directory. */
+    /** The location of a WAL entry. Each entry had its own fsync. The file is relative to the data directory. */
     record Record(long index, Path file, long offset, long end) {}
 
     final Path data;
@@ -50,7 +50,7 @@ final class StoppedNode {
     final TermAndVote termAndVote = new TermAndVote(TERM, Optional.of(PeerAddress.parse("node2:7000")));
     final List<Record> records = new ArrayList<>();
     final List<Long> snapshots = new ArrayList<>();
-    /** Theirs, as they were published. */
+    /** The manifests of the snapshots, as they were published. */
     final List<SnapshotManifest> manifests = new ArrayList<>();
 
     private final Shape shape;
@@ -62,8 +62,8 @@ final class StoppedNode {
         PreparedNode prepared = new StartingNode(data, NODE_ID, "raft.bootstrap=true").start();
         identity = prepared.identity();
         try (NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, TERM)) {
-            remember(nodeIncarnation.members(MEMBERS));
-            liveOn(nodeIncarnation, new Random(shape.ordinal()));
+            recordContent(nodeIncarnation.members(MEMBERS));
+            populate(nodeIncarnation, new Random(shape.ordinal()));
         }
         LocalDisk disk = new LocalDisk();
         Files.delete(data.resolve("LOCK"));
@@ -74,7 +74,7 @@ final class StoppedNode {
         });
     }
 
-    private void liveOn(NodeIncarnation nodeIncarnation, Random random) throws IOException {
+    private void populate(NodeIncarnation nodeIncarnation, Random random) throws IOException {
         if (shape == Shape.SMALL_LOG) {
             write(nodeIncarnation, random, 28);
             return;
@@ -98,7 +98,7 @@ final class StoppedNode {
     private void write(NodeIncarnation nodeIncarnation, Random random, int entries) throws IOException {
         for (int i = 0; i < entries; i++) {
             List<Mutation> mutations = new ArrayList<>();
-            for (int many = random.nextInt(3); many >= 0; many--) {
+            for (int remaining = random.nextInt(3); remaining >= 0; remaining--) {
                 Bytes key = Bytes.utf8("key" + random.nextInt(40));
                 int length = shape == Shape.SMALL_LOG ? random.nextInt(60) : 500 + random.nextInt(2000);
                 mutations.add(
@@ -106,7 +106,7 @@ final class StoppedNode {
                                 ? new Mutation.Delete(key)
                                 : new Mutation.Put(key, text(random, length)));
             }
-            remember(nodeIncarnation.commit(mutations));
+            recordContent(nodeIncarnation.commit(mutations));
         }
     }
 
@@ -118,11 +118,11 @@ final class StoppedNode {
         return Bytes.utf8(text.toString());
     }
 
-    private void remember(NodeIncarnation nodeIncarnation) {
+    private void recordContent(NodeIncarnation nodeIncarnation) {
         contents.put(nodeIncarnation.appliedIndex(), nodeIncarnation.content());
     }
 
-    /** Keys with values and revisions after an entry. */
+    /** Returns the keys with their values and revisions after the entry at the index. */
     Map<String, String> contentAt(long index) {
         return index == 0 ? Map.of() : contents.get(index);
     }
@@ -135,7 +135,7 @@ final class StoppedNode {
         return snapshots.get(snapshots.size() - 1);
     }
 
-    /** Names of the segments, the oldest first. */
+    /** Returns the segments' file names, oldest first. */
     List<Path> segments() {
         return records.stream().map(Record::file).distinct().toList();
     }
@@ -144,7 +144,7 @@ final class StoppedNode {
         return records.get(records.size() - 1).file();
     }
 
-    /** Where the entries of a segment end. */
+    /** Returns the offset at which a segment's last entry ends. */
     long endOf(Path segment) {
         return records.stream()
                 .filter(record -> record.file().equals(segment))
@@ -153,7 +153,7 @@ final class StoppedNode {
                 .orElseThrow();
     }
 
-    /** All files, relative to the directory. */
+    /** Returns all files, relative to the data directory. */
     List<Path> files() {
         try (Stream<Path> all = Files.walk(data)) {
             return all.filter(Files::isRegularFile)

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A directory for thousands of starts. In memory where the machine has such a place: these tests are about what is
- * read, not about what a force costs.
+ * A temporary directory that is on tmpfs if available. The damage tests start nodes thousands of times and only check
+ * what the nodes read, so real fsyncs would only slow them down.
  */
 record TmpfsDirectory(Path path) implements AutoCloseable {
     private static final Path IN_MEMORY = Path.of("/dev/shm");

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Copies of data directories: times, and which files are one by hard link, stay as they were. */
+/** Copies data directories, and preserves modification times and hard links. */
 final class TreeCopy {
     private TreeCopy() {}
 
@@ -51,7 +51,7 @@ final class TreeCopy {
         return to;
     }
 
-    /** Digest of every file, by its name below {@code directory}. */
+    /** Returns the SHA-256 digest of every file, keyed by its path relative to {@code directory}. */
     static Map<String, String> digests(Path directory) throws IOException {
         Map<String, String> digests = new TreeMap<>();
         try (Stream<Path> files = Files.walk(directory)) {

@@ -3,7 +3,7 @@ package io.raftkv.damage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.campaign.Campaign;
-import io.raftkv.damage.DamageTrial.Ending;
+import io.raftkv.damage.DamageTrial.Outcome;
 import io.raftkv.damage.StoppedNode.Shape;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * As {@link DamagedFilesTest}, for a log that ends anywhere: all entries before that are there, or the node refuses.
+ * Like {@link DamagedFilesTest}, but truncates the log at arbitrary offsets. The node must recover all entries before
+ * the truncation point, or refuse to start.
  */
 @Tag("slow")
 @Tag("seeded")
@@ -24,42 +25,43 @@ class TruncatedLogsTest {
     private TmpfsDirectory tmpfsDirectory;
 
     @BeforeEach
-    void enter() throws IOException {
+    void createDirectory() throws IOException {
         tmpfsDirectory = new TmpfsDirectory();
     }
 
     @AfterEach
-    void leave() throws IOException {
+    void deleteDirectory() throws IOException {
         tmpfsDirectory.close();
     }
 
     @Test
     void shouldKeepPrefixOrRefuseToStartWhenSmallLogIsTruncated() throws Exception {
-        StoppedNode node = stopped(Shape.SMALL_LOG);
+        StoppedNode node = stoppedNode(Shape.SMALL_LOG);
         DamageTrial trial = new DamageTrial(node, tmpfsDirectory.path());
         int end = (int) node.endOf(node.lastSegment());
         int step = Campaign.scaled(23, 1);
         for (int length = 0; length < end + 100; length += step) {
-            trial.of(Damage.cut(node, node.lastSegment(), length));
+            trial.of(Damage.truncate(node, node.lastSegment(), length));
         }
-        System.out.println("small log of " + end + " bytes cut off at every byte by " + step + ": " + trial.endings());
-        assertThat(trial.endings().get(Ending.CLEAN_PREFIX)).isGreaterThan((end - 700) / step);
+        System.out.println(
+                "small log of " + end + " bytes truncated in steps of " + step + ": " + trial.outcomeCounts());
+        assertThat(trial.outcomeCounts().get(Outcome.CLEAN_PREFIX)).isGreaterThan((end - 700) / step);
     }
 
     @Test
     void shouldKeepPrefixOrRefuseToStartWhenMultiSegmentLogIsTruncated() throws Exception {
-        StoppedNode node = stopped(Shape.WHOLE_LOG);
+        StoppedNode node = stoppedNode(Shape.WHOLE_LOG);
         DamageTrial trial = new DamageTrial(node, tmpfsDirectory.path());
         List<Path> segments = node.segments();
-        Campaign.of("larger log cut off", 40, 2_000).forEachSeed(seed -> {
+        Campaign.of("truncated multi-segment log", 40, 2_000).forEachSeed(seed -> {
             Random random = DamagedFilesTest.random(seed);
             Path segment = segments.get(random.nextInt(segments.size()));
-            trial.of(Damage.cut(node, segment, random.nextInt((int) Files.size(node.data.resolve(segment)))));
+            trial.of(Damage.truncate(node, segment, random.nextInt((int) Files.size(node.data.resolve(segment)))));
         });
-        System.out.println("larger log cut off: " + trial.endings());
+        System.out.println("truncated multi-segment log: " + trial.outcomeCounts());
     }
 
-    private StoppedNode stopped(Shape shape) throws Exception {
+    private StoppedNode stoppedNode(Shape shape) throws Exception {
         return new StoppedNode(shape, tmpfsDirectory.path().resolve(shape.name()));
     }
 }

@@ -1,7 +1,7 @@
 /**
- * Damage to the data directory of a stopped node, through the start that an operator would see: the start rules, the
- * log, the state rebuilt from snapshot and log. Afterwards the node has the same data, or a clean prefix after a torn
- * tail, or it refuses and names the file and the remedy; and {@code raftkv-agent offline check} says the same of the
- * directory.
+ * Corrupts a stopped node's data directory, and then runs the real startup sequence: the start rules, WAL recovery and
+ * the rebuilding of the state from the snapshot and the log. The node must recover the same data, recover a clean
+ * prefix after a torn tail, or refuse to start and name the file and the remedy. {@code raftkv-agent offline check}
+ * must reach the same conclusion.
  */
 package io.raftkv.damage;
