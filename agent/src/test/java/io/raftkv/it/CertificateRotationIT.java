@@ -37,29 +37,29 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** One cluster with TLS on both ports, through the life of its certificates. A member of it begins as version 1.0.0. */
+/** Rotates the certificates of a cluster that uses TLS on both ports. One member initially runs version 1.0.0. */
 @Tag("weekly-processes")
 class CertificateRotationIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int GARBAGE_FRAMES = 1000;
-    /** The transport's heartbeat: a request without content, which it answers to whoever it has let in. */
+    /** The transport's heartbeat, an empty request to which a node responds on any connection that it has accepted. */
     private static final byte[] HEARTBEAT = {1, 1, 0, 0, 1, 0, 0, 0, 7, 1, 0, 0, 16, 0, 0, 0, 0, 0, 0, 0, 0, 0};
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
 
-    private final TestAuthority first = TestAuthority.named("first");
-    private final TestAuthority second = TestAuthority.named("second");
+    private final TestAuthority firstCa = TestAuthority.named("first");
+    private final TestAuthority secondCa = TestAuthority.named("second");
     private final AtomicInteger written = new AtomicInteger();
-    private Path both;
+    private Path caBundle;
 
     @Test
     void shouldRotateCertificatesUnderLoadAndRejectUntrustedPeers() throws Exception {
-        both = put(cluster.home().toAbsolutePath().resolve("both.pem"), first.pem() + second.pem());
-        Http.trust(both);
-        TestNode node1 = encrypted(cluster.newNode("node1").set("raft.bootstrap", "true"));
-        TestNode node2 = encrypted(cluster.joining("node2", node1));
-        TestNode node3 = encrypted(cluster.joining("node3", node1)).running(ReleasedAgent.V1_0_0.program());
+        caBundle = put(cluster.home().toAbsolutePath().resolve("both.pem"), firstCa.pem() + secondCa.pem());
+        Http.trust(caBundle);
+        TestNode node1 = withTls(cluster.newNode("node1").set("raft.bootstrap", "true"));
+        TestNode node2 = withTls(cluster.joining("node2", node1));
+        TestNode node3 = withTls(cluster.joining("node3", node1)).running(ReleasedAgent.V1_0_0.program());
         List.of(node1, node2).forEach(node -> node.set("raft.tls.peer_name", MEMBER));
         cluster.startTogether();
 
@@ -80,30 +80,36 @@ class CertificateRotationIT {
         shouldUseNewCertificatesForOutgoingConnections(node1, node2, node3);
     }
 
-    private void shouldLeadAndFollowTheReleasedVersion(TestNode released, TestNode ours) throws IOException {
-        for (TestNode leader : List.of(released, ours)) {
-            lead(leader);
+    private void shouldLeadAndFollowTheReleasedVersion(TestNode released, TestNode currentVersion) throws IOException {
+        for (TestNode leader : List.of(released, currentVersion)) {
+            makeLeader(leader);
             assertThat(leader.put("by-" + leader.id(), "1").status()).isEqualTo(201);
             for (TestNode node : cluster.nodes()) {
                 assertThat(node.getServed("/keys/by-" + leader.id()).text()).isEqualTo("1");
             }
         }
         assertThat(released.data().resolve("raft/tls.p12")).exists();
-        assertThat(ours.data().resolve("raft/tls.p12")).doesNotExist();
+        assertThat(currentVersion.data().resolve("raft/tls.p12")).doesNotExist();
     }
 
     private void shouldRejectUntrustedPeers(TestNode node) throws Exception {
-        String before = standing(node);
-        assertThat(isAnswered(node, showing(first.member()))).as("a member").isTrue();
+        String before = clusterState(node);
+        assertThat(respondsToHeartbeat(node, socketsPresenting(firstCa.member())))
+                .as("a member")
+                .isTrue();
 
-        assertThat(isAnswered(node, showing(first.client(MEMBER))))
+        assertThat(respondsToHeartbeat(node, socketsPresenting(firstCa.client(MEMBER))))
                 .as("a client")
                 .isFalse();
-        assertThat(isAnswered(node, showing(second.member()))).as("another CA").isFalse();
-        assertThat(isAnswered(node, Http.trusting(both).getSocketFactory()))
+        assertThat(respondsToHeartbeat(node, socketsPresenting(secondCa.member())))
+                .as("another CA")
+                .isFalse();
+        assertThat(respondsToHeartbeat(node, Http.trusting(caBundle).getSocketFactory()))
                 .as("no certificate")
                 .isFalse();
-        assertThat(isAnswered(node, SocketFactory.getDefault())).as("no TLS").isFalse();
+        assertThat(respondsToHeartbeat(node, SocketFactory.getDefault()))
+                .as("no TLS")
+                .isFalse();
         Random random = new Random(7);
         for (int i = 0; i < GARBAGE_FRAMES; i++) {
             byte[] garbage = new byte[5 + random.nextInt(200)];
@@ -116,63 +122,70 @@ class CertificateRotationIT {
             }
         }
 
-        assertThat(isAnswered(node, showing(first.member()))).as("a member").isTrue();
-        assertThat(standing(node)).isEqualTo(before);
+        assertThat(respondsToHeartbeat(node, socketsPresenting(firstCa.member())))
+                .as("a member")
+                .isTrue();
+        assertThat(clusterState(node)).isEqualTo(before);
         assertThat(node.logText()).contains("lacks the name member.raftkv").doesNotContain("\tat ");
     }
 
     private void shouldKeepTheOldFilesWhileNewOnesAreUnusable(TestNode node) throws IOException {
-        Certificate old = shown(node.httpPort());
-        IssuedCertificate next = first.member();
+        Certificate old = servedCertificate(node.httpPort());
+        IssuedCertificate next = firstCa.member();
         for (List<String> each : List.of(
-                List.of(new IssuedCertificate(next.certificate(), first.member().key()).pem(), "does not belong to"),
+                List.of(
+                        new IssuedCertificate(
+                                        next.certificate(), firstCa.member().key())
+                                .pem(),
+                        "does not belong to"),
                 List.of(next.pem().substring(0, 300), "is not complete"),
-                List.of(first.member(-2, -1).pem(), "expired at"))) {
-            publish(node, each.get(0), first.pem());
+                List.of(firstCa.member(-2, -1).pem(), "expired at"))) {
+            publish(node, each.get(0), firstCa.pem());
             Await.that(
-                    "health says: " + each.get(1),
+                    "/health reports: " + each.get(1),
                     SOON,
                     () -> node.get("/health").text().contains(each.get(1)));
 
             assertThat(node.json("/health").path("status").asText()).isEqualTo("degraded");
             assertThat(node.logText()).contains(each.get(1));
-            assertThat(List.of(shown(node.httpPort()), shown(node.raftPort()))).containsOnly(old);
+            assertThat(List.of(servedCertificate(node.httpPort()), servedCertificate(node.raftPort())))
+                    .containsOnly(old);
         }
     }
 
-    /** The released version has read its CAs at its start, and keeps its certificate. */
+    /** Version 1.0.0 loads its CAs only at startup and keeps its certificate, so only the other nodes rotate. */
     private void shouldRotateToNewCa(List<TestNode> nodes, FutureTask<Void> writes) throws IOException {
-        List<TestNode> ours = nodes.subList(0, 2);
-        for (TestAuthority signer : List.of(first, second)) {
+        List<TestNode> currentVersion = nodes.subList(0, 2);
+        for (TestAuthority signer : List.of(firstCa, secondCa)) {
             IssuedCertificate next = signer.member(-1, 77);
-            for (TestNode node : ours) {
-                publish(node, next.pem(), first.pem() + second.pem());
+            for (TestNode node : currentVersion) {
+                publish(node, next.pem(), firstCa.pem() + secondCa.pem());
             }
-            for (TestNode node : ours) {
+            for (TestNode node : currentVersion) {
                 awaitInUse(node, next);
             }
         }
         int target = written.get() + 20;
-        Await.that("writes go on", SOON, () -> written.get() >= target || writes.isDone());
+        Await.that("writes continue", SOON, () -> written.get() >= target || writes.isDone());
     }
 
-    /** Everything that connects to a restarted node does so anew, and that node knows only the second CA. */
+    /** The restarted node trusts only the second CA, and the other nodes must open new connections to it. */
     private void shouldUseNewCertificatesForOutgoingConnections(TestNode leader, TestNode follower, TestNode upgraded)
             throws IOException {
         upgraded.kill9();
-        publish(upgraded, second.member().pem(), second.pem());
+        publish(upgraded, secondCa.member().pem(), secondCa.pem());
         upgraded.running(TestNode.binaries().resolve("raftkv-agent")).start();
         cluster.awaitReady(upgraded);
         assertThat(upgraded.data().resolve("raft/tls.p12")).doesNotExist();
 
-        lead(upgraded);
+        makeLeader(upgraded);
         for (TestNode node : List.of(leader, follower)) {
             Await.that(
                     node.id() + " forwards", SOON, () -> node.put("last", "1").status() / 100 == 2);
             assertThat(node.getServed("/keys/" + (written.get() - 1)).text()).isEqualTo("written");
         }
         Await.that(
-                "hellos are answered",
+                "all nodes respond to hellos",
                 SOON,
                 () -> follower.json("/cluster/nodes").findValuesAsText("status").equals(List.of("up", "up", "up")));
     }
@@ -184,7 +197,8 @@ class CertificateRotationIT {
                 SOON,
                 () -> node.json("/admin/access").findValuesAsText("sha256").equals(List.of(sha256, sha256)));
 
-        assertThat(List.of(shown(node.httpPort()), shown(node.raftPort()))).containsOnly(next.certificate());
+        assertThat(List.of(servedCertificate(node.httpPort()), servedCertificate(node.raftPort())))
+                .containsOnly(next.certificate());
         assertThat(node.get("/health").text()).doesNotContain("CERTIFICATE");
         assertThat(node.get("/metrics")
                         .text()
@@ -194,7 +208,7 @@ class CertificateRotationIT {
                 .containsExactly(next.certificate().getNotAfter().toInstant().getEpochSecond());
     }
 
-    /** Not one may fail. */
+    /** Writes until {@code done} is set. Every write must succeed. */
     private Void write(TestNode node, AtomicBoolean done) throws IOException {
         while (!done.get()) {
             assertThat(node.put(Integer.toString(written.get()), "written").status())
@@ -205,15 +219,15 @@ class CertificateRotationIT {
         return null;
     }
 
-    private void lead(TestNode heir) {
-        Await.that(heir.id() + " leads", SOON, () -> {
-            cluster.awaitLeader().post("/cluster/transfer", "{\"node_id\":\"" + heir.id() + "\"}");
-            return cluster.awaitLeader() == heir;
+    private void makeLeader(TestNode successor) {
+        Await.that(successor.id() + " leads", SOON, () -> {
+            cluster.awaitLeader().post("/cluster/transfer", "{\"node_id\":\"" + successor.id() + "\"}");
+            return cluster.awaitLeader() == successor;
         });
     }
 
-    /** Term, data and members. The leader writes entries of its own meanwhile, which change no key. */
-    private static String standing(TestNode node) throws IOException {
+    /** Returns the term, keys and members. It omits the log index, because the leader also appends internal entries. */
+    private static String clusterState(TestNode node) throws IOException {
         JsonNode stats = node.json("/stats");
         JsonNode members = node.json("/cluster/nodes");
         assertThat(stats.findValue("term")).isNotNull();
@@ -222,41 +236,44 @@ class CertificateRotationIT {
                 + members.findValuesAsText("suffrage");
     }
 
-    private static boolean isAnswered(TestNode node, SocketFactory sockets) throws SocketTimeoutException {
+    private static boolean respondsToHeartbeat(TestNode node, SocketFactory sockets) throws SocketTimeoutException {
         try (Socket socket = sockets.createSocket("127.0.0.1", node.raftPort())) {
             socket.setSoTimeout((int) SOON.toMillis());
             socket.getOutputStream().write(HEARTBEAT);
             return socket.getInputStream().read() == HEARTBEAT[0];
-        } catch (SocketTimeoutException neitherAnsweredNorClosed) {
-            throw neitherAnsweredNorClosed;
+        } catch (SocketTimeoutException timeout) {
+            throw timeout;
         } catch (IOException refused) {
             return false;
         }
     }
 
-    /** To a new connection. */
-    private Certificate shown(int port) throws IOException {
-        try (SSLSocket socket = (SSLSocket) showing(first.member()).createSocket("127.0.0.1", port)) {
+    /** Returns the certificate that the port presents to a new connection. */
+    private Certificate servedCertificate(int port) throws IOException {
+        try (SSLSocket socket = (SSLSocket) socketsPresenting(firstCa.member()).createSocket("127.0.0.1", port)) {
             socket.startHandshake();
             return socket.getSession().getPeerCertificates()[0];
         }
     }
 
-    private SocketFactory showing(IssuedCertificate own) throws IOException {
+    private SocketFactory socketsPresenting(IssuedCertificate own) throws IOException {
         Path file = put(cluster.home().resolve("caller.pem"), own.pem());
-        return new CertificateReloader(PortTlsFiles.ofHttp(file, file, Optional.of(both)))
+        return new CertificateReloader(PortTlsFiles.ofHttp(file, file, Optional.of(caBundle)))
                 .current()
                 .context()
                 .getSocketFactory();
     }
 
-    private TestNode encrypted(TestNode node) throws IOException {
+    private TestNode withTls(TestNode node) throws IOException {
         Path directory = Files.createDirectories(files(node));
-        publish(node, first.member().pem(), node.id().equals("node3") ? first.pem() + second.pem() : first.pem());
+        publish(
+                node,
+                firstCa.member().pem(),
+                node.id().equals("node3") ? firstCa.pem() + secondCa.pem() : firstCa.pem());
         for (String name : List.of("node.pem", "certificate.pem", "ca.pem")) {
             Files.createSymbolicLink(directory.resolve(name), Path.of("..data", name));
         }
-        // Version 1.0.0 reads no certificate from a file that has a key too.
+        // Version 1.0.0 cannot read a certificate from a file that also contains a key.
         String certificate = node.id().equals("node3") ? "certificate.pem" : "node.pem";
         for (String section : List.of("tls", "raft.tls")) {
             node.set(section + ".enabled", "true")
@@ -269,7 +286,7 @@ class CertificateRotationIT {
         return node;
     }
 
-    /** As Kubernetes brings what cert-manager has made: a new directory, and then one link is exchanged. */
+    /** Updates the files as Kubernetes updates a mounted secret: it writes a new directory and swaps one symlink. */
     private void publish(TestNode node, String own, String authorities) throws IOException {
         Path next = Files.createTempDirectory(files(node), "..");
         Files.writeString(next.resolve("node.pem"), own);

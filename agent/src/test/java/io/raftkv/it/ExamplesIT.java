@@ -39,8 +39,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The files of {@code agent/docs/examples}, all at once on one cluster that asks for tokens. Go is among them if the property
- * {@code raftkv.go} names its program.
+ * Runs all programs in {@code agent/docs/examples} concurrently against one cluster that requires tokens. The Go
+ * example is included if the {@code raftkv.go} property is set to the {@code go} binary.
  */
 @Tag("release-processes")
 final class ExamplesIT {
@@ -58,9 +58,9 @@ final class ExamplesIT {
 
     private final List<Process> processes = new ArrayList<>();
     private final List<HttpServer> servers = new ArrayList<>();
-    private final ExecutorService serving = Executors.newCachedThreadPool();
+    private final ExecutorService serverExecutor = Executors.newCachedThreadPool();
     private final List<Language> languages = new ArrayList<>();
-    /** What the followers should show. */
+    /** The keys and values that the watching examples are expected to print. */
     private final Map<String, String> content = new HashMap<>();
 
     private TestNode leader;
@@ -68,10 +68,10 @@ final class ExamplesIT {
     private String token;
 
     @AfterEach
-    void endPrograms() {
+    void stopProcesses() {
         processes.forEach(Process::destroyForcibly);
         servers.forEach(server -> server.stop(0));
-        serving.shutdownNow();
+        serverExecutor.shutdownNow();
     }
 
     @Test
@@ -82,49 +82,49 @@ final class ExamplesIT {
                 .findFirst()
                 .orElseThrow();
         String nodes = String.join(",", victim.url(""), third.url(""), leader.url(""));
-        List<Run> followers = new ArrayList<>();
+        List<Run> watchers = new ArrayList<>();
         List<Run> contenders = new ArrayList<>();
         write(Map.of("first", "1"));
         for (Language language : languages) {
             String scripted = serve(scriptedStreams());
-            followers.add(run(language, String.join(",", scripted, scripted, nodes), "follow", PREFIX));
+            watchers.add(run(language, String.join(",", scripted, scripted, nodes), "follow", PREFIX));
             contenders.add(lock(language, nodes, SHARED_LOCK));
         }
-        shouldPublishOnlyAtBookmarksAndClearOnReset(followers);
+        shouldPublishOnlyAtBookmarksAndClearOnReset(watchers);
         Run first = awaitHolder(contenders);
-        // On the victim, unless the machine was so slow that one has gone on to the next node already.
-        Await.that("the others wait", SOON, () -> waitingRequests() >= languages.size() - 1);
+        // The requests wait on the victim, unless the machine was so slow that a client has already failed over.
+        Await.that("the other contenders are waiting", SOON, () -> waitingRequests() >= languages.size() - 1);
 
         victim.kill9();
 
-        Map<Run, FailingNode> cutOff = lockThroughFailingNodes();
-        shouldMissNoChange(followers);
+        Map<Run, FailingNode> partitioned = lockThroughFailingNodes();
+        shouldMissNoChange(watchers);
         shouldNotWriteWithStaleFencingToken();
         List<Run> withoutKeys = holdLocksThatVanish();
-        // This takes a ttl, which the contenders survive only by renewing elsewhere.
-        shouldRecoverLockAfterLostResponseAndStopWithinTtlWhenPartitioned(cutOff);
+        // This step takes one TTL, so the contenders keep their sessions only if they renew them on another node.
+        shouldRecoverLockAfterLostResponseAndStopWithinTtlWhenPartitioned(partitioned);
         withoutKeys.forEach(
                 holder -> assertThat(holder.line(1)).as("%s", holder).startsWith("lost "));
         shouldHoldLockOneAtATime(first, contenders);
-        shouldExitWhenTokenIsRejected(followers);
+        shouldExitWhenTokenIsRejected(watchers);
     }
 
     private void start() throws IOException {
         Path home = cluster.home().toAbsolutePath();
         Path jdk = Path.of(System.getProperty("java.home"), "bin");
-        String quick = "-XX:TieredStopAtLevel=1";
+        String fastStartOption = "-XX:TieredStopAtLevel=1";
         List<Run> builds = new ArrayList<>();
         builds.add(launch(
                 "javac",
                 Map.of(),
-                List.of(jdk + "/javac", "-J" + quick, "-d", home.toString(), example("RaftKv.java"))));
+                List.of(jdk + "/javac", "-J" + fastStartOption, "-d", home.toString(), example("RaftKv.java"))));
         languages.add(new Language("python", List.of("python3", example("raftkv.py"))));
         languages.add(new Language("javascript", List.of("node", example("raftkv.mjs"))));
         languages.add(new Language(
-                "java", List.of(jdk + "/java", quick, "-XX:+UseSerialGC", "-cp", home.toString(), "RaftKv")));
+                "java", List.of(jdk + "/java", fastStartOption, "-XX:+UseSerialGC", "-cp", home.toString(), "RaftKv")));
         String go = System.getProperty("raftkv.go");
         if (go != null) {
-            // Outside the home, which may be mounted without the right to execute.
+            // Build outside the cluster's directory, which may be mounted with noexec.
             String program = Path.of("target/raftkv-go").toAbsolutePath().toString();
             builds.add(launch("go", Map.of(), List.of(go, "build", "-o", program, example("raftkv.go"))));
             languages.add(new Language("go", List.of(program)));
@@ -134,13 +134,16 @@ final class ExamplesIT {
         token = new TokenAdministrator(cluster, ADMIN).create("app", new Grant(Role.WRITE, "app/"));
         leader = cluster.awaitLeader();
         victim = cluster.awaitFollower();
-        // The first use raises the cluster's formats, which takes a moment.
+        // The first session upgrades the cluster's formats, which takes a moment.
         Await.that(
                 "sessions work", SOON, () -> send("POST /sessions?ttl=1s", null).status() == 201);
         builds.forEach(build -> assertThat(build.exitCode()).as("%s", build).isZero());
     }
 
-    /** Two streams that end badly. Their bookmarks are ahead of the cluster, so the next node begins with a reset. */
+    /**
+     * Serves two watch streams that are interrupted. Their bookmarks are ahead of the cluster's revision, so the next
+     * node starts with a reset.
+     */
     private static HttpHandler scriptedStreams() {
         String first = """
                 {"reset":true}
@@ -164,18 +167,18 @@ final class ExamplesIT {
         };
     }
 
-    private void shouldPublishOnlyAtBookmarksAndClearOnReset(List<Run> followers) throws IOException {
-        for (Run follower : followers) {
-            assertThat(follower.copy(0)).as("%s", follower).isEqualTo(Map.of("a", "1"));
-            assertThat(follower.copy(1)).as("%s", follower).isEqualTo(Map.of("b", "2"));
-            assertThat(follower.copy(2)).as("%s", follower).isEqualTo(content);
+    private void shouldPublishOnlyAtBookmarksAndClearOnReset(List<Run> watchers) throws IOException {
+        for (Run watcher : watchers) {
+            assertThat(watcher.copy(0)).as("%s", watcher).isEqualTo(Map.of("a", "1"));
+            assertThat(watcher.copy(1)).as("%s", watcher).isEqualTo(Map.of("b", "2"));
+            assertThat(watcher.copy(2)).as("%s", watcher).isEqualTo(content);
         }
     }
 
-    /** The first batch is written after the followers have lost their node, and is too large for one line. */
-    private void shouldMissNoChange(List<Run> followers) throws IOException {
+    /** The first batch is written after the watchers have lost their node, and is too large for one line. */
+    private void shouldMissNoChange(List<Run> watchers) throws IOException {
         write(Map.of("escapes", "\"\\\n$1".repeat(10_000), "wide", "é😀\u0001".repeat(8000), "empty", ""));
-        expectCopy(followers, 3);
+        expectCopy(watchers, 3);
         batch(List.of(
                 Map.of("op", "delete", "key", PREFIX + "first"),
                 Map.of("op", "put", "key", "app/elsewhere", "value", "x"),
@@ -184,15 +187,15 @@ final class ExamplesIT {
         content.remove(PREFIX + "first");
         content.put(PREFIX + "large", null);
         content.put("base64:YXBwL2EgKyZiL/8=", "odd");
-        expectCopy(followers, 4);
+        expectCopy(watchers, 4);
     }
 
-    private void expectCopy(List<Run> followers, int line) throws IOException {
-        for (Run follower : followers) {
-            Map<String, String> copy = follower.copy(line);
-            assertThat(copy.keySet()).as("%s", follower).isEqualTo(content.keySet());
-            // Too long to be printed.
-            assertThat(copy.equals(content)).as("the values of %s", follower).isTrue();
+    private void expectCopy(List<Run> watchers, int line) throws IOException {
+        for (Run watcher : watchers) {
+            Map<String, String> copy = watcher.copy(line);
+            assertThat(copy.keySet()).as("%s", watcher).isEqualTo(content.keySet());
+            // The values are too long for a failure message, so only the result of the comparison is asserted.
+            assertThat(copy.equals(content)).as("the values of %s", watcher).isTrue();
         }
     }
 
@@ -228,15 +231,16 @@ final class ExamplesIT {
             assertThat(holder.exitCode()).as("%s", holder).isZero();
             assertThat(send("GET /sessions?session=" + session, null).code()).isEqualTo("SESSION_LOST");
             if (previous != null) {
-                assertThat(holder.fence()).isGreaterThan(previous.fence());
+                assertThat(holder.fencingToken()).isGreaterThan(previous.fencingToken());
                 assertThat(holder.firstStepMillis()).isGreaterThan(previous.lastStepMillis());
             }
             previous = holder;
         }
-        assertThat(send("GET /keys/app/a%20+%3Flock/state", null).text()).isEqualTo("finished by " + previous.fence());
+        assertThat(send("GET /keys/app/a%20+%3Flock/state", null).text())
+                .isEqualTo("finished by " + previous.fencingToken());
     }
 
-    /** Their sessions live on, so only the number tells them. */
+    /** Overwrites the lock keys. The holders' sessions stay valid, so only the fencing token can stop their writes. */
     private void shouldNotWriteWithStaleFencingToken() throws IOException {
         Map<String, Run> holders = new HashMap<>();
         for (Language language : languages) {
@@ -245,7 +249,7 @@ final class ExamplesIT {
         }
         for (Map.Entry<String, Run> held : holders.entrySet()) {
             Run holder = held.getValue();
-            long fence = holder.fence();
+            long fencingToken = holder.fencingToken();
             assertThat(send("PUT /keys/" + held.getKey(), "another").status()).isEqualTo(201);
             try {
                 holder.pressEnter();
@@ -254,7 +258,7 @@ final class ExamplesIT {
             }
             assertThat(holder.line(1)).as("%s", holder).startsWith("lost ");
             assertThat(send("GET /keys/" + held.getKey() + "/state", null).text())
-                    .isEqualTo("begun by " + fence);
+                    .isEqualTo("begun by " + fencingToken);
         }
     }
 
@@ -266,17 +270,17 @@ final class ExamplesIT {
             holders.put(key, lock(language, leader.url(""), key));
         }
         holders.forEach((key, holder) -> {
-            assertThat(holder.fence()).isPositive();
+            assertThat(holder.fencingToken()).isPositive();
             send("DELETE /keys/" + key, null);
         });
         return List.copyOf(holders.values());
     }
 
-    private void shouldExitWhenTokenIsRejected(List<Run> followers) {
+    private void shouldExitWhenTokenIsRejected(List<Run> watchers) {
         new TokenAdministrator(cluster, ADMIN).change("DELETE /admin/tokens?name=app", null);
-        for (Run follower : followers) {
-            assertThat(follower.exitCode()).as("%s", follower).isEqualTo(1);
-            assertThat(follower.toString()).contains("UNAUTHENTICATED");
+        for (Run watcher : watchers) {
+            assertThat(watcher.exitCode()).as("%s", watcher).isEqualTo(1);
+            assertThat(watcher.toString()).contains("UNAUTHENTICATED");
         }
     }
 
@@ -324,7 +328,7 @@ final class ExamplesIT {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         servers.add(server);
         server.createContext("/", handler);
-        server.setExecutor(serving);
+        server.setExecutor(serverExecutor);
         server.start();
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
@@ -361,9 +365,9 @@ final class ExamplesIT {
 
     private record Language(String name, List<String> command) {}
 
-    /** One example that runs, and what it has printed. */
+    /** A running example process and its output files. */
     private record Run(Process process, Path out, Path err) {
-        /** Only whole ones. */
+        /** Returns the complete lines of standard output. */
         List<String> lines() {
             String text = read(out);
             return text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
@@ -379,7 +383,7 @@ final class ExamplesIT {
             return JSON.readValue(line(index), new TypeReference<Map<String, String>>() {});
         }
 
-        long fence() {
+        long fencingToken() {
             assertThat(line(0)).as("%s", this).startsWith("holding ");
             return number(0, 1);
         }
@@ -402,7 +406,7 @@ final class ExamplesIT {
         }
 
         int exitCode() {
-            Await.that("the end of " + out, SOON, () -> !process.isAlive());
+            Await.that("the exit of the process that writes " + out, SOON, () -> !process.isAlive());
             return process.exitValue();
         }
 
@@ -421,20 +425,20 @@ final class ExamplesIT {
     }
 
     /**
-     * Passes requests on to the leader, but loses the answer that grants the lock. After the holder's first write it answers nothing
-     * more, so opening the session or an early renewal is the last that was confirmed.
+     * Proxies requests to the leader, but drops the response that grants the lock. After the holder's first write the
+     * proxy stops responding, so the last confirmed renewal is the session's creation or an early renewal.
      */
     private final class FailingNode implements HttpHandler {
-        private final AtomicBoolean silent = new AtomicBoolean();
+        private final AtomicBoolean unresponsive = new AtomicBoolean();
         volatile long granted;
-        /** When the last confirmed one came: later than it was sent. */
+        /** The arrival time of the last confirmed renewal, which is later than the time at which it was sent. */
         volatile long renewalMillis;
 
         @Override
         public void handle(HttpExchange exchange) throws IOException {
-            long cameMillis = System.currentTimeMillis();
+            long arrivalMillis = System.currentTimeMillis();
             String target = exchange.getRequestURI().toString();
-            if (silent.get()) {
+            if (unresponsive.get()) {
                 return;
             }
             String[] headers = Stream.of("Authorization", "If-None-Match")
@@ -450,9 +454,9 @@ final class ExamplesIT {
                 return;
             }
             if (target.startsWith("/sessions")) {
-                renewalMillis = cameMillis;
+                renewalMillis = arrivalMillis;
             } else if (target.equals("/batch")) {
-                silent.set(true);
+                unresponsive.set(true);
             }
             response.headers().forEach((name, value) -> {
                 if (name.equalsIgnoreCase("ETag") || name.equalsIgnoreCase(SessionApi.SESSION)) {

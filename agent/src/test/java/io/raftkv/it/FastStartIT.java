@@ -10,12 +10,12 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What a node does and leaves undone in order to be fast soon. How fast it is, the benchmarks say. */
+/** Checks that startup avoids expensive initialization. The benchmarks measure the actual startup time. */
 class FastStartIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
 
-    /** Each took a tenth of a start, and a new version of a library may bring it back. */
+    /** Each of the two took a tenth of the startup time, and a library upgrade could reintroduce either. */
     @Test
     void shouldStartWithoutLoadingJmxServerOrCldrLocales() throws IOException {
         Path classes = cluster.home().resolve("classes").toAbsolutePath();

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What a node gives out after another backup restores behind it, and a node that cannot go on there says so. */
+/**
+ * Checks that an incremental backup restores on top of its parent, and that a node rejects the request if it cannot
+ * continue from the parent.
+ */
 @Tag("weekly-processes")
 final class IncrementalBackupStreamIT {
     @RegisterExtension
@@ -46,21 +49,21 @@ final class IncrementalBackupStreamIT {
                 .orElseThrow();
     }
 
-    private static String after(BackupManifest parent, long epoch, long term) {
+    private static String incrementalQuery(BackupManifest parent, long epoch, long term) {
         return "?parent=b-1&cluster_id=" + parent.clusterId() + "&epoch=" + epoch + "&after_term=" + term
                 + "&after_index=" + parent.last().index();
     }
 
-    private static String after(BackupManifest parent) {
-        return after(parent, parent.epoch(), parent.last().term());
+    private static String incrementalQuery(BackupManifest parent) {
+        return incrementalQuery(parent, parent.epoch(), parent.last().term());
     }
 
     @Test
     void shouldServeIncrementalBackupWhileLogIsRetained() throws Exception {
-        cluster.equip(with -> {
-            with.set("wal.segment_size", "64KiB").set("wal.compaction_margin", "0");
+        cluster.equip(configured -> {
+            configured.set("wal.segment_size", "64KiB").set("wal.compaction_margin", "0");
             // The hashes are compared across requests, so the node must not write its own events in between.
-            with.setEnvironment("JAVA_OPTS", TestNode.JAVA_OPTS + " -Draftkv.eventLogMillis=86400000");
+            configured.setEnvironment("JAVA_OPTS", TestNode.JAVA_OPTS + " -Draftkv.eventLogMillis=86400000");
         });
         node = cluster.single();
         write("a", 20);
@@ -68,11 +71,11 @@ final class IncrementalBackupStreamIT {
         BackupManifest parent = backUp("", first);
         write("b", 20);
         Path second = cluster.home().resolve("second.tar.gz");
-        BackupManifest child = backUp(after(parent), second);
+        BackupManifest child = backUp(incrementalQuery(parent), second);
         assertThat(child.follows()).isEqualTo(parent.last());
         assertThat(child.files()).allMatch(BackupFileEntry::isSegment);
-        JsonNode now = node.json("/admin/hash");
-        assertThat(child.stateHash()).isEqualTo(now.path("state_hash").asText());
+        JsonNode currentHash = node.json("/admin/hash");
+        assertThat(child.stateHash()).isEqualTo(currentHash.path("state_hash").asText());
         assertThat(child.keyCount()).isEqualTo(40);
 
         TestNode restored = cluster.newNode("restored");
@@ -86,13 +89,14 @@ final class IncrementalBackupStreamIT {
         assertThat(all.follows().index()).isZero();
         assertThat(all.stateHash()).isEqualTo(child.stateHash());
 
-        requireRefused(after(parent, parent.epoch() + 1, parent.last().term()), "epoch");
-        requireRefused(after(parent, parent.epoch(), parent.last().term() + 1), "has term");
+        requireRefused(
+                incrementalQuery(parent, parent.epoch() + 1, parent.last().term()), "epoch");
+        requireRefused(incrementalQuery(parent, parent.epoch(), parent.last().term() + 1), "has term");
         write("c", 100);
         assertThat(node.post("/admin/snapshot", "").status()).isEqualTo(200);
         write("d", 100);
         assertThat(node.post("/admin/snapshot", "").status()).isEqualTo(200);
-        requireRefused(after(parent), "wal.backup_max_size");
+        requireRefused(incrementalQuery(parent), "wal.backup_max_size");
         write("e", 100);
         BackupManifest past = backUp("?from=oldest", cluster.home().resolve("past.tar.gz"));
         assertThat(past.hasSnapshot()).isTrue();

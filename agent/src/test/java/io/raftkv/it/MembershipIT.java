@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Members come and go while clients write. */
+/** Tests joins, removals, promotions and leadership transfers, some of them under write load. */
 class MembershipIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -29,8 +29,8 @@ class MembershipIT {
     @Test
     @Tag("weekly-processes")
     void shouldGrowAndShrinkWithoutLosingAWriteAndKeepRemovedNodesOut() throws IOException {
-        List<TestNode> founders = cluster.voters(3);
-        TestNode contact = founders.get(0);
+        List<TestNode> initialVoters = cluster.voters(3);
+        TestNode contact = initialVoters.get(0);
         try (Writer writer = Writer.start(cluster, 2)) {
             TestNode fourth = cluster.joining("node4", contact).start();
             TestNode fifth = cluster.joining("node5", contact).start();
@@ -44,22 +44,22 @@ class MembershipIT {
             assertThat(dead.json().path("warning").asText()).contains("4 voters tolerate 1");
             cluster.awaitVoters(4);
 
-            // With it, node5 has its state again after a restart.
+            // The snapshot lets node5 recover its state after a restart.
             assertThat(fifth.post("/admin/snapshot", "").status()).isEqualTo(200);
             TestResponse live = contact.post("/cluster/remove", "{\"node_id\":\"node5\"}");
             assertThat(live.status()).as(live.toString()).isEqualTo(200);
             writer.awaitMore(50);
-            Await.that("node5 reports that it was removed", SOON, () -> saysRemoved(fifth));
+            Await.that("node5 reports that it was removed", SOON, () -> reportsRemoved(fifth));
             assertThat(fifth.put("x", "y").status()).isEqualTo(503);
 
             fifth.terminate();
             int restart = fifth.logText().length();
             fifth.start();
             fourth.start();
-            Await.that("node4 reports that it was removed", SOON, () -> saysRemoved(fourth));
-            Await.that("node5 still reports that it was removed", SOON, () -> saysRemoved(fifth));
+            Await.that("node4 reports that it was removed", SOON, () -> reportsRemoved(fourth));
+            Await.that("node5 still reports that it was removed", SOON, () -> reportsRemoved(fifth));
             Await.that(
-                    "node5 logs it",
+                    "node5 logs that it is fenced",
                     SOON,
                     () -> fifth.logText().substring(restart).contains("node fenced reason=REMOVED"));
             assertThat(fifth.logText().substring(restart)).doesNotContain("node is serving");
@@ -70,9 +70,9 @@ class MembershipIT {
             assertThat(fifth.awaitExit()).isNotZero();
             assertThat(fifth.logTail()).contains("node5 was removed");
 
-            TestResponse lifted =
+            TestResponse rejoined =
                     contact.post("/cluster/join", "{\"node_id\":\"node5\",\"addr\":\"" + fifth.raftAddress() + "\"}");
-            assertThat(lifted.status()).as(lifted.toString()).isEqualTo(200);
+            assertThat(rejoined.status()).as(rejoined.toString()).isEqualTo(200);
             fifth.start();
             fourth.kill9();
             cluster.awaitVoters(4);
@@ -82,18 +82,18 @@ class MembershipIT {
         }
     }
 
-    /** Nobody writes while one is silent, so that nothing but heartbeats tells. */
+    /** No client writes while the voter is paused, so the leader can detect the failure only through heartbeats. */
     @Test
     void shouldRejectRemovalThatRisksQuorumUntilUnreachableVoterReturns() throws IOException {
         cluster.voters(3);
         TestNode leader = cluster.awaitLeader();
-        TestNode silent = cluster.awaitFollower().pause();
+        TestNode paused = cluster.awaitFollower().pause();
         Await.that(
-                "the leader misses it",
+                "the leader reports the paused voter as down",
                 SOON,
-                () -> statusAt(leader, silent.id()).equals("down"));
+                () -> statusAt(leader, paused.id()).equals("down"));
         TestNode other = cluster.nodes().stream()
-                .filter(node -> node != leader && node != silent)
+                .filter(node -> node != leader && node != paused)
                 .findFirst()
                 .orElseThrow();
 
@@ -103,15 +103,15 @@ class MembershipIT {
         assertThat(refused.code()).isEqualTo("QUORUM_AT_RISK");
         assertThat(refused.text())
                 .contains("2 of the 2 remaining voters must respond to the leader, and only 1 does")
-                .contains(silent.id());
+                .contains(paused.id());
         assertThat(idsAt(leader)).hasSize(3);
 
-        silent.resume();
+        paused.resume();
 
         Await.that(
-                "the leader hears it again",
+                "the leader reports the resumed voter as up",
                 SOON,
-                () -> statusAt(leader, silent.id()).equals("up"));
+                () -> statusAt(leader, paused.id()).equals("up"));
         assertThat(leader.put("still", "works").status()).isEqualTo(201);
     }
 
@@ -124,7 +124,7 @@ class MembershipIT {
         TestResponse removed = leader.post("/cluster/remove", "{\"node_id\":\"" + leader.id() + "\"}");
 
         assertThat(removed.status()).as(removed.toString()).isEqualTo(200);
-        Await.that(leader.id() + " reports that it was removed", SOON, () -> saysRemoved(leader));
+        Await.that(leader.id() + " reports that it was removed", SOON, () -> reportsRemoved(leader));
         leader.kill9();
         cluster.awaitVoters(2);
         assertThat(cluster.awaitLeader().put("a", "b").status()).isEqualTo(201);
@@ -166,17 +166,17 @@ class MembershipIT {
         assertThat(nodes.get(0).put("after", "transfer").status()).isEqualTo(201);
     }
 
-    /** Clients that repeat nothing, on every node. Of writes under way in that moment, the outcome may be unknown. */
+    /** Every node has a client that never retries. Writes in flight during a transfer may have an unknown outcome. */
     @Test
     @Tag("weekly-processes")
     void shouldRejectNoWritesDuringLeadershipTransfer() throws Exception {
         List<TestNode> nodes = cluster.voters(3);
-        AtomicBoolean enough = new AtomicBoolean();
+        AtomicBoolean done = new AtomicBoolean();
         Queue<String> failures = new ConcurrentLinkedQueue<>();
         List<Thread> clients = new ArrayList<>();
         for (TestNode node : nodes) {
             Thread client = new Thread(() -> {
-                for (int i = 0; !enough.get(); i++) {
+                for (int i = 0; !done.get(); i++) {
                     try {
                         TestResponse response = node.put(node.id() + "/" + i % 100, "value");
                         if (response.status() != 201 && !response.code().equals("OUTCOME_UNKNOWN")) {
@@ -193,18 +193,18 @@ class MembershipIT {
         for (int i = 0; i < 5; i++) {
             TestNode leader = cluster.awaitLeader();
             Await.that(
-                    "leadership is handed over",
+                    "leadership is transferred",
                     SOON,
                     () -> leader.post("/cluster/transfer", "{}").status() == 200);
         }
-        enough.set(true);
+        done.set(true);
         for (Thread client : clients) {
             client.join();
         }
         assertThat(failures).isEmpty();
     }
 
-    /** Who starts without a vote has no reason to stand for election; once it has one, it must. */
+    /** A node that starts as a nonvoter does not campaign, but it must be able to once it has been promoted. */
     @Test
     @Tag("weekly-processes")
     void shouldElectMemberThatWasPromotedAfterRestart() throws IOException {
@@ -232,7 +232,7 @@ class MembershipIT {
         assertThat(cluster.awaitLeader().put("after", "the founder").status()).isEqualTo(201);
     }
 
-    private static boolean saysRemoved(TestNode node) throws IOException {
+    private static boolean reportsRemoved(TestNode node) throws IOException {
         JsonNode health = node.json("/health");
         return health.path("status").asText().equals("degraded")
                 && health.path("reasons").toString().contains("removed");

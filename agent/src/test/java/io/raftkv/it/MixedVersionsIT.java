@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A cluster in the middle of an upgrade: some members run version 1.0.0, the others this one. */
+/** Tests a cluster during an upgrade, when some members run version 1.0.0 and the others run the current version. */
 @Tag("release-processes")
 class MixedVersionsIT {
     private static final Duration SOON = Duration.ofSeconds(90);
-    private static final int SOME = 100;
+    private static final int WRITES_PER_PHASE = 100;
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
@@ -38,13 +38,13 @@ class MixedVersionsIT {
         cluster.joining("node2", old1).running(ReleasedAgent.V1_0_0.program());
         cluster.startTogether();
         try (Writer writer = Writer.start(cluster, 2)) {
-            writer.awaitMore(SOME);
+            writer.awaitMore(WRITES_PER_PHASE);
             snapshot(cluster.awaitLeader());
             TestNode new3 = cluster.joining("node3", old1).start();
             cluster.awaitVoters(3);
 
-            lead(new3);
-            writer.awaitMore(SOME);
+            makeLeader(new3);
+            writer.awaitMore(WRITES_PER_PHASE);
             snapshot(new3);
             TestNode old4 = cluster.joining("node4", new3)
                     .running(ReleasedAgent.V1_0_0.program())
@@ -53,15 +53,15 @@ class MixedVersionsIT {
 
             assertThat(new3.put("a?ttl=1h", "v").code()).isEqualTo("NOT_SUPPORTED");
             assertThat(enableConsul(new3).text()).contains("node1, node2, node4 is too old for the Consul API");
-            lead(old4);
+            makeLeader(old4);
             assertThat(enableConsul(new3).text()).contains("node1, node2, node4 is too old for the Consul API");
             assertThat(new3.post("/sessions", "").text()).contains("node1, node2, node4 is too old");
             assertThat(old1.put("a?ttl=1h", "v").status()).isEqualTo(400);
-            writer.awaitMore(SOME);
-            lead(new3);
+            writer.awaitMore(WRITES_PER_PHASE);
+            makeLeader(new3);
             new3.kill9();
             assertThat(cluster.awaitLeader()).isNotSameAs(new3);
-            writer.awaitMore(SOME);
+            writer.awaitMore(WRITES_PER_PHASE);
             new3.start();
             cluster.awaitReady(new3);
             writer.close();
@@ -80,7 +80,9 @@ class MixedVersionsIT {
         cluster.awaitReady(
                 node.running(TestNode.binaries().resolve("raftkv-agent")).start());
         Await.that(
-                "it has said what it reads", SOON, () -> node.get("/sessions").status() == 200);
+                "the node has announced its supported formats",
+                SOON,
+                () -> node.get("/sessions").status() == 200);
 
         String lease = node.post("/admin/lease", "{\"holder\":\"ada\",\"operation\":\"rollback\"}")
                 .json()
@@ -124,7 +126,7 @@ class MixedVersionsIT {
         return Http.send("PUT", node.url("/admin/consul"), null);
     }
 
-    /** What it says of commands and snapshots, and what its next snapshot has. */
+    /** Returns the command and snapshot format versions that the node reports, and the version of a new snapshot. */
     private static List<Integer> writtenVersions(TestNode node) throws IOException {
         snapshot(node);
         JsonNode formats = node.json("/version").path("formats");
@@ -136,10 +138,10 @@ class MixedVersionsIT {
                 newest.manifest().formatVersion());
     }
 
-    private void lead(TestNode heir) {
-        Await.that(heir.id() + " leads", SOON, () -> {
-            cluster.awaitLeader().post("/cluster/transfer", "{\"node_id\":\"" + heir.id() + "\"}");
-            return cluster.awaitLeader() == heir;
+    private void makeLeader(TestNode successor) {
+        Await.that(successor.id() + " leads", SOON, () -> {
+            cluster.awaitLeader().post("/cluster/transfer", "{\"node_id\":\"" + successor.id() + "\"}");
+            return cluster.awaitLeader() == successor;
         });
     }
 
@@ -148,7 +150,7 @@ class MixedVersionsIT {
     }
 
     private void requireSameState() {
-        Await.that("all have the same state, and are as far", SOON, () -> {
+        Await.that("all nodes have the same index and state hash", SOON, () -> {
             Set<String> states = new HashSet<>();
             for (TestNode node : cluster.alive()) {
                 JsonNode hash = node.json("/admin/hash");

@@ -10,28 +10,29 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What holds for revisions across restores and epochs: those of the backup still stand for what they stood for, those
- * of a lost future match nothing and are never given again, and every new one is above all that anybody was ever told.
+ * Checks revisions across restores and epochs. Revisions in the backup still identify the same values. Revisions that
+ * the restore discarded match nothing and are never reused. Every new revision is higher than all revisions that
+ * clients have received.
  */
 final class RevisionInvariants {
-    private final TreeSet<Long> given = new TreeSet<>();
+    private final TreeSet<Long> issued = new TreeSet<>();
     private final Set<Long> lost = new TreeSet<>();
 
-    /** A client was told this one, and a restore will undo it. */
+    /** Records a revision that a client has received and that a restore will discard. */
     void lose(long revision) {
-        assertThat(given.add(revision))
-                .as("revision %s is given once", revision)
+        assertThat(issued.add(revision))
+                .as("revision %s is issued only once", revision)
                 .isTrue();
         lost.add(revision);
     }
 
-    /** @param kept the listing of the backup's instant: keys with values and revisions */
+    /** @param kept the keys, values and revisions at the time of the backup */
     void assertRules(TestNode node, JsonNode kept) throws IOException {
         for (JsonNode item : kept) {
-            given.add(item.path("revision").asLong());
+            issued.add(item.path("revision").asLong());
         }
-        assertLostOnesMatchNothing(node);
-        assertKeptOnesMatch(node, kept.get(0));
+        assertLostRevisionsMatchNothing(node);
+        assertKeptRevisionMatches(node, kept.get(0));
         String key = "revisions/" + node.id();
         long first = write(node, key, "If-None-Match", "*");
         assertThat(node.get("/keys/" + key).revision()).isEqualTo(first);
@@ -43,7 +44,7 @@ final class RevisionInvariants {
                 .isEqualTo(first);
         for (long revision : lost) {
             assertThat(node.get("/keys/" + key, "If-None-Match", tag(revision)).status())
-                    .as("nobody has the new value under the lost revision %s", revision)
+                    .as("the lost revision %s does not match the new value", revision)
                     .isEqualTo(200);
         }
         write(node, key, "If-Match", tag(first));
@@ -51,14 +52,14 @@ final class RevisionInvariants {
         assertThat(node.delete(key).status()).isEqualTo(204);
     }
 
-    private void assertLostOnesMatchNothing(TestNode node) throws IOException {
+    private void assertLostRevisionsMatchNothing(TestNode node) throws IOException {
         TestResponse changed = node.get("/keys/changed");
         for (long revision : lost) {
             TestResponse refused = node.put("changed", "x", "If-Match", tag(revision));
             assertThat(refused.status()).as(refused.toString()).isEqualTo(412);
             assertThat(refused.code()).isEqualTo("CONDITION_FAILED");
             assertThat(refused.json().path("revision").asLong())
-                    .as("the one that it has")
+                    .as("the key's current revision")
                     .isEqualTo(changed.revision());
             TestResponse batch = node.post(
                     "/batch",
@@ -73,23 +74,23 @@ final class RevisionInvariants {
         assertThat(node.get("/keys/changed").text()).isEqualTo(changed.text());
     }
 
-    private static void assertKeptOnesMatch(TestNode node, JsonNode item) throws IOException {
+    private static void assertKeptRevisionMatches(TestNode node, JsonNode item) throws IOException {
         String key = item.path("key").asText();
         long revision = item.path("revision").asLong();
         TestResponse read = node.get("/keys/" + key, "If-None-Match", tag(revision));
         assertThat(read.status())
-                .as("whoever has it from before the restore is up to date")
+                .as("a revision from before the restore still matches")
                 .isEqualTo(304);
         assertThat(node.get("/keys/" + key, "If-Match", tag(revision)).text())
                 .isEqualTo(item.path("value").asText());
     }
 
-    /** A write that must succeed. @return its revision, above all that were ever given */
+    /** Performs a write that must succeed, and returns its revision, which must exceed all earlier revisions. */
     private long write(TestNode node, String key, String header, String value) throws IOException {
         TestResponse response = node.put(key, "x", header, value);
         assertThat(response.status()).as(response.toString()).isEqualTo(201);
-        assertThat(response.revision()).isGreaterThan(given.last());
-        given.add(response.revision());
+        assertThat(response.revision()).isGreaterThan(issued.last());
+        issued.add(response.revision());
         return response.revision();
     }
 

@@ -10,43 +10,46 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * What a block of the runbook must print.
+ * The expected result of a runbook code block.
  *
- * @param exit exit code of the last command
- * @param json filters of jq, each of which must be true of the output
- * @param some patterns, each of which must be found in some line
- * @param lines patterns, one for every line that is not blank, from the first to the last
+ * @param exit the exit code of the last command
+ * @param json jq filters that must all be true for the output
+ * @param some patterns that must each be found in at least one line
+ * @param lines patterns that must match the nonblank lines one to one, in order
  */
 record RunbookExpectation(int exit, List<String> json, List<String> some, List<String> lines) {
     static RunbookExpectation of(Map<?, ?> entry) {
         RunbookYaml.requireKeys(entry, "exit", "json", "some", "lines");
-        RunbookExpectation response = new RunbookExpectation(
+        RunbookExpectation expectation = new RunbookExpectation(
                 entry.containsKey("exit") ? (Integer) entry.get("exit") : 0,
                 RunbookYaml.texts(entry, "json"),
                 RunbookYaml.texts(entry, "some"),
                 RunbookYaml.texts(entry, "lines"));
-        if (response.exit == 0 && response.json.isEmpty() && response.some.isEmpty() && response.lines.isEmpty()) {
-            throw new IllegalArgumentException("an answer that says nothing");
+        if (expectation.exit == 0
+                && expectation.json.isEmpty()
+                && expectation.some.isEmpty()
+                && expectation.lines.isEmpty()) {
+            throw new IllegalArgumentException("the expectation checks nothing");
         }
-        return response;
+        return expectation;
     }
 
-    /** What is wrong with a result; empty when nothing is. */
+    /** Returns the differences between the result and this expectation, or an empty list if there are none. */
     List<String> findings(OperatorShell.Result result) {
         List<String> findings = new ArrayList<>();
         if (result.exit() != exit) {
-            findings.add("exit is " + result.exit() + " and not " + exit);
+            findings.add("exit code is " + result.exit() + ", expected " + exit);
         }
         json.stream()
                 .filter(filter -> !isTrue(filter, result.output()))
-                .forEach(filter -> findings.add("not true: " + filter));
+                .forEach(filter -> findings.add("jq filter is not true: " + filter));
         List<String> printed =
                 result.output().lines().filter(line -> !line.isBlank()).toList();
         some.stream()
                 .map(Pattern::compile)
-                .filter(wanted ->
-                        printed.stream().noneMatch(line -> wanted.matcher(line).find()))
-                .forEach(wanted -> findings.add("in no line: " + wanted));
+                .filter(pattern ->
+                        printed.stream().noneMatch(line -> pattern.matcher(line).find()))
+                .forEach(pattern -> findings.add("no line matches: " + pattern));
         if (!lines.isEmpty()) {
             compareLines(printed, findings);
         }
@@ -55,7 +58,7 @@ record RunbookExpectation(int exit, List<String> json, List<String> some, List<S
 
     private void compareLines(List<String> printed, List<String> findings) {
         if (printed.size() != lines.size()) {
-            findings.add(printed.size() + " lines and not " + lines.size());
+            findings.add(printed.size() + " lines, expected " + lines.size());
             return;
         }
         for (int i = 0; i < lines.size(); i++) {
@@ -74,7 +77,7 @@ record RunbookExpectation(int exit, List<String> json, List<String> some, List<S
             try (OutputStream input = jq.getOutputStream()) {
                 input.write(output.getBytes(StandardCharsets.UTF_8));
             } catch (IOException brokenPipe) {
-                // jq has seen enough: its exit code says what it thinks.
+                // jq has stopped reading. Its exit code still reports the result.
             }
             return jq.waitFor() == 0;
         } catch (IOException e) {

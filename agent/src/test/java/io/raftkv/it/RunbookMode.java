@@ -2,7 +2,7 @@ package io.raftkv.it;
 
 import java.util.List;
 
-/** How the agents run that a block of the runbook is tried on. */
+/** The agent configuration against which a runbook code block is tested. */
 enum RunbookMode {
     /** Three voters. */
     CLUSTER("cluster"),
@@ -17,7 +17,7 @@ enum RunbookMode {
         this.keys = List.of(keys);
     }
 
-    /** Under which keys of a block, besides {@code answer}, its answers in this mode stand. */
+    /** Returns the YAML keys, besides {@code answer}, that hold a block's expected results in this mode. */
     List<String> keys() {
         return keys;
     }

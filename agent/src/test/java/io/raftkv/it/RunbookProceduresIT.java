@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The runbook's procedures on a cluster, carried out as they stand (test resource {@code runbook/procedures.yaml}) but
- * for their sleeps, on which nothing depends: what takes its time is looked at again until it is there.
+ * Runs the runbook's procedures verbatim on a cluster (test resource {@code runbook/procedures.yaml}). Their sleeps are
+ * skipped, and the test polls for each expected result instead.
  */
 class RunbookProceduresIT {
     private static final Duration SOON = Duration.ofSeconds(90);
@@ -32,30 +32,30 @@ class RunbookProceduresIT {
         List<TestNode> nodes = cluster.voters(3);
         TestResponse written = nodes.get(0).put("kept", "value");
         assertThat(written.status()).isEqualTo(201);
-        try (RunbookProcedures open = procedures.open()) {
+        try (RunbookProcedures runbook = procedures.open()) {
             makeLeader("node1");
-            open.carryOut("step-down, stop the leader");
-            open.await("step-down, verify the new leader");
+            runbook.carryOut("step-down, stop the leader");
+            runbook.await("step-down, verify the new leader");
             nodes.get(0).start();
             cluster.awaitReady(nodes.get(0));
 
             makeLeader("node1");
             nodes.get(0).kill9();
-            open.await("leader down, wait for the election");
-            open.carryOut("leader down, recover the failed node");
+            runbook.await("leader down, wait for the election");
+            runbook.carryOut("leader down, recover the failed node");
             cluster.awaitLeader();
 
-            open.carryOut("no leader, one node of three left");
-            open.await("no leader, check the leader status on all nodes");
-            open.await("no leader, symptoms");
-            open.carryOut("no leader, check the cluster nodes");
-            open.carryOut("restart the cluster");
-            open.await("complete outage, verify recovery");
+            runbook.carryOut("no leader, one node of three left");
+            runbook.await("no leader, check the leader status on all nodes");
+            runbook.await("no leader, symptoms");
+            runbook.carryOut("no leader, check the cluster nodes");
+            runbook.carryOut("restart the cluster");
+            runbook.await("complete outage, verify recovery");
 
             nodes.forEach(TestNode::kill9);
-            open.carryOut("complete outage, assess its scope");
-            open.carryOut("complete outage, restart");
-            open.await("complete outage, verify recovery");
+            runbook.carryOut("complete outage, assess its scope");
+            runbook.carryOut("complete outage, restart");
+            runbook.await("complete outage, verify recovery");
         }
         for (TestNode node : nodes) {
             cluster.awaitReady(node);
@@ -69,20 +69,20 @@ class RunbookProceduresIT {
     @Test
     @Tag("smoke")
     void shouldAddAndRemoveANode() throws IOException {
-        List<TestNode> founders = cluster.voters(3);
-        TestResponse written = founders.get(1).put("kept", "value");
-        TestNode fourth = cluster.joining("node4", founders.get(0));
-        try (RunbookProcedures open = procedures.open()) {
-            open.carryOut("add node4, start the service");
-            open.await("add node4, verify the join");
-            open.carryOut("the URL of join_addr, called for a member");
+        List<TestNode> initialVoters = cluster.voters(3);
+        TestResponse written = initialVoters.get(1).put("kept", "value");
+        TestNode fourth = cluster.joining("node4", initialVoters.get(0));
+        try (RunbookProcedures runbook = procedures.open()) {
+            runbook.carryOut("add node4, start the service");
+            runbook.await("add node4, verify the join");
+            runbook.carryOut("the URL of join_addr, called for a member");
 
-            open.carryOut("remove node3 from the cluster");
-            open.carryOut("remove node3, stop the service");
-            open.await("remove node3, verify the removal");
-            open.carryOut("remove node3, clean up");
+            runbook.carryOut("remove node3 from the cluster");
+            runbook.carryOut("remove node3, stop the service");
+            runbook.await("remove node3, verify the removal");
+            runbook.carryOut("remove node3, clean up");
         }
-        assertThat(founders.get(2).data()).doesNotExist();
+        assertThat(initialVoters.get(2).data()).doesNotExist();
         cluster.awaitReady(fourth);
         TestResponse read = fourth.get("/keys/kept");
         assertThat(read.text()).isEqualTo("value");
@@ -90,26 +90,26 @@ class RunbookProceduresIT {
         assertThat(fourth.put("after", "removal").status()).isEqualTo(201);
     }
 
-    /** Of the program there are two files here that stand for it: what is tried is the way through the nodes. */
+    /** Two placeholder files represent the old and new binaries, because the test only covers the rolling procedure. */
     @Test
     @Tag("release-processes")
     void shouldRunRollingUpgradeAndRollback() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         TestResponse written = nodes.get(0).put("kept", "value");
-        try (RunbookProcedures open = procedures.open()) {
+        try (RunbookProcedures runbook = procedures.open()) {
             Files.writeString(cluster.home().resolve("kvstore-v1.1.0"), "the new program\n");
             for (TestNode node : nodes) {
                 Files.writeString(cluster.home().resolve(node.id()).resolve("local/bin/kvstore"), "the old program\n");
             }
             makeLeader("node1");
-            open.carryOut("rolling upgrade, node2");
-            open.await("rolling upgrade, verify node2");
+            runbook.carryOut("rolling upgrade, node2");
+            runbook.await("rolling upgrade, verify node2");
             cluster.awaitReady(nodes.get(1));
-            open.carryOut("rolling upgrade, node3");
+            runbook.carryOut("rolling upgrade, node3");
             cluster.awaitReady(nodes.get(2));
-            open.carryOut("rolling upgrade, node1, the leader, whose old program it does not keep");
-            open.await("rolling upgrade, verify the cluster");
-            open.carryOut("rollback");
+            runbook.carryOut("rolling upgrade, node1, the leader, whose old program it does not keep");
+            runbook.await("rolling upgrade, verify the cluster");
+            runbook.carryOut("rollback");
         }
         for (TestNode node : nodes) {
             cluster.awaitReady(node);

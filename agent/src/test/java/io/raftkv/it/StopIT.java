@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** How a node ends when it is told to. */
+/** Tests how a node shuts down on SIGTERM. */
 @Tag("weekly-processes")
 class StopIT {
     private static final int EXIT_FORCED = 143;
@@ -19,7 +19,9 @@ class StopIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
 
-    /** The only one who could take leadership hangs, so the first signal waits for it. */
+    /**
+     * The only possible successor is paused, so the first signal leaves the leader waiting for a leadership transfer.
+     */
     @Test
     void shouldExitImmediatelyOnSecondSignal() {
         cluster.voters(2);
@@ -30,7 +32,10 @@ class StopIT {
                 .orElseThrow();
 
         cluster.shell("kill -STOP " + other.pid() + " && kill -TERM " + leader.pid());
-        Await.that("the first signal was heard", SOON, () -> leader.logText().contains("agent stopping"));
+        Await.that(
+                "the leader has received the first signal",
+                SOON,
+                () -> leader.logText().contains("agent stopping"));
         cluster.shell("kill -TERM " + leader.pid());
 
         assertThat(leader.awaitExit()).isEqualTo(EXIT_FORCED);

@@ -51,7 +51,7 @@ final class TokensIT {
         return TOKENS.create(name, new Grant(Role.WRITE, "app/"));
     }
 
-    /** What all nodes answer to a write, a read and a stale read. */
+    /** Returns the statuses with which the nodes respond to a write, a read and a stale read. 201 counts as 200. */
     private static Set<Integer> statuses(String token) throws IOException {
         Set<Integer> statuses = new HashSet<>();
         for (TestNode node : CLUSTER.alive()) {
@@ -80,7 +80,9 @@ final class TokensIT {
                 .isTrue();
 
         String third = TOKENS.rotate("app", 3_600_000);
-        assertThat(statuses(first)).as("a third ends the oldest").containsExactly(401);
+        assertThat(statuses(first))
+                .as("a second rotation invalidates the oldest secret")
+                .containsExactly(401);
         assertThat(statuses(second)).containsExactly(200);
 
         String fourth = TOKENS.rotate("app", 0);
@@ -133,18 +135,19 @@ final class TokensIT {
         String kept = create("kept");
         String revoked = create("revoked");
         assertThat(statuses(revoked)).containsExactly(200);
-        TestNode away = CLUSTER.awaitFollower();
-        assertThat(send(away, ADMIN, "POST /admin/snapshot", "").status()).isEqualTo(200);
-        away.kill9();
+        TestNode restarted = CLUSTER.awaitFollower();
+        assertThat(send(restarted, ADMIN, "POST /admin/snapshot", "").status()).isEqualTo(200);
+        restarted.kill9();
         TOKENS.change("DELETE /admin/tokens?name=revoked", null);
         String newer = create("newer");
 
-        away.launch();
+        restarted.launch();
 
-        Await.that("it has caught up", SOON, () -> {
-            assertThat(send(away, revoked, "GET /keys/app/k", null).status()).isIn(401, 503, 504);
-            int status = send(away, newer, "GET /keys/app/k", null).status();
-            assertThat(status).as("a good token is never called wrong").isIn(200, 503, 504);
+        Await.that("the restarted node has caught up", SOON, () -> {
+            assertThat(send(restarted, revoked, "GET /keys/app/k", null).status())
+                    .isIn(401, 503, 504);
+            int status = send(restarted, newer, "GET /keys/app/k", null).status();
+            assertThat(status).as("a valid token is never rejected as invalid").isIn(200, 503, 504);
             return status == 200;
         });
         assertThat(statuses(kept)).containsExactly(200);
@@ -153,16 +156,16 @@ final class TokensIT {
     @Test
     void shouldNotSendClusterTokenToAdminSuppliedAddress() throws IOException {
         List<String> received = new CopyOnWriteArrayList<>();
-        HttpServer elsewhere = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        elsewhere.createContext("/", request -> {
+        HttpServer foreignServer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        foreignServer.createContext("/", request -> {
             received.add(
                     request.getRequestURI() + " " + request.getRequestHeaders().getFirst("Authorization"));
             request.sendResponseHeaders(404, -1);
             request.close();
         });
-        elsewhere.start();
+        foreignServer.start();
         try {
-            String url = "http://127.0.0.1:" + elsewhere.getAddress().getPort();
+            String url = "http://127.0.0.1:" + foreignServer.getAddress().getPort();
             TestNode leader = CLUSTER.awaitLeader();
             TestNode member = CLUSTER.awaitFollower();
             String join = "{\"node_id\":\"%s\",\"addr\":\"%s\",\"http\":\"" + url + "\"}";
@@ -184,7 +187,7 @@ final class TokensIT {
                     .isEqualTo(200);
 
             Await.that(
-                    "a round of hellos has put the member's own address back",
+                    "a round of hellos has restored the member's own address",
                     SOON,
                     () -> leader.get("/cluster/nodes").text().contains(member.url("")));
             assertThat(received).containsExactly("/version null");
@@ -192,7 +195,7 @@ final class TokensIT {
                             .status())
                     .isEqualTo(200);
         } finally {
-            elsewhere.stop(0);
+            foreignServer.stop(0);
         }
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What a failed test leaves of agents that hang. */
+/** Checks the diagnostics that a failed test saves for unresponsive agents. */
 @Tag("weekly-processes")
 final class UnresponsiveAgentsIT {
     @RegisterExtension
@@ -21,28 +21,28 @@ final class UnresponsiveAgentsIT {
 
     @Test
     void shouldSaveThreadDumpOfEachUnresponsiveAgentAndPrintItsPath() {
-        TestNode answering = cluster.single();
+        TestNode responsive = cluster.single();
         TestNode waiting =
                 cluster.joining("waiting", cluster.newNode("never-started")).launch();
         Await.that(
-                "it waits for its cluster",
+                "the joining node waits for its cluster",
                 TestCluster.LEADER_WITHIN,
                 () -> waiting.get("/health").status() == 503);
         TestNode paused =
                 cluster.newNode("paused").set("raft.enabled", "false").start().pause();
 
-        String printed = errorsOf(() -> cluster.close(true));
+        String printed = captureStderr(() -> cluster.close(true));
 
         Path kept = cluster.home().toAbsolutePath();
         assertThat(printed).contains(kept.resolve("waiting/threads.txt").toString());
         assertThat(kept.resolve("waiting/agent.log")).exists();
         assertThat(kept.resolve("waiting/threads.txt")).content().contains("\"main\"", "Locked ownable synchronizers");
         assertThat(printed).contains(kept.resolve("paused/threads.txt").toString());
-        assertThat(printed).doesNotContain(answering.id() + "/threads.txt");
+        assertThat(printed).doesNotContain(responsive.id() + "/threads.txt");
         assertThat(paused.isAlive()).isFalse();
     }
 
-    private static String errorsOf(Runnable work) {
+    private static String captureStderr(Runnable work) {
         PrintStream before = System.err;
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         System.setErr(new PrintStream(errors, true, StandardCharsets.UTF_8));

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
-/** What an operator does with {@code rm -rf}. */
+/** Deletes directories recursively, like {@code rm -rf}. */
 public final class DirectoryTree {
     private DirectoryTree() {}
 
-    /** Removes a directory with all that is in it; does nothing where there is none. */
+    /** Deletes a directory and its contents. Does nothing if the directory does not exist. */
     public static void delete(Path directory) {
         try {
             new LocalDisk().deleteTree(directory);

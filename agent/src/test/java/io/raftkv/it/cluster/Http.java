@@ -20,10 +20,10 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** One HTTP client for all tests. It follows nothing and repeats nothing. */
+/** The HTTP client that all tests share. It neither follows redirects nor retries requests. */
 public final class Http {
     private static final HttpClient PLAIN = client().build();
-    private static volatile HttpClient encrypted = PLAIN;
+    private static volatile HttpClient tlsClient = PLAIN;
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private Http() {}
@@ -32,12 +32,12 @@ public final class Http {
         return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(2));
     }
 
-    /** From now on {@code https} URLs are answered by whom this authority signed. */
+    /** Makes subsequent {@code https} requests trust the CAs in this file. */
     public static void trust(Path authority) {
-        encrypted = client().sslContext(trusting(authority)).build();
+        tlsClient = client().sslContext(trusting(authority)).build();
     }
 
-    /** Trusts all in this file, and shows no certificate. */
+    /** Returns a context that trusts all CAs in the file and presents no client certificate. */
     public static SSLContext trusting(Path authority) {
         try (InputStream in = Files.newInputStream(authority)) {
             KeyStore trusted = KeyStore.getInstance("PKCS12");
@@ -51,16 +51,16 @@ public final class Http {
             context.init(null, factory.getTrustManagers(), null);
             return context;
         } catch (IOException | GeneralSecurityException e) {
-            throw new IllegalArgumentException(authority + " is no authority", e);
+            throw new IllegalArgumentException(authority + " is not a readable CA certificate file", e);
         }
     }
 
-    /** @throws IOException when there was no answer */
+    /** @throws IOException if no response arrives */
     public static TestResponse send(String method, String url, byte[] body, String... headers) throws IOException {
         return send(TIMEOUT, method, url, body, headers);
     }
 
-    /** @throws IOException when there was no answer within {@code timeout} */
+    /** @throws IOException if no response arrives within {@code timeout} */
     public static TestResponse send(Duration timeout, String method, String url, byte[] body, String... headers)
             throws IOException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url))
@@ -71,10 +71,10 @@ public final class Http {
         }
         try {
             HttpResponse<byte[]> response =
-                    (url.startsWith("https:") ? encrypted : PLAIN).send(request.build(), BodyHandlers.ofByteArray());
-            Map<String, String> answered = new LinkedHashMap<>();
-            response.headers().map().forEach((name, values) -> answered.put(name, values.get(0)));
-            return new TestResponse(response.statusCode(), answered, response.body());
+                    (url.startsWith("https:") ? tlsClient : PLAIN).send(request.build(), BodyHandlers.ofByteArray());
+            Map<String, String> responseHeaders = new LinkedHashMap<>();
+            response.headers().map().forEach((name, values) -> responseHeaders.put(name, values.get(0)));
+            return new TestResponse(response.statusCode(), responseHeaders, response.body());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

@@ -14,33 +14,33 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A shell in which the hosts, ports, paths and services of the runbook exist, so that its lines run as they stand. Real
- * curl reaches {@code node1:8080} and {@code localhost:8080} through {@code connect-to} in its own configuration file;
- * {@code /var/lib/raftkv}, {@code /etc/raftkv}, {@code /usr/local/bin}, {@code /backup} and {@code /tmp} are
- * directories of the test; ssh, scp, systemctl and journalctl act on the agents of the test (test resource {@code
- * runbook/bin}).
+ * A shell that emulates the runbook's hosts, ports, paths and services, so that its commands run unmodified. The real
+ * curl reaches {@code node1:8080} and {@code localhost:8080} through {@code connect-to} entries in its configuration
+ * file. {@code /var/lib/raftkv}, {@code /etc/raftkv}, {@code /usr/local/bin}, {@code /backup} and {@code /tmp} map to
+ * test directories. Stubs for ssh, scp, systemctl and journalctl act on the test's agents (test resource
+ * {@code runbook/bin}).
  */
 public final class OperatorShell implements AutoCloseable {
-    /** The operator's own machine. It has no agent. */
+    /** The operator's workstation, which runs no agent. */
     public static final String DESK = "desk";
 
     private static final List<String> COMMANDS =
             List.of("ssh", "scp", "sudo", "systemctl", "journalctl", "sleep", "chown", "netstat", "lsof");
     private static final List<String> HOSTS = List.of("node1", "node2", "node3", "node4");
-    /** What {@code systemctl show} speaks of. */
+    /** The unit file that {@code systemctl show} reports on. */
     private static final Path UNIT =
             Path.of("../packaging/systemd/raftkv.service").toAbsolutePath();
 
-    private static final int PORT_OF_NOBODY = 1;
-    private static final long ENDS_WITHIN_SECONDS = 240;
+    private static final int CLOSED_PORT = 1;
+    private static final long SCRIPT_TIMEOUT_SECONDS = 240;
 
     private final TestCluster cluster;
-    private final Path room;
+    private final Path home;
     private final Path commands;
     private final ServiceControl control;
     private final Map<String, String> environment;
 
-    /** What a script left behind. */
+    /** A script's exit code, standard output and standard error. */
     public record Result(int exit, String output, String errors) {
         @Override
         public String toString() {
@@ -48,18 +48,18 @@ public final class OperatorShell implements AutoCloseable {
         }
     }
 
-    /** @param environment further variables, {@code TOKEN} say */
+    /** @param environment additional environment variables, such as {@code TOKEN} */
     public OperatorShell(TestCluster cluster, Map<String, String> environment) throws IOException {
         this.cluster = cluster;
         this.environment = environment;
-        room = cluster.home().toAbsolutePath();
-        // Not in the room: that may be in memory, where some machines let nothing be executed.
+        home = cluster.home().toAbsolutePath();
+        // The cluster's directory may be on a tmpfs that is mounted with noexec, so the stubs are installed elsewhere.
         commands = Files.createTempDirectory(Files.createDirectories(Path.of("target/it")), "bin-")
                 .toAbsolutePath();
-        Files.createDirectories(room.resolve("backup"));
-        Files.createDirectories(room.resolve("tmp"));
+        Files.createDirectories(home.resolve("backup"));
+        Files.createDirectories(home.resolve("tmp"));
         for (String host : HOSTS) {
-            Files.createDirectories(room.resolve(host).resolve("local/bin"));
+            Files.createDirectories(home.resolve(host).resolve("local/bin"));
         }
         for (String command : COMMANDS) {
             install(command);
@@ -67,24 +67,24 @@ public final class OperatorShell implements AutoCloseable {
         control = new ServiceControl(cluster);
     }
 
-    /** Runs a script on a host, with bash and nothing of {@code set -e}: the runbook has none of it. */
+    /** Runs a script on a host with bash. It does not use {@code set -e}, because the runbook does not. */
     public Result run(String host, String script) {
         try {
             writeCurlConfiguration();
-            Path errors = Files.createTempFile(room, "stderr-", "");
+            Path errors = Files.createTempFile(home, "stderr-", "");
             ProcessBuilder builder = new ProcessBuilder(commands.resolve("ssh").toString(), host, script)
-                    .directory(room.toFile())
+                    .directory(home.toFile())
                     .redirectInput(
                             ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
                     .redirectError(errors.toFile());
             builder.environment().keySet().removeIf(name -> name.startsWith("RAFTKV_") || name.equals("TOKEN"));
             builder.environment().putAll(environment);
-            builder.environment().put("ROOM", room.toString());
+            builder.environment().put("ROOM", home.toString());
             builder.environment().put("CONTROL", control.url());
             builder.environment().put("UNIT", UNIT.toString());
-            // The directories of a test have long names.
+            // The test's long directory names would exceed yamllint's line length limit.
             Path yamllint = Files.writeString(
-                    room.resolve("yamllint.yaml"), "extends: default\nrules:\n  line-length: disable\n");
+                    home.resolve("yamllint.yaml"), "extends: default\nrules:\n  line-length: disable\n");
             builder.environment().put("YAMLLINT_CONFIG_FILE", yamllint.toString());
             builder.environment()
                     .merge("PATH", commands + ":" + TestNode.binaries(), (path, first) -> first + ":" + path);
@@ -105,9 +105,9 @@ public final class OperatorShell implements AutoCloseable {
 
     private static Result finish(Process process, Path errors) throws IOException, InterruptedException {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (!process.waitFor(ENDS_WITHIN_SECONDS, TimeUnit.SECONDS)) {
+        if (!process.waitFor(SCRIPT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly();
-            throw new AssertionError("the script does not end: " + output);
+            throw new AssertionError("the script timed out: " + output);
         }
         return new Result(process.exitValue(), output, Files.readString(errors));
     }
@@ -121,14 +121,14 @@ public final class OperatorShell implements AutoCloseable {
         }
     }
 
-    /** Hosts without a node are there as well, and refuse the connection. */
+    /** Maps each host to its node's port. A host without a node maps to a closed port. */
     private void writeCurlConfiguration() throws IOException {
-        String everywhere = "noproxy = \"*\"\n"
+        String sharedConfig = "noproxy = \"*\"\n"
                 + HOSTS.stream().map(host -> connect(host, portOf(host))).collect(Collectors.joining());
         for (String host : Stream.concat(HOSTS.stream(), Stream.of(DESK)).toList()) {
             Path file =
-                    Files.createDirectories(room.resolve("curl").resolve(host)).resolve(".curlrc");
-            Files.writeString(file, everywhere + connect("localhost", portOf(host)));
+                    Files.createDirectories(home.resolve("curl").resolve(host)).resolve(".curlrc");
+            Files.writeString(file, sharedConfig + connect("localhost", portOf(host)));
         }
     }
 
@@ -141,6 +141,6 @@ public final class OperatorShell implements AutoCloseable {
                 .filter(node -> node.id().equals(host))
                 .map(node -> URI.create(node.url("")).getPort())
                 .findFirst()
-                .orElse(PORT_OF_NOBODY);
+                .orElse(CLOSED_PORT);
     }
 }

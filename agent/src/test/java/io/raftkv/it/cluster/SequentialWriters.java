@@ -14,13 +14,14 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Writers that each repeat a write until it is acknowledged before they begin the next: what the cluster holds of one
- * writer is, at any instant, what its first n writes made. Write n puts n under key n modulo {@link #KEYS}.
+ * Writers that each retry a write until it is acknowledged before they start the next. At any instant, the cluster
+ * therefore holds the result of each writer's first n writes, for some n. Write n stores n under key n modulo
+ * {@link #KEYS}.
  */
 public final class SequentialWriters implements AutoCloseable {
     private static final int KEYS = 400;
     private static final int PADDING_BYTES = 1500;
-    private static final Duration REPEATED_AFTER = Duration.ofMillis(5);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(5);
 
     private final TestCluster cluster;
     private final AtomicLongArray acknowledged;
@@ -46,12 +47,12 @@ public final class SequentialWriters implements AutoCloseable {
         return writers;
     }
 
-    /** How many writes of each writer were acknowledged. */
+    /** Returns the number of acknowledged writes for each writer. */
     public long[] acknowledged() {
         return copy(acknowledged);
     }
 
-    /** How many writes of each writer were begun. */
+    /** Returns the number of started writes for each writer. */
     public long[] attempted() {
         return copy(attempted);
     }
@@ -78,34 +79,35 @@ public final class SequentialWriters implements AutoCloseable {
     }
 
     /**
-     * What a node holds is, of every writer, the first n writes, with n between what was acknowledged before and what
-     * was attempted after.
+     * Checks that the node holds exactly the first n writes of each writer, where n lies between the writer's
+     * {@code atLeast} and {@code atMost} counts.
      */
     public void requireOneInstant(TestNode node, long[] atLeast, long[] atMost) throws IOException {
         for (int writer = 0; writer < threads.length; writer++) {
-            Map<Integer, Long> held = held(node, writer);
-            long last = held.values().stream().mapToLong(Long::longValue).max().orElse(0);
+            Map<Integer, Long> stored = storedWrites(node, writer);
+            long last =
+                    stored.values().stream().mapToLong(Long::longValue).max().orElse(0);
             assertThat(last)
                     .as("last write of writer %s in the backup", writer)
                     .isBetween(atLeast[writer], atMost[writer]);
-            Map<Integer, Long> wanted = new HashMap<>();
+            Map<Integer, Long> expected = new HashMap<>();
             for (long number = Math.max(1, last - KEYS + 1); number <= last; number++) {
-                wanted.put((int) (number % KEYS), number);
+                expected.put((int) (number % KEYS), number);
             }
-            assertThat(held).as("writer %s after its write %s", writer, last).isEqualTo(wanted);
+            assertThat(stored).as("writer %s after its write %s", writer, last).isEqualTo(expected);
         }
     }
 
-    private static Map<Integer, Long> held(TestNode node, int writer) throws IOException {
-        Map<Integer, Long> held = new HashMap<>();
+    private static Map<Integer, Long> storedWrites(TestNode node, int writer) throws IOException {
+        Map<Integer, Long> stored = new HashMap<>();
         String prefix = "writer-" + writer + "/";
         JsonNode page = node.json("/keys?values=true&limit=" + KEYS + "&prefix=" + prefix);
         for (JsonNode item : page.path("keys")) {
             int key = Integer.parseInt(item.path("key").asText().substring(prefix.length()));
             String value = item.path("value").asText();
-            held.put(key, Long.parseLong(value.substring(0, value.indexOf(' '))));
+            stored.put(key, Long.parseLong(value.substring(0, value.indexOf(' '))));
         }
-        return held;
+        return stored;
     }
 
     private void run(int writer) {
@@ -114,8 +116,8 @@ public final class SequentialWriters implements AutoCloseable {
             attempted.set(writer, number);
             String key = "writer-" + writer + "/" + number % KEYS;
             String value = number + " " + padding(writer, number);
-            while (!stopping && !isAcknowledged(key, value)) {
-                LockSupport.parkNanos(REPEATED_AFTER.toNanos());
+            while (!stopping && !tryWrite(key, value)) {
+                LockSupport.parkNanos(RETRY_DELAY.toNanos());
             }
             if (!stopping) {
                 acknowledged.set(writer, number);
@@ -123,14 +125,14 @@ public final class SequentialWriters implements AutoCloseable {
         }
     }
 
-    /** Hardly smaller when compressed: a cut in the middle of the content is one in the middle of the archive. */
+    /** Returns random padding, which compresses poorly, so that archive offsets roughly track content offsets. */
     private static String padding(int writer, long number) {
         byte[] padding = new byte[PADDING_BYTES];
         new Random(number * 31 + writer).nextBytes(padding);
         return Base64.getEncoder().encodeToString(padding);
     }
 
-    private boolean isAcknowledged(String key, String value) {
+    private boolean tryWrite(String key, String value) {
         List<TestNode> alive = cluster.alive().stream()
                 .filter(node -> node.id().startsWith("node"))
                 .toList();
@@ -139,8 +141,8 @@ public final class SequentialWriters implements AutoCloseable {
                 if (node.put(key, value).status() == 201) {
                     return true;
                 }
-            } catch (IOException unanswered) {
-                // It may have happened; writing the same again changes nothing.
+            } catch (IOException noResponse) {
+                // The write may have been applied, but repeating it is idempotent.
             }
         }
         return false;

@@ -14,20 +14,20 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
-/** One real agent process, its directory, its configuration and its log. */
+/** A real agent process with its own directory, configuration and log. */
 public final class TestNode implements Server {
     private static final Path DIST = Path.of(System.getProperty("raftkv.dist", "target/dist"));
-    /** Of every agent here; a test that sets this variable adds to it. */
+    /** The JVM options for every test agent. A test that overrides the variable should append to this value. */
     public static final String JAVA_OPTS =
             "-Xmx192m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=8 -XX:C1MaxInlineLevel=2"
                     + " -Xshare:auto -Draftkv.helloMillis=1000";
 
-    /** For the first start of a founder: nobody can count on it yet, so it need not listen for those who do. */
-    private static final String FOUND_AT_ONCE = " -Draftkv.foundingMillis=0";
+    /** Skips the bootstrap check's wait on a bootstrap node's first start, when no existing cluster can contact it. */
+    private static final String SKIP_BOOTSTRAP_WAIT = " -Draftkv.foundingMillis=0";
 
-    private static final Duration STARTED_WITHIN = Duration.ofSeconds(90);
-    private static final Duration STOPPED_WITHIN = Duration.ofSeconds(40);
-    private static final Duration SERVED_WITHIN = Duration.ofSeconds(60);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(40);
+    private static final Duration SERVE_TIMEOUT = Duration.ofSeconds(60);
 
     private final String id;
     private final Path home;
@@ -37,11 +37,11 @@ public final class TestNode implements Server {
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final Map<String, String> environment = new LinkedHashMap<>();
     private List<String> launcher = List.of();
-    private Path program = binaries().resolve("raftkv-agent");
+    private Path binary = binaries().resolve("raftkv-agent");
     private Process process;
     private volatile boolean hasServed;
 
-    /** @param host the address that the node listens on and is reached at */
+    /** @param host the address on which the node listens, and which it advertises */
     public TestNode(String id, Path home, String host, int httpPort, int raftPort) {
         this.id = id;
         this.home = home;
@@ -55,11 +55,11 @@ public final class TestNode implements Server {
         set("raft.node_id", id);
         set("raft.raft_addr", host + ":" + raftPort);
         set("raft.advertise_addr", raftAddress());
-        // These machines may be busy: a test is about what survives, not about how fast a leader is found.
+        // Test machines may be busy, and most tests check durability instead of failover time.
         set("raft.election_timeout", "2s");
     }
 
-    /** Where {@code raftkv-agent} and its other names stand. */
+    /** Returns the directory that contains {@code raftkv-agent} and its aliases. */
     public static Path binaries() {
         return DIST.resolve("bin").toAbsolutePath();
     }
@@ -94,7 +94,7 @@ public final class TestNode implements Server {
         return ("true".equals(settings.get("tls.enabled")) ? "https" : "http") + "://" + host + ":" + httpPort + path;
     }
 
-    /** Sets a key of the configuration for the next start; {@code null} takes it out. */
+    /** Sets a configuration key for the next start. A {@code null} value removes the key. */
     public TestNode set(String key, String value) {
         if (value == null) {
             settings.remove(key);
@@ -104,7 +104,7 @@ public final class TestNode implements Server {
         return this;
     }
 
-    /** Sets a variable of the process's environment for the next start; {@code null} takes it out. */
+    /** Sets an environment variable for the next start. A {@code null} value removes the variable. */
     public TestNode setEnvironment(String name, String value) {
         if (value == null) {
             environment.remove(name);
@@ -114,42 +114,39 @@ public final class TestNode implements Server {
         return this;
     }
 
-    /**
-     * Lets the next start go through a command that replaces itself by the agent, such as {@code ip netns exec NAME}.
-     */
+    /** Prefixes the next start with a command that execs the agent, such as {@code ip netns exec NAME}. */
     public TestNode launchedBy(String... command) {
         launcher = List.of(command);
         return this;
     }
 
-    /** Lets the next start run another program, such as that of an earlier version. */
-    public TestNode running(Path otherProgram) {
-        program = otherProgram;
+    /** Makes the next start run another binary, such as an earlier version. */
+    public TestNode running(Path otherBinary) {
+        binary = otherBinary;
         return this;
     }
 
-    /** Starts the process and returns at once. */
+    /** Starts the process without waiting for it to respond. */
     public TestNode launch() {
         if (isAlive()) {
-            throw new IllegalStateException(id + " runs already");
+            throw new IllegalStateException(id + " is already running");
         }
         try {
             Files.createDirectories(home);
             Files.writeString(home.resolve("config.yaml"), yaml());
-            // Linux shares the processors out among sessions first. Without one of its own, the one thread of an agent
-            // that
-            // starts gets as little as each of the hundreds in agents that serve, and a start can take a minute.
-            List<String> line = new ArrayList<>(List.of("setsid"));
-            line.addAll(launcher);
-            line.add(program.toString());
-            line.addAll(List.of(
+            // Linux divides CPU time among sessions first. Without its own session, a starting agent's single thread
+            // competes with hundreds of threads in the running agents, and startup can take a minute.
+            List<String> commandLine = new ArrayList<>(List.of("setsid"));
+            commandLine.addAll(launcher);
+            commandLine.add(binary.toString());
+            commandLine.addAll(List.of(
                     "--config", home.resolve("config.yaml").toAbsolutePath().toString()));
-            ProcessBuilder builder = new ProcessBuilder(line);
+            ProcessBuilder builder = new ProcessBuilder(commandLine);
             builder.environment().keySet().removeIf(name -> name.startsWith("RAFTKV_"));
             builder.environment().put("JAVA_OPTS", JAVA_OPTS);
             builder.environment().putAll(environment);
             if (process == null && "true".equals(settings.get("raft.bootstrap"))) {
-                builder.environment().merge("JAVA_OPTS", FOUND_AT_ONCE, String::concat);
+                builder.environment().merge("JAVA_OPTS", SKIP_BOOTSTRAP_WAIT, String::concat);
             }
             builder.redirectErrorStream(true);
             builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
@@ -161,16 +158,16 @@ public final class TestNode implements Server {
         }
     }
 
-    /** Starts the process and waits until it answers. */
+    /** Starts the process and waits until {@code /health} returns 200. */
     public TestNode start() {
         return launch().awaitStarted();
     }
 
-    /** Waits until a process that was launched answers. */
+    /** Waits until the launched process returns 200 from {@code /health}. */
     public TestNode awaitStarted() {
-        Await.that(id + " answers /health, see " + log(), STARTED_WITHIN, () -> {
+        Await.that(id + " responds to /health, see " + log(), START_TIMEOUT, () -> {
             if (!isAlive()) {
-                throw new AssertionError(id + " ended at its start: " + logTail());
+                throw new AssertionError(id + " exited during startup: " + logTail());
             }
             return get("/health").status() == 200;
         });
@@ -178,17 +175,17 @@ public final class TestNode implements Server {
     }
 
     /**
-     * Waits for something of a node that has to keep running, and fails at once when it has ended. The failure has the node's
-     * health and the end of its log, because it may be all that is kept of a run.
+     * Waits for a condition, and fails immediately if the process exits. The failure message includes the node's health
+     * and the end of its log, because the message may be the only record of the run.
      */
-    public void await(String description, Duration limit, Callable<Boolean> look) {
+    public void await(String description, Duration limit, Callable<Boolean> condition) {
         try {
             Await.that(id + " " + description, limit, () -> {
                 if (!isAlive()) {
                     throw new AssertionError(
-                            "ended with " + process.exitValue() + " before: " + id + " " + description);
+                            "exited with " + process.exitValue() + " before: " + id + " " + description);
                 }
-                return look.call();
+                return condition.call();
             });
         } catch (AssertionError failed) {
             throw new AssertionError(failed.getMessage() + "\nhealth: " + health() + "\nlog: " + logTail(), failed);
@@ -198,8 +195,8 @@ public final class TestNode implements Server {
     private String health() {
         try {
             return isAlive() ? get("/health").text() : "none";
-        } catch (IOException unanswered) {
-            return unanswered.toString();
+        } catch (IOException noResponse) {
+            return noResponse.toString();
         }
     }
 
@@ -216,26 +213,26 @@ public final class TestNode implements Server {
         return isAlive() && !hasServed;
     }
 
-    /** As a power cut that the page cache survives. */
+    /** Sends SIGKILL and waits for the process to exit. Unlike a power failure, this preserves the page cache. */
     public TestNode kill9() {
         process.destroyForcibly();
         awaitExit();
         return this;
     }
 
-    /** SIGTERM, as systemd sends it. @return the exit code */
+    /** Sends SIGTERM, as systemd does, and returns the exit code. */
     public int terminate() {
         process.destroy();
         return awaitExit();
     }
 
-    /** SIGSTOP: the process stays where it is, with all its connections, until {@link #resume}. */
+    /** Sends SIGSTOP, which freezes the process with its connections open until {@link #resume} is called. */
     public TestNode pause() {
         signal("STOP");
         return this;
     }
 
-    /** SIGCONT. */
+    /** Sends SIGCONT. */
     public TestNode resume() {
         signal("CONT");
         return this;
@@ -258,11 +255,11 @@ public final class TestNode implements Server {
         }
     }
 
-    /** Waits for the end of the process. @return its exit code */
+    /** Waits for the process to exit, and returns its exit code. */
     public int awaitExit() {
         try {
-            if (!process.waitFor(STOPPED_WITHIN.toSeconds(), TimeUnit.SECONDS)) {
-                throw new AssertionError(id + " did not end: " + logTail());
+            if (!process.waitFor(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                throw new AssertionError(id + " did not exit: " + logTail());
             }
             return process.exitValue();
         } catch (InterruptedException e) {
@@ -271,32 +268,32 @@ public final class TestNode implements Server {
         }
     }
 
-    /** Empties the data directory. */
+    /** Deletes the data directory. */
     public TestNode wipe() {
         DirectoryTree.delete(data());
         return this;
     }
 
-    /** What {@code raftkv-agent offline} said, and how it ended. */
+    /** The exit code and output of {@code raftkv-agent offline}. */
     public record Offline(int exitCode, String out, String err) {
         public String text() {
             return out + err;
         }
     }
 
-    /** {@code raftkv-agent offline COMMAND … <data dir> MORE}, as an operator types it. */
-    public Offline offline(String command, String... more) {
-        List<String> line =
+    /** Runs {@code raftkv-agent offline COMMAND <data dir> ARGUMENTS}. */
+    public Offline offline(String command, String... arguments) {
+        List<String> commandLine =
                 new ArrayList<>(List.of(DIST.resolve("bin/raftkv-agent").toString(), "offline", command));
-        line.add(data().toString());
-        line.addAll(List.of(more));
+        commandLine.add(data().toString());
+        commandLine.addAll(List.of(arguments));
         try {
-            ProcessBuilder builder = new ProcessBuilder(line);
+            ProcessBuilder builder = new ProcessBuilder(commandLine);
             builder.environment().put("JAVA_OPTS", JAVA_OPTS);
             builder.redirectError(home.resolve("offline.err").toFile());
-            Process ended = builder.start();
-            String out = new String(ended.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return new Offline(ended.waitFor(), out, Files.readString(home.resolve("offline.err")));
+            Process offlineProcess = builder.start();
+            String out = new String(offlineProcess.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return new Offline(offlineProcess.waitFor(), out, Files.readString(home.resolve("offline.err")));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -306,26 +303,26 @@ public final class TestNode implements Server {
     }
 
     public TestResponse get(String path, String... headers) throws IOException {
-        return noted(Http.send("GET", url(path), null, headers));
+        return recordIfServed(Http.send("GET", url(path), null, headers));
     }
 
-    private TestResponse noted(TestResponse response) {
+    private TestResponse recordIfServed(TestResponse response) {
         if (response.status() < 300) {
             hasServed = true;
         }
         return response;
     }
 
-    /** The answer once there is one: on a busy machine a leader may be missing for a moment more. */
+    /** Sends a GET and retries it on 503 and 504, because a cluster on a busy machine may briefly have no leader. */
     public TestResponse getServed(String path) {
-        return Await.until(id + " answers GET " + path, SERVED_WITHIN, () -> {
+        return Await.until(id + " serves GET " + path, SERVE_TIMEOUT, () -> {
             TestResponse response = get(path);
             return response.status() == 503 || response.status() == 504 ? null : response;
         });
     }
 
     public TestResponse put(String key, String value, String... headers) throws IOException {
-        return noted(Http.send("PUT", url("/keys/" + key), value.getBytes(StandardCharsets.UTF_8), headers));
+        return recordIfServed(Http.send("PUT", url("/keys/" + key), value.getBytes(StandardCharsets.UTF_8), headers));
     }
 
     public TestResponse delete(String key, String... headers) throws IOException {

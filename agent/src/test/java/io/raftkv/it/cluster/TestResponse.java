@@ -7,7 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** What an agent answered. Header names are lower case. */
+/** An agent's HTTP response. Header names are lowercase. */
 public record TestResponse(int status, Map<String, String> headers, byte[] body) {
     public String text() {
         return new String(body, StandardCharsets.UTF_8);
@@ -21,12 +21,12 @@ public record TestResponse(int status, Map<String, String> headers, byte[] body)
         }
     }
 
-    /** The revision in the entity tag. */
+    /** Returns the revision in the ETag header. */
     public long revision() {
         return Long.parseLong(headers.get("etag").replace("\"", ""));
     }
 
-    /** The error code, empty for an answer without one. */
+    /** Returns the error code, or an empty string if the response has none. */
     public String code() {
         return status < 400 ? "" : json().path("code").asText();
     }

@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The disk of one of three voters is damaged while it is down and the others go on: it comes back with the state of the
- * leader, or refuses. What was acknowledged is read at every node that serves. A node that refused is replaced as it
- * says: removed, emptied, started.
+ * Corrupts the disk of one of three voters while that voter is down and the others continue. The voter must catch up
+ * with the leader or refuse to start, and every serving node must return all acknowledged writes. A node that refuses
+ * is either replaced, as its remedy advises, or gets its intact data directory back.
  */
 @Tag("weekly-processes")
 @Tag("seeded")
@@ -34,8 +34,8 @@ class ClusterMemberDamageIT {
 
     private final Map<String, Long> acknowledged = new TreeMap<>();
     private int replaced;
-    private int returned;
-    private int putBack;
+    private int recovered;
+    private int restored;
 
     @Test
     void shouldKeepAcknowledgedStateOnEveryServingNode() throws IOException {
@@ -48,12 +48,12 @@ class ClusterMemberDamageIT {
         write(nodes.get(0), 40);
         Campaign.of("one of three damaged", 6, 500)
                 .forEachSeed(
-                        () -> returned > 0 && replaced > 0, seed -> damageOne(DiskDamage.random(seed), (int) seed));
+                        () -> recovered > 0 && replaced > 0, seed -> damageOne(DiskDamage.random(seed), (int) seed));
         System.out.printf(
-                "one of three damaged: %d came back, %d refused and were replaced, %d refused and got their disk back%n",
-                returned, replaced, putBack);
-        assertThat(returned).as("came back").isPositive();
-        assertThat(replaced).as("refused and replaced").isPositive();
+                "one of three damaged: %d recovered, %d refused and were replaced, %d refused and were restored%n",
+                recovered, replaced, restored);
+        assertThat(recovered).as("nodes that recovered").isPositive();
+        assertThat(replaced).as("nodes that refused to start and were replaced").isPositive();
     }
 
     private void damageOne(Random random, int round) throws IOException {
@@ -61,23 +61,23 @@ class ClusterMemberDamageIT {
         TestNode damaged = nodes.get(Math.floorMod(round, 3));
         TestNode other = nodes.get(Math.floorMod(round + 1, 3));
         damaged.kill9();
-        Path kept = damaged.data().resolveSibling("kept");
-        DirectoryTree.delete(kept);
-        cluster.shell("cp -a " + damaged.data() + " " + kept);
+        Path intactCopy = damaged.data().resolveSibling("kept");
+        DirectoryTree.delete(intactCopy);
+        cluster.shell("cp -a " + damaged.data() + " " + intactCopy);
         cluster.awaitLeader();
         write(other, 3);
         DiskDamage damage = DiskDamage.of(damaged.data(), random);
-        damage.happen();
+        damage.apply();
         if (DamagedNodeStartup.serves(damaged, damage)) {
-            returned++;
-        } else if ((replaced + putBack) % 3 == 0) {
+            recovered++;
+        } else if ((replaced + restored) % 3 == 0) {
             replaced++;
             replace(damaged, other);
         } else {
-            // The counter of starts was not told to anybody: this is no old copy.
-            putBack++;
+            // The refused start did not report its boot counter to any member, so the intact copy is not stale.
+            restored++;
             DirectoryTree.delete(damaged.data());
-            cluster.shell("cp -a " + kept + " " + damaged.data());
+            cluster.shell("cp -a " + intactCopy + " " + damaged.data());
             damaged.start();
         }
         write(damaged, 1);
@@ -86,7 +86,7 @@ class ClusterMemberDamageIT {
         }
     }
 
-    /** As the remedy of the refusal says. */
+    /** Follows the remedy in the refusal: removes the member, wipes it and lets it rejoin. */
     private void replace(TestNode node, TestNode other) throws IOException {
         TestResponse removed = other.post("/cluster/remove", "{\"node_id\":\"" + node.id() + "\"}");
         assertThat(removed.status()).as(removed.toString()).isEqualTo(200);
@@ -101,7 +101,7 @@ class ClusterMemberDamageIT {
                 .start();
         cluster.awaitVoters(3);
         cluster.awaitReady(node);
-        // The next damage may be one of its snapshots.
+        // Create a snapshot, so that later rounds can corrupt it.
         assertThat(node.post("/admin/snapshot", "").status()).isEqualTo(200);
     }
 

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** A start that either refuses as it should, or comes up. */
+/** Starts a node with a damaged data directory, and checks that it either serves or refuses to start cleanly. */
 final class DamagedNodeStartup {
     private static final Duration SOON = Duration.ofSeconds(90);
     /** Documented in agent/docs/exit-codes.md. */
@@ -17,23 +17,23 @@ final class DamagedNodeStartup {
 
     private DamagedNodeStartup() {}
 
-    /** @return whether the node serves; otherwise it has ended, and its last words were in order */
+    /** Returns true if the node serves, or false if it has exited with a well-formed refusal. */
     static boolean serves(TestNode node, DiskDamage damage) {
         int before = node.logText().length();
         node.launch();
-        boolean serves = Await.until("%s: %s starts or ends".formatted(damage, node.id()), SOON, () -> {
+        boolean serves = Await.until("%s: %s starts or exits".formatted(damage, node.id()), SOON, () -> {
             if (!node.isAlive()) {
                 return false;
             }
             return node.get("/ready").status() == 200 ? true : null;
         });
         if (!serves) {
-            requireGoodLastWords(node, damage, node.logText().substring(before));
+            requireCleanRefusal(node, damage, node.logText().substring(before));
         }
         return serves;
     }
 
-    private static void requireGoodLastWords(TestNode node, DiskDamage damage, String output) {
+    private static void requireCleanRefusal(TestNode node, DiskDamage damage, String output) {
         assertThat(node.awaitExit()).as("%s: %s", damage, output).isEqualTo(NOT_STARTED);
         assertThat(output)
                 .as("%s: no stack trace", damage)
@@ -46,7 +46,7 @@ final class DamagedNodeStartup {
                 .contains("Remedy: ");
     }
 
-    /** Every key with value and revision, as this node's own state has it. */
+    /** Returns every key with its value and revision from this node's local state. */
     static String content(TestNode node) throws IOException {
         TestResponse response = node.get("/keys?values=true&limit=10000&consistency=stale");
         assertThat(response.status()).as(response.toString()).isEqualTo(200);

@@ -9,48 +9,50 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** Something that a disk did to one file of a stopped agent's data directory; all of it follows from the seed. */
+/** A corruption of one file in a stopped agent's data directory. The seed determines the file, kind and offset. */
 final class DiskDamage {
-    /** Two writes of the tests that use this: behind a damaged one there is a whole one. */
+    /** An upper bound on the size of two test writes. Damage farther from the end is followed by an intact write. */
     private static final int TWO_WRITES_BYTES = 4096;
 
     private final Path file;
     private final int size;
     private final int written;
-    private final int at;
+    private final int offset;
     private final Kind kind;
     private final boolean lastSegment;
 
-    /** What became of the file. */
     enum Kind {
         BIT_FLIPPED,
         SECTOR_ZEROED,
         PAGE_ZEROED,
         FILE_ZEROED,
-        CUT_OFF,
+        TRUNCATED,
         DELETED
     }
 
-    private DiskDamage(Path file, int size, int written, int at, Kind kind, boolean lastSegment) {
+    private DiskDamage(Path file, int size, int written, int offset, Kind kind, boolean lastSegment) {
         this.file = file;
         this.size = size;
         this.written = written;
-        this.at = at;
+        this.offset = offset;
         this.kind = kind;
         this.lastSegment = lastSegment;
     }
 
-    /** Neighbouring seeds of {@link Random} begin alike; these do not. */
+    /** Scrambles the seed, because {@link Random} returns similar first values for consecutive seeds. */
     static Random random(long seed) {
         return new Random(seed * 0x9E3779B97F4A7C15L);
     }
 
-    /** The log in half of the cases, then who the node is and its vote, then its snapshots and what else there is. */
+    /**
+     * Chooses a WAL segment half of the time, the identity or the vote a quarter of the time, and otherwise a snapshot
+     * file or another file.
+     */
     static DiskDamage of(Path data, Random random) throws IOException {
         List<Path> files;
         try (Stream<Path> all = Files.walk(data)) {
             files = all.filter(Files::isRegularFile)
-                    .filter(DiskDamage::isLookedAt)
+                    .filter(DiskDamage::isReadAtStartup)
                     .sorted()
                     .toList();
         }
@@ -60,9 +62,9 @@ final class DiskDamage {
         List<Path> others = files.stream()
                 .filter(file -> !log.contains(file) && !raft.contains(file))
                 .toList();
-        int share = random.nextInt(8);
-        List<Path> among = share < 4 ? log : share < 6 ? raft : others;
-        Path file = among.get(random.nextInt(among.size()));
+        int roll = random.nextInt(8);
+        List<Path> candidates = roll < 4 ? log : roll < 6 ? raft : others;
+        Path file = candidates.get(random.nextInt(candidates.size()));
         int size = (int) Files.size(file);
         Kind kind = random.nextInt(2) == 0 ? Kind.BIT_FLIPPED : Kind.values()[random.nextInt(Kind.values().length)];
         boolean last = !log.isEmpty() && file.equals(log.get(log.size() - 1));
@@ -70,8 +72,8 @@ final class DiskDamage {
         return new DiskDamage(file, size, written, random.nextInt(written), kind, last);
     }
 
-    /** What every start builds anew is not what a node stands on. */
-    private static boolean isLookedAt(Path file) {
+    /** Excludes the files that startup rebuilds or ignores. */
+    private static boolean isReadAtStartup(Path file) {
         String path = file.toString();
         return !path.contains("/state/")
                 && !path.contains("/raft/snapshot/")
@@ -80,7 +82,7 @@ final class DiskDamage {
                 && !path.endsWith(".spare");
     }
 
-    /** Zeros fill a segment up; damage there is too easy. */
+    /** Returns the file's length without trailing zeros, because corrupting a segment's padding would test little. */
     private static int writtenBytes(Path file) throws IOException {
         byte[] content = Files.readAllBytes(file);
         int end = content.length;
@@ -90,8 +92,8 @@ final class DiskDamage {
         return Math.max(1, end);
     }
 
-    /** Bytes rot without anybody touching the file: its time stays. */
-    void happen() throws IOException {
+    /** Applies the damage. A corrupted file keeps its modification time, as with bit rot. */
+    void apply() throws IOException {
         if (kind == Kind.DELETED) {
             Files.delete(file);
             return;
@@ -99,33 +101,31 @@ final class DiskDamage {
         FileTime time = Files.getLastModifiedTime(file);
         byte[] content = Files.readAllBytes(file);
         switch (kind) {
-            case BIT_FLIPPED -> content[at] ^= (byte) (1 << at % 8);
-            case SECTOR_ZEROED -> Arrays.fill(content, at, Math.min(size, at + 512), (byte) 0);
-            case PAGE_ZEROED -> Arrays.fill(content, at, Math.min(size, at + 4096), (byte) 0);
+            case BIT_FLIPPED -> content[offset] ^= (byte) (1 << offset % 8);
+            case SECTOR_ZEROED -> Arrays.fill(content, offset, Math.min(size, offset + 512), (byte) 0);
+            case PAGE_ZEROED -> Arrays.fill(content, offset, Math.min(size, offset + 4096), (byte) 0);
             case FILE_ZEROED -> Arrays.fill(content, (byte) 0);
-            case CUT_OFF -> content = Arrays.copyOf(content, at);
+            case TRUNCATED -> content = Arrays.copyOf(content, offset);
             case DELETED -> throw new IllegalStateException();
         }
         Files.write(file, content);
         Files.setLastModifiedTime(file, time);
     }
 
-    /**
-     * Only the end of the last segment may be lost, as a torn tail: not where something written later stands behind it.
-     */
-    boolean mayLoseTheEnd() {
+    /** Returns whether the damage can pass for a torn tail, which requires that no intact write follows it. */
+    boolean mayLoseTail() {
         return lastSegment
                 && switch (kind) {
-                    case CUT_OFF -> true;
-                    case BIT_FLIPPED -> at + TWO_WRITES_BYTES > written;
-                    case SECTOR_ZEROED -> at + 512 + TWO_WRITES_BYTES > written;
-                    case PAGE_ZEROED -> at + 4096 + TWO_WRITES_BYTES > written;
+                    case TRUNCATED -> true;
+                    case BIT_FLIPPED -> offset + TWO_WRITES_BYTES > written;
+                    case SECTOR_ZEROED -> offset + 512 + TWO_WRITES_BYTES > written;
+                    case PAGE_ZEROED -> offset + 4096 + TWO_WRITES_BYTES > written;
                     case FILE_ZEROED, DELETED -> false;
                 };
     }
 
     @Override
     public String toString() {
-        return kind + " " + file + " at " + at + " of " + size;
+        return kind + " " + file + " at " + offset + " of " + size;
     }
 }

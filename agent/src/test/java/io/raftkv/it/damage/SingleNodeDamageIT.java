@@ -16,15 +16,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The agent of a lone node on a damaged disk: it serves what it had acknowledged, or all of it up to a torn tail, or
- * ends with exit code 1 and one line that says what to do; {@code offline check} knew it before.
+ * Starts a standalone agent on a damaged disk. The agent must serve all acknowledged writes, except for a torn tail, or
+ * exit with code 1 and a one-line remedy. {@code offline check} must predict the outcome.
  */
 @Tag("seeded")
 class SingleNodeDamageIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
 
-    /** What clients had been told after each write. */
+    /** The expected key-value contents after each write. */
     private final List<String> contents = new ArrayList<>();
 
     @Test
@@ -41,36 +41,39 @@ class SingleNodeDamageIT {
         assertThat(node.post("/admin/snapshot", "").status()).isEqualTo(200);
         write(node, 30);
         node.kill9();
-        Path whole = node.data().resolveSibling("whole");
-        cluster.shell("cp -a " + node.data() + " " + whole);
+        Path intactCopy = node.data().resolveSibling("whole");
+        cluster.shell("cp -a " + node.data() + " " + intactCopy);
         int[] served = new int[2];
-        Campaign.of("a damaged lone node", 8, 300).forEachSeed(() -> served[0] > 0 && served[1] > 0, seed -> {
+        Campaign.of("a damaged standalone node", 8, 300).forEachSeed(() -> served[0] > 0 && served[1] > 0, seed -> {
             DirectoryTree.delete(node.data());
-            cluster.shell("cp -a " + whole + " " + node.data());
+            cluster.shell("cp -a " + intactCopy + " " + node.data());
             DiskDamage damage = DiskDamage.of(node.data(), DiskDamage.random(seed));
-            damage.happen();
-            served[judge(node, damage) ? 1 : 0]++;
+            damage.apply();
+            served[startAndVerify(node, damage) ? 1 : 0]++;
         });
-        System.out.println("a damaged lone node: " + served[1] + " times served, " + served[0] + " times refused");
+        System.out.println(
+                "a damaged standalone node: " + served[1] + " times served, " + served[0] + " times refused");
         assertThat(served[0]).as("refused").isPositive();
         assertThat(served[1]).as("served").isPositive();
     }
 
-    private boolean judge(TestNode node, DiskDamage damage) throws IOException {
-        TestNode.Offline checked = node.offline("check");
+    private boolean startAndVerify(TestNode node, DiskDamage damage) throws IOException {
+        TestNode.Offline check = node.offline("check");
         boolean serves = DamagedNodeStartup.serves(node, damage);
         if (!serves) {
-            assertThat(checked.exitCode())
-                    .as("%s: check says %s", damage, checked.text())
+            assertThat(check.exitCode())
+                    .as("%s: offline check printed %s", damage, check.text())
                     .isEqualTo(11);
             return false;
         }
-        assertThat(checked.exitCode())
-                .as("%s: check says %s", damage, checked.text())
+        assertThat(check.exitCode())
+                .as("%s: offline check printed %s", damage, check.text())
                 .isIn(0, 10);
         int written = contents.indexOf(DamagedNodeStartup.content(node));
-        assertThat(written).as("%s: content after a number of writes", damage).isNotNegative();
-        if (!damage.mayLoseTheEnd()) {
+        assertThat(written)
+                .as("%s: the contents match a prefix of the writes", damage)
+                .isNotNegative();
+        if (!damage.mayLoseTail()) {
             assertThat(written).as("%s: nothing is lost", damage).isEqualTo(contents.size() - 1);
         }
         node.kill9();

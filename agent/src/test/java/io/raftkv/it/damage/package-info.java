@@ -1,5 +1,6 @@
 /**
- * Damaged data directories under real processes: what they print, how they exit, and what clients read afterwards, on a
- * lone node and on one of three. The same damage by the thousand, without processes, is in {@code io.raftkv.damage}.
+ * Starts real agent processes on damaged data directories, both standalone and as one of three voters. The tests check
+ * the output, the exit code and the data that clients read afterward. {@code io.raftkv.damage} runs thousands of
+ * similar cases without starting processes.
  */
 package io.raftkv.it.damage;

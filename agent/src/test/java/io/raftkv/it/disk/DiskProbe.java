@@ -11,11 +11,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Watches what an agent writes and forces, and lets chosen calls fail: {@code src/test/native/disk_probe.c}, compiled
- * here and loaded before the agent.
+ * Traces an agent's writes and fsyncs, and injects disk faults. This class compiles
+ * {@code src/test/native/disk_probe.c} and loads it into the agent with {@code LD_PRELOAD}.
  */
 public final class DiskProbe {
-    /** What a key begins with whose way to the disk is noted. */
+    /** The prefix of the keys whose writes are traced. */
     public static final String MARK = "marked-";
 
     private static final Path SOURCE = Path.of("src/test/native/disk_probe.c");
@@ -26,8 +26,10 @@ public final class DiskProbe {
     private final Path fault;
 
     /**
-     * @param startNanos on the clock of {@link System#nanoTime}
-     * @param errno 0 when it succeeded
+     * One fsync or fdatasync call.
+     *
+     * @param startNanos the start time on the {@link System#nanoTime} clock
+     * @param errno the error number, or 0 if the call succeeded
      */
     public record Force(long pid, long startNanos, long endNanos, int errno, String path) {}
 
@@ -39,7 +41,7 @@ public final class DiskProbe {
         this.fault = fault;
     }
 
-    /** Loads it before every later start of the node. */
+    /** Preloads the probe on every subsequent start of the node. */
     public static DiskProbe on(TestNode node) {
         DiskProbe probe =
                 new DiskProbe(node.log().resolveSibling("disk.log"), node.log().resolveSibling("disk-fault"));
@@ -50,7 +52,7 @@ public final class DiskProbe {
         return probe;
     }
 
-    /** What fails, see the head of the source. */
+    /** The faults that can be injected. The comment at the top of {@code disk_probe.c} describes them. */
     public enum Fault {
         FORCE,
         STALL,
@@ -58,17 +60,17 @@ public final class DiskProbe {
         TEAR
     }
 
-    /** The next call on a path that matches fails. */
+    /** Injects the fault into the next call on a path that matches the pattern. */
     public void failOnce(Fault call, String pattern) {
-        order(call, "once", pattern);
+        inject(call, "once", pattern);
     }
 
-    /** From now on every call on a path that matches fails. */
+    /** Injects the fault into every call on a path that matches the pattern, until {@link #repair} is called. */
     public void failAlways(Fault call, String pattern) {
-        order(call, "always", pattern);
+        inject(call, "always", pattern);
     }
 
-    private void order(Fault call, String mode, String pattern) {
+    private void inject(Fault call, String mode, String pattern) {
         try {
             Path written = fault.resolveSibling("disk-fault.new");
             Files.writeString(
@@ -79,7 +81,7 @@ public final class DiskProbe {
         }
     }
 
-    /** The disk is sound again. */
+    /** Stops injecting faults. */
     public void repair() {
         try {
             Files.deleteIfExists(fault);
@@ -88,7 +90,7 @@ public final class DiskProbe {
         }
     }
 
-    /** Whether a fault that was ordered once has not happened yet. */
+    /** Returns whether a fault from {@link #failOnce} has not been triggered yet. */
     public boolean isPending() {
         return Files.exists(fault);
     }
@@ -133,11 +135,19 @@ public final class DiskProbe {
         try {
             if (!compiled) {
                 Files.createDirectories(LIBRARY.getParent());
-                // Tests of another process may start their agents with it at this moment.
-                Path made = Files.createTempFile(LIBRARY.getParent(), "libdiskprobe", ".so");
+                // Replace the library atomically, because tests in another JVM may be loading it right now.
+                Path temporary = Files.createTempFile(LIBRARY.getParent(), "libdiskprobe", ".so");
                 SystemCommand.run(
-                        "gcc", "-shared", "-fPIC", "-O2", "-Wall", "-Werror", "-o", made.toString(), SOURCE.toString());
-                Files.move(made, LIBRARY, StandardCopyOption.ATOMIC_MOVE);
+                        "gcc",
+                        "-shared",
+                        "-fPIC",
+                        "-O2",
+                        "-Wall",
+                        "-Werror",
+                        "-o",
+                        temporary.toString(),
+                        SOURCE.toString());
+                Files.move(temporary, LIBRARY, StandardCopyOption.ATOMIC_MOVE);
                 compiled = true;
             }
             return LIBRARY.toAbsolutePath();

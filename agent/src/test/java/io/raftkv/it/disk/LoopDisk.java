@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * An ext4 of its own on a file, mounted where a node keeps its data. Its owner closes it once nobody uses it; what a
- * test run that was killed leaves mounted goes with the end of the JVM.
+ * An ext4 file system on a loop device, mounted at a node's data directory. Close it after the node has stopped. A
+ * shutdown hook unmounts it if the test run is aborted.
  */
 public final class LoopDisk implements AutoCloseable {
     /** {@code FS_IOC_SHUTDOWN} of {@code linux/fs.h}, with {@code FS_SHUTDOWN_FLAGS_NOLOGFLUSH}. */
@@ -19,8 +19,8 @@ public final class LoopDisk implements AutoCloseable {
 
     private final Path mountPoint;
     private Path image;
-    private int life = 1;
-    private final Thread atExit = new Thread(this::unmountWhateverHappens);
+    private int generation = 1;
+    private final Thread shutdownHook = new Thread(this::unmountLazily);
     private boolean mounted;
 
     private LoopDisk(Path image, Path mountPoint) {
@@ -28,14 +28,14 @@ public final class LoopDisk implements AutoCloseable {
         this.mountPoint = mountPoint;
     }
 
-    /** Makes and mounts one under a node that has not started yet. */
+    /** Creates and mounts a disk for a node that has not started yet. */
     public static LoopDisk under(TestNode node, int sizeMebibytes) {
         SystemCommand.requireRoot();
         try {
             Files.createDirectories(node.data());
             Path image = image(node.data(), 1);
             SystemCommand.run("truncate", "-s", sizeMebibytes + "M", image.toString());
-            // Without reserved blocks: root, as whom the test runs, could use them and nobody else.
+            // Reserve no blocks, because the test runs as root and could use them, unlike a normal agent.
             SystemCommand.run(
                     "mkfs.ext4",
                     "-q",
@@ -46,7 +46,7 @@ public final class LoopDisk implements AutoCloseable {
                     "lazy_itable_init=0,lazy_journal_init=0",
                     image.toString());
             LoopDisk disk = new LoopDisk(image, node.data());
-            Runtime.getRuntime().addShutdownHook(disk.atExit);
+            Runtime.getRuntime().addShutdownHook(disk.shutdownHook);
             disk.mount();
             return disk;
         } catch (IOException e) {
@@ -54,33 +54,34 @@ public final class LoopDisk implements AutoCloseable {
         }
     }
 
-    /** Everything that was not forced is gone from now on; every call of those who still have files open fails. */
+    /** Simulates a power failure. Unsynced data is lost, and all further calls on open files fail. */
     public void cutPower() {
         SystemCommand.run("perl", "-e", SHUTDOWN, mountPoint.toString());
     }
 
-    /** What a kernel does with a file system that it no longer trusts: no more writing, reads go on. */
+    /** Aborts the file system, as the kernel does after an error. Writes fail, and reads continue to work. */
     public void becomeReadOnly() {
         SystemCommand.run("mount", "-o", "remount,abort", mountPoint.toString());
     }
 
     /**
-     * As the machine does after its power came back. Nobody may have files open. What comes back is a copy of the
-     * image: a process that made itself a mount namespace meanwhile keeps the old file system alive, in its broken
-     * state, and the kernel would hand it out again for the same image.
+     * Remounts the file system, as after a reboot. No process may have files open on it.
+     *
+     * <p>This method mounts a copy of the image. A process that has created a mount namespace in the meantime keeps the
+     * failed file system alive, and the kernel would reuse that file system for the same image.
      */
     public void mountAgain() {
         unmount();
         Path before = image;
-        life++;
-        image = image(mountPoint, life);
+        generation++;
+        image = image(mountPoint, generation);
         SystemCommand.run("cp", "--sparse=always", before.toString(), image.toString());
         delete(before);
         mount();
     }
 
-    private static Path image(Path mountPoint, int life) {
-        return mountPoint.resolveSibling("disk-" + life + ".img");
+    private static Path image(Path mountPoint, int generation) {
+        return mountPoint.resolveSibling("disk-" + generation + ".img");
     }
 
     public void mountReadOnly() {
@@ -88,7 +89,7 @@ public final class LoopDisk implements AutoCloseable {
         SystemCommand.run("mount", "-o", "remount,ro", mountPoint.toString());
     }
 
-    /** Takes space until only {@code bytes} are left. */
+    /** Fills the disk until only {@code bytes} are free. */
     public void fillLeaving(long bytes) {
         try {
             long free = Files.getFileStore(mountPoint).getUsableSpace();
@@ -102,7 +103,7 @@ public final class LoopDisk implements AutoCloseable {
         }
     }
 
-    /** Gives back what {@link #fillLeaving} took. */
+    /** Frees the disk space that {@link #fillLeaving} allocated. */
     public void makeRoom() {
         delete(mountPoint.resolve(FILLER));
     }
@@ -112,13 +113,13 @@ public final class LoopDisk implements AutoCloseable {
         mounted = true;
     }
 
-    /** The loop device goes with the mount. */
+    /** Unmounting also detaches the loop device. */
     private void unmount() {
         SystemCommand.run("umount", mountPoint.toString());
         mounted = false;
     }
 
-    private void unmountWhateverHappens() {
+    private void unmountLazily() {
         if (mounted) {
             SystemCommand.run("umount", "-l", mountPoint.toString());
             mounted = false;
@@ -127,8 +128,8 @@ public final class LoopDisk implements AutoCloseable {
 
     @Override
     public void close() {
-        Runtime.getRuntime().removeShutdownHook(atExit);
-        unmountWhateverHappens();
+        Runtime.getRuntime().removeShutdownHook(shutdownHook);
+        unmountLazily();
         delete(image);
     }
 

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * The disks of a cluster, one per node, for one test. Give it the higher {@code @Order} of the two, so that it ends
- * before the cluster: the agents first, then what they stand on, then the directories.
+ * Manages one loop disk per node for one test. Register it with a higher {@code @Order} than the cluster, so that it is
+ * closed first. Teardown then kills the agents, unmounts their disks and finally deletes the directories.
  */
 public final class LoopDisks implements AfterEachCallback {
     private final TestCluster cluster;
@@ -19,7 +19,7 @@ public final class LoopDisks implements AfterEachCallback {
         this.cluster = cluster;
     }
 
-    /** From now on each new node of the cluster stands on a disk of its own. */
+    /** Gives each node that the cluster creates after this call its own disk of this size. */
     public void ofMebibytes(int size) {
         cluster.equip(node -> under(node, size));
     }

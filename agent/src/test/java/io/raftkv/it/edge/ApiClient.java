@@ -11,12 +11,11 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * One kept connection to one agent, which sends targets exactly as given. An answer that says "certainly no effect,
- * nobody leads just now" is asked for again for a while: these tests are about what an answer says, not about elections
- * that a busy machine brings about.
+ * A persistent connection to one agent that sends request targets verbatim. It retries requests that had no effect
+ * because the node had no leader or was not ready, so that elections on a busy machine do not fail the tests.
  */
 final class ApiClient implements AutoCloseable {
-    private static final Set<String> REPEATABLE = Set.of("NO_LEADER", "NOT_READY");
+    private static final Set<String> RETRYABLE = Set.of("NO_LEADER", "NOT_READY");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final int port;
@@ -31,19 +30,19 @@ final class ApiClient implements AutoCloseable {
         return new ApiClient(node.httpPort());
     }
 
-    /** @param headers whole lines */
+    /** @param headers complete header lines */
     RawClient.Answer request(String method, String target, byte[] body, String... headers) throws IOException {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             RawClient.Answer response = connection.request(method, target, body, headers);
             if ("close".equals(response.header("Connection"))) {
                 connection.close();
                 connection = RawClient.connect(port);
             }
-            boolean again = response.status() == 503
-                    && (response.body().length == 0 || REPEATABLE.contains(response.code()))
-                    && System.nanoTime() < end;
-            if (!again) {
+            boolean retry = response.status() == 503
+                    && (response.body().length == 0 || RETRYABLE.contains(response.code()))
+                    && System.nanoTime() < deadline;
+            if (!retry) {
                 return response;
             }
         }
@@ -69,7 +68,7 @@ final class ApiClient implements AutoCloseable {
         return request("POST", "/batch", json.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Writes, and returns the revision. */
+    /** Writes a key and returns its revision. */
     long written(String key, String value) throws IOException {
         RawClient.Answer response = put(key, value);
         assertThat(response.status()).as(response.text()).isEqualTo(201);
@@ -77,8 +76,8 @@ final class ApiClient implements AutoCloseable {
     }
 
     /**
-     * How many changes the state has seen: a request without effect leaves it as it is. The read before makes a
-     * follower catch up with all that was answered.
+     * Returns the state's revision, which a request without effect leaves unchanged. The preceding linearizable read
+     * makes a follower apply all acknowledged writes.
      */
     long stateRevision() throws IOException {
         get("/keys/never-written");

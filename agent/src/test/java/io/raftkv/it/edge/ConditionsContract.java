@@ -11,11 +11,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Every condition on every state of a key with every method, against RFC 9110 (sections 13.1.1 and 13.1.2) written down
- * a second time here.
+ * Tests every combination of precondition, key state and method against an independent model of RFC 9110, sections
+ * 13.1.1 and 13.1.2.
  */
 abstract class ConditionsContract {
-    /** What a header holds; {@code R} stands for the key's revision, {@code S} for the one before. */
+    /** Header values, in which {@code R} represents the key's revision and {@code S} the preceding revision. */
     private static final List<String> HEADERS = List.of(
             "*",
             "\"R\"",
@@ -33,7 +33,7 @@ abstract class ConditionsContract {
             "\"-1\"",
             ",,\"R\" ,",
             "\"R\",\"R\"");
-    /** The most telling of them, for both headers at once. */
+    /** A representative subset for requests that have both headers. */
     private static final List<String> PAIRED = List.of("*", "\"R\"", "\"S\"", "W/\"R\"", "\"S\", \"R\"");
 
     private static final List<String> MALFORMED = List.of(
@@ -76,11 +76,11 @@ abstract class ConditionsContract {
             }
         }
         try (ApiClient client = AGENTS.client(targetRole)) {
-            Subject subject = new Subject(client, "conditions-" + targetRole);
+            TestKey testKey = new TestKey(client, "conditions-" + targetRole);
             for (State state : State.values()) {
                 for (String[] headers : cases) {
                     for (String method : List.of("GET", "HEAD", "PUT", "DELETE")) {
-                        judge(subject, state, method, headers[0], headers[1]);
+                        verify(testKey, state, method, headers[0], headers[1]);
                     }
                 }
             }
@@ -127,27 +127,27 @@ abstract class ConditionsContract {
         }
     }
 
-    private static void judge(Subject subject, State state, String method, String ifMatch, String ifNoneMatch)
+    private static void verify(TestKey testKey, State state, String method, String ifMatch, String ifNoneMatch)
             throws IOException {
-        subject.bring(state);
-        long revision = subject.revision;
+        testKey.ensureState(state);
+        long revision = testKey.revision;
         List<String> lines = new ArrayList<>();
         if (ifMatch != null) {
-            lines.add("If-Match: " + subject.spell(ifMatch));
+            lines.add("If-Match: " + testKey.substituteRevisions(ifMatch));
         }
         if (ifNoneMatch != null) {
-            lines.add("If-None-Match: " + subject.spell(ifNoneMatch));
+            lines.add("If-None-Match: " + testKey.substituteRevisions(ifNoneMatch));
         }
-        String description = side(state, method, lines);
+        String description = describe(state, method, lines);
         boolean write = method.equals("PUT") || method.equals("DELETE");
-        long before = subject.client.stateRevision();
-        RawClient.Answer response = subject.client.request(
+        long before = testKey.client.stateRevision();
+        RawClient.Answer response = testKey.client.request(
                 method,
-                "/keys/" + subject.key,
+                "/keys/" + testKey.key,
                 method.equals("PUT") ? "new".getBytes() : null,
                 lines.toArray(String[]::new));
-        long after = subject.client.stateRevision();
-        int expected = expected(method, revision, ifMatch, ifNoneMatch, write);
+        long after = testKey.client.stateRevision();
+        int expected = expectedStatus(method, revision, ifMatch, ifNoneMatch, write);
         assertThat(response.status()).as("%s: %s", description, response.text()).isEqualTo(expected);
         if (expected == 412) {
             if (!method.equals("HEAD")) {
@@ -165,38 +165,41 @@ abstract class ConditionsContract {
         }
         boolean changed = expected == 201 || expected == 204 && revision != 0;
         assertThat(after).as("changes after %s", description).isEqualTo(changed ? before + 1 : before);
-        subject.moved(changed, expected == 201 ? ApiClient.revision(response) : 0);
+        testKey.recordResult(changed, expected == 201 ? ApiClient.revision(response) : 0);
     }
 
-    private static String side(State state, String method, List<String> lines) {
+    private static String describe(State state, String method, List<String> lines) {
         return method + " of a key that is " + state + " with " + lines;
     }
 
-    /** The RFC's order: If-Match, then If-None-Match; a read of nothing is a 404 unless If-Match refuses first. */
-    private static int expected(String method, long revision, String ifMatch, String ifNoneMatch, boolean write) {
-        if (ifMatch != null && !(revision != 0 && (ifMatch.equals("*") || holdsStrongly(ifMatch)))) {
+    /**
+     * Evaluates If-Match and then If-None-Match, as the RFC requires. Reading an absent key returns 404, unless
+     * If-Match fails first.
+     */
+    private static int expectedStatus(String method, long revision, String ifMatch, String ifNoneMatch, boolean write) {
+        if (ifMatch != null && !(revision != 0 && (ifMatch.equals("*") || matchesStrongly(ifMatch)))) {
             return 412;
         }
         if (revision == 0 && !write) {
             return 404;
         }
-        if (ifNoneMatch != null && revision != 0 && (ifNoneMatch.equals("*") || holdsWeakly(ifNoneMatch))) {
+        if (ifNoneMatch != null && revision != 0 && (ifNoneMatch.equals("*") || matchesWeakly(ifNoneMatch))) {
             return write ? 412 : 304;
         }
         return method.equals("PUT") ? 201 : method.equals("DELETE") ? 204 : 200;
     }
 
-    private static boolean holdsStrongly(String header) {
+    private static boolean matchesStrongly(String header) {
         return List.of(header.split(",")).stream().anyMatch(tag -> tag.trim().equals("\"R\""));
     }
 
-    private static boolean holdsWeakly(String header) {
+    private static boolean matchesWeakly(String header) {
         return List.of(header.split(",")).stream()
                 .anyMatch(tag -> tag.trim().equals("\"R\"") || tag.trim().equals("W/\"R\""));
     }
 
-    /** A key that is brought into a state only when it is in another. */
-    private static final class Subject {
+    /** The key under test. A new key is created only if the current key is not in the required state. */
+    private static final class TestKey {
         private final ApiClient client;
         private final String prefix;
         private int count;
@@ -205,12 +208,12 @@ abstract class ConditionsContract {
         private long revision;
         private long last = 1;
 
-        Subject(ApiClient client, String prefix) {
+        TestKey(ApiClient client, String prefix) {
             this.client = client;
             this.prefix = prefix;
         }
 
-        void bring(State wanted) throws IOException {
+        void ensureState(State wanted) throws IOException {
             if (state == wanted) {
                 return;
             }
@@ -228,16 +231,16 @@ abstract class ConditionsContract {
             state = wanted;
         }
 
-        void moved(boolean changed, long to) {
+        void recordResult(boolean changed, long newRevision) {
             if (changed) {
                 last = revision == 0 ? last : revision;
-                revision = to;
-                state = to == 0 ? State.DELETED : state == State.PRESENT ? State.PRESENT : null;
+                revision = newRevision;
+                state = newRevision == 0 ? State.DELETED : state == State.PRESENT ? State.PRESENT : null;
             }
         }
 
-        /** For an absent key R is a revision that it had, or that another key has. */
-        String spell(String header) {
+        /** Substitutes the revisions. If the key is absent, R is a former revision of this key or of another key. */
+        String substituteRevisions(String header) {
             long now = revision != 0 ? revision : last;
             return header.replace("R", Long.toString(now)).replace("S", Long.toString(now - 1));
         }

@@ -45,9 +45,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Every kind of credential that does not suffice, on every route that is not public, in one cluster with TLS on both ports.
- * The routes are those of {@code docs/api.md}, which {@code ApiDocumentTest} holds to the agent's own table. After all that,
- * no secret may be anywhere.
+ * Sends every kind of insufficient credential to every protected route of a cluster with TLS on both ports, and then
+ * checks that no secret has leaked. The routes come from {@code docs/api.md}, which {@code ApiDocumentTest} keeps in
+ * sync with the agent's route table.
  */
 @Tag("release-processes")
 final class CredentialKindsIT {
@@ -58,12 +58,12 @@ final class CredentialKindsIT {
             "{\"sub\":\"ann\",\"role\":\"admin\",\"aud\":\"prod\",\"exp\":" + (NOW + 3600) + "}";
     private static final String ADMIN = jwt(CLAIMS);
     private static final String CLUSTER_TOKEN = "what-only-the-members-know";
-    /** In the name of every key and token. */
+    /** Part of every key name and token name, so that a leaked name can be detected. */
     private static final String PRIVATE = "payroll";
 
     private static final String KEY = PRIVATE + "/ann";
 
-    /** What would change something if it were let through. Other requests that take a body get an empty object. */
+    /** Request bodies that would change the state if they were accepted. Other requests send an empty object. */
     private static final Map<String, String> BODIES = Map.of(
             "POST /batch", "{\"operations\":[{\"op\":\"delete\",\"key\":\"" + KEY + "\"}]}",
             "POST /cluster/remove", "{\"node_id\":\"node3\"}",
@@ -76,56 +76,57 @@ final class CredentialKindsIT {
     final TestCluster cluster = new TestCluster();
 
     @RegisterExtension
-    final TestCluster another = new TestCluster();
+    final TestCluster foreignCluster = new TestCluster();
 
     private final Map<String, List<String>> routes = RouteDocument.read().roles();
     private final List<Kind> kinds = new ArrayList<>();
-    /** By what they are. */
+    /** The secrets that must not leak, keyed by description. */
     private final Map<String, String> secrets = new LinkedHashMap<>(
             Map.of("the JWT secret", Tokens.SECRET, "the cluster token", CLUSTER_TOKEN, "a good JWT", ADMIN));
 
     private SocketFactory tls;
     private String writer;
 
-    /** How a credential is refused. */
+    /** The expected rejection of a credential. */
     private enum Refusal {
-        /** 401, and nothing tells it from the others of its sort. */
+        /** A 401 response that must be identical for all invalid credentials. */
         NOT_VALID,
-        /** 401 that may say why. */
+        /** A 401 response that may state the reason. */
         UNAUTHENTICATED,
         FORBIDDEN
     }
 
     /**
-     * @param authorization {@code null} for no such header
-     * @param opens where it suffices: words of the document's column <i>role</i>, and paths
+     * @param authorization the Authorization header, or {@code null} to omit it
+     * @param allowed the roles, as the document's <i>role</i> column names them, and the routes or paths for which the
+     *     credential is sufficient
      */
-    private record Kind(String name, String authorization, Refusal refusal, Set<String> opens) {}
+    private record Kind(String name, String authorization, Refusal refusal, Set<String> allowed) {}
 
-    /** @param headers whole lines, with their ends */
-    private record Way(String name, TestNode node, String headers) {}
+    /** @param headers complete header lines, including their line terminators */
+    private record RequestPath(String name, TestNode node, String headers) {}
 
     @Test
     void shouldRejectInsufficientCredentialsWithoutLeakingSecrets() throws IOException {
-        TestNode ofAnother = withTokens(another.newNode("node1"))
+        TestNode foreignNode = withTokens(foreignCluster.newNode("node1"))
                 .set("raft.enabled", "false")
                 .launch();
-        startClosed();
-        String foreign = new TokenAdministrator(another, ADMIN).create(PRIVATE + "-write", Grant.of(Role.ADMIN));
-        ofAnother.kill9();
+        startSecuredCluster();
+        String foreign = new TokenAdministrator(foreignCluster, ADMIN).create(PRIVATE + "-write", Grant.of(Role.ADMIN));
+        foreignNode.kill9();
         addStoredTokens(foreign);
         addJwts();
         addOthers();
-        assertThat(served(cluster.awaitFollower(), writer, "PUT /keys/" + KEY, "1")
+        assertThat(sendUntilServed(cluster.awaitFollower(), writer, "PUT /keys/" + KEY, "1")
                         .status())
                 .isEqualTo(201);
-        List<Object> before = standing();
+        List<Object> before = clusterState();
 
-        List<Way> ways = ways();
-        shouldAcceptMemberForwardingProof(ways.get(ways.size() - 1));
-        shouldRejectOnEveryProtectedRoute(ways);
+        List<RequestPath> requestPaths = requestPaths();
+        shouldAcceptMemberForwardingProof(requestPaths.get(requestPaths.size() - 1));
+        shouldRejectOnEveryProtectedRoute(requestPaths);
 
-        assertThat(standing()).isEqualTo(before);
+        assertThat(clusterState()).isEqualTo(before);
         shouldExposeNoPrivateNamesOnPublicRoutes();
         shouldLeaveNoSecretsInFilesOrProcessList();
     }
@@ -136,7 +137,7 @@ final class CredentialKindsIT {
                 .setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET);
     }
 
-    private void startClosed() throws IOException {
+    private void startSecuredCluster() throws IOException {
         TestAuthority authority = TestAuthority.named("prod");
         IssuedCertificate member = authority.member();
         Path home = cluster.home().toAbsolutePath();
@@ -170,7 +171,7 @@ final class CredentialKindsIT {
         TokenAdministrator tokens = new TokenAdministrator(cluster, ADMIN);
         Grant everything = Grant.of(Role.ADMIN);
         String revoked = tokens.create(PRIVATE + "-revoked", everything);
-        String brief = tokens.create(PRIVATE + "-brief", everything, System.currentTimeMillis() + 5000);
+        String shortLived = tokens.create(PRIVATE + "-brief", everything, System.currentTimeMillis() + 5000);
         tokens.change("DELETE /admin/tokens?name=" + PRIVATE + "-revoked", null);
         String replaced = tokens.create(PRIVATE + "-admin", everything);
         String good = tokens.rotate(PRIVATE + "-admin", 0);
@@ -180,11 +181,11 @@ final class CredentialKindsIT {
 
         bearer("unknown token", TokenSecretFormat.random(), Refusal.NOT_VALID);
         bearer("token with one wrong character", good.substring(0, good.length() - 1) + "-", Refusal.NOT_VALID);
-        bearer("cut token", good.substring(0, good.length() - 6), Refusal.NOT_VALID);
+        bearer("truncated token", good.substring(0, good.length() - 6), Refusal.NOT_VALID);
         bearer("revoked token", revoked, Refusal.NOT_VALID);
         bearer("token that was rotated out", replaced, Refusal.NOT_VALID);
         bearer("token of another cluster", foreign, Refusal.NOT_VALID);
-        bearer("expired token", brief, Refusal.UNAUTHENTICATED);
+        bearer("expired token", shortLived, Refusal.UNAUTHENTICATED);
         kinds.add(new Kind("hash of a token", "Bearer " + TokenSecretFormat.hash(good), Refusal.NOT_VALID, Set.of()));
         header("token without its scheme", good);
         header(
@@ -209,25 +210,30 @@ final class CredentialKindsIT {
                 "GET /sessions",
                 "HEAD /sessions");
         Await.that(
-                "the brief token has expired",
+                "the short-lived token has expired",
                 SOON,
-                () -> send(cluster.awaitLeader(), brief, "GET /whoami", null).status() == 401);
+                () -> send(cluster.awaitLeader(), shortLived, "GET /whoami", null)
+                                .status()
+                        == 401);
     }
 
     private void addJwts() {
         String unsigned = Tokens.signed("{\"alg\":\"none\"}", CLAIMS, Tokens.SECRET);
-        String ofReader = jwt(CLAIMS.replace("admin", "read"));
-        String raised = ADMIN.substring(0, ADMIN.lastIndexOf('.')) + ofReader.substring(ofReader.lastIndexOf('.'));
-        bearer("JWT of another key", Tokens.signed(HS256, CLAIMS, Tokens.SECRET + "2"), Refusal.NOT_VALID);
+        String readerJwt = jwt(CLAIMS.replace("admin", "read"));
+        String escalated = ADMIN.substring(0, ADMIN.lastIndexOf('.')) + readerJwt.substring(readerJwt.lastIndexOf('.'));
+        bearer("JWT signed with another key", Tokens.signed(HS256, CLAIMS, Tokens.SECRET + "2"), Refusal.NOT_VALID);
         bearer("JWT with alg none", unsigned.substring(0, unsigned.lastIndexOf('.') + 1), Refusal.NOT_VALID);
-        bearer("JWT whose role was changed", raised, Refusal.NOT_VALID);
+        bearer("JWT whose role was changed", escalated, Refusal.NOT_VALID);
         bearer("JWT of a revoked sub", jwt(CLAIMS.replace("ann", PRIVATE + "-gone")), Refusal.NOT_VALID);
-        bearer("JWT without an end", jwt(CLAIMS.replace("exp", "until")), Refusal.NOT_VALID);
+        bearer("JWT without an expiry", jwt(CLAIMS.replace("exp", "until")), Refusal.NOT_VALID);
         bearer("expired JWT", jwt(CLAIMS.replaceFirst("\\d+", "" + (NOW - 3600))), Refusal.UNAUTHENTICATED);
-        bearer("early JWT", jwt(CLAIMS.replace("}", ",\"nbf\":" + (NOW + 3000) + "}")), Refusal.UNAUTHENTICATED);
+        bearer(
+                "JWT that is not valid yet",
+                jwt(CLAIMS.replace("}", ",\"nbf\":" + (NOW + 3000) + "}")),
+                Refusal.UNAUTHENTICATED);
         bearer("JWT for another audience", jwt(CLAIMS.replace("prod", "test")), Refusal.UNAUTHENTICATED);
         valid("JWT without a role", jwt(CLAIMS.replace("role", "rank")));
-        valid("read JWT", ofReader, "monitor", "read");
+        valid("read JWT", readerJwt, "monitor", "read");
         valid("write JWT", jwt(CLAIMS.replace("admin", "write")), "monitor", "read", "write");
     }
 
@@ -248,17 +254,20 @@ final class CredentialKindsIT {
         kinds.add(new Kind(name, authorization, Refusal.UNAUTHENTICATED, Set.of()));
     }
 
-    private void bearer(String name, String credential, Refusal refusal, String... opens) {
+    private void bearer(String name, String credential, Refusal refusal, String... allowed) {
         secrets.put(name, credential);
-        kinds.add(new Kind(name, "Bearer " + credential, refusal, Set.of(opens)));
+        kinds.add(new Kind(name, "Bearer " + credential, refusal, Set.of(allowed)));
     }
 
-    private void valid(String name, String credential, String... opens) {
-        bearer(name, credential, Refusal.FORBIDDEN, opens);
+    private void valid(String name, String credential, String... allowed) {
+        bearer(name, credential, Refusal.FORBIDDEN, allowed);
     }
 
-    /** A follower refuses by itself what it knows to be wrong. The last way is how one that is behind would forward it. */
-    private List<Way> ways() {
+    /**
+     * Returns the paths by which a request can arrive. A follower rejects credentials that it knows to be invalid, so
+     * the last path imitates a lagging follower that forwards them to the leader.
+     */
+    private List<RequestPath> requestPaths() {
         TestNode leader = cluster.awaitLeader();
         TestNode follower = cluster.awaitFollower();
         String proof = HexFormat.of()
@@ -267,17 +276,18 @@ final class CredentialKindsIT {
         String forwarded =
                 "X-Raftkv-Forwarded: %s\r\nX-Raftkv-Forwarded-For: by=" + follower.id() + ";for=127.0.0.1\r\n";
         return List.of(
-                new Way("at the leader", leader, ""),
-                new Way("at a follower", follower, ""),
-                new Way("at the leader with forged headers", leader, forwarded.formatted("0".repeat(proof.length()))),
-                new Way("at a follower with forged headers", follower, forwarded.formatted("1")),
-                new Way("forwarded to the leader", leader, forwarded.formatted(proof)));
+                new RequestPath("at the leader", leader, ""),
+                new RequestPath("at a follower", follower, ""),
+                new RequestPath(
+                        "at the leader with forged headers", leader, forwarded.formatted("0".repeat(proof.length()))),
+                new RequestPath("at a follower with forged headers", follower, forwarded.formatted("1")),
+                new RequestPath("forwarded to the leader", leader, forwarded.formatted(proof)));
     }
 
-    /** Or the last way would be just one more forgery. */
-    private void shouldAcceptMemberForwardingProof(Way forwarded) throws IOException {
+    /** Checks that the forwarding proof is valid. Otherwise, the last request path would only test another forgery. */
+    private void shouldAcceptMemberForwardingProof(RequestPath forwarded) throws IOException {
         try (Client client = new Client(InetAddress.getLoopbackAddress())) {
-            client.ask(forwarded, "Bearer " + writer, "GET /admin/config");
+            client.call(forwarded, "Bearer " + writer, "GET /admin/config");
         }
         JsonNode newest =
                 asAdministrator(forwarded.node(), "/admin/audit?limit=1").json();
@@ -285,19 +295,19 @@ final class CredentialKindsIT {
         assertThat(newest.at("/entries/0/forwarded_for").asText()).isEqualTo("127.0.0.1");
     }
 
-    private void shouldRejectOnEveryProtectedRoute(List<Way> ways) throws IOException {
+    private void shouldRejectOnEveryProtectedRoute(List<RequestPath> requestPaths) throws IOException {
         Map<String, String> notValid = new HashMap<>();
         for (int i = 0; i < kinds.size(); i++) {
             Kind kind = kinds.get(i);
-            // Each kind is a client with an address of its own, and with its own allowance of failures.
+            // Each kind uses its own source address, so it has its own rate limit for failed attempts.
             try (Client client = new Client(InetAddress.getByName("127.0.1." + (i + 1)))) {
-                for (String route : closedTo(kind)) {
-                    for (Way way : ways) {
-                        RawClient.Answer response = client.ask(way, kind.authorization(), route);
-                        String description = route + " " + way.name() + " with: " + kind.name();
+                for (String route : routesDeniedTo(kind)) {
+                    for (RequestPath requestPath : requestPaths) {
+                        RawClient.Answer response = client.call(requestPath, kind.authorization(), route);
+                        String description = route + " " + requestPath.name() + " with: " + kind.name();
                         assertRefused(description, response, kind.refusal());
                         if (kind.refusal() == Refusal.NOT_VALID) {
-                            String seen = visible(response);
+                            String seen = withoutTiming(response);
                             assertThat(seen).as(description).isEqualTo(notValid.computeIfAbsent(route, first -> seen));
                         }
                     }
@@ -307,11 +317,11 @@ final class CredentialKindsIT {
         assertThat(notValid).containsKeys("PUT /keys/{key}", "HEAD /admin/backup", "POST /cluster/join");
     }
 
-    private List<String> closedTo(Kind kind) {
+    private List<String> routesDeniedTo(Kind kind) {
         return routes.keySet().stream()
                 .filter(route -> !routes.get(route).contains("public"))
                 .filter(route -> Stream.concat(routes.get(route).stream(), Stream.of(route, pathOf(route)))
-                        .noneMatch(kind.opens()::contains))
+                        .noneMatch(kind.allowed()::contains))
                 .toList();
     }
 
@@ -331,27 +341,27 @@ final class CredentialKindsIT {
         }
     }
 
-    /** All of an answer but what it says about time. */
-    private static String visible(RawClient.Answer response) {
+    /** Returns the response's headers and body, without the timing headers. */
+    private static String withoutTiming(RawClient.Answer response) {
         Map<String, String> headers = new TreeMap<>(response.headers());
         headers.keySet().removeAll(Set.of("date", "server-timing"));
         return headers + response.text();
     }
 
-    /** What requests could have changed, on each node. */
-    private List<Object> standing() {
-        List<Object> standing = new ArrayList<>();
+    /** Returns the state on each node that the requests could have changed. */
+    private List<Object> clusterState() {
+        List<Object> clusterState = new ArrayList<>();
         for (TestNode node : cluster.nodes()) {
-            standing.add(asAdministrator(node, "/keys?values=true").json().required("keys"));
+            clusterState.add(asAdministrator(node, "/keys?values=true").json().required("keys"));
             JsonNode tokens = asAdministrator(node, "/admin/tokens?hashes=true").json();
-            standing.add(List.of(tokens.findValues("secrets"), tokens.findValues("grants"), tokens.path("denied")));
-            standing.add(asAdministrator(node, "/cluster/nodes").json().findValues("suffrage"));
-            standing.add(asAdministrator(node, "/admin/lease").json().required("held"));
-            standing.add(asAdministrator(node, "/admin/drain").json().required("status"));
-            standing.add(asAdministrator(node, "/admin/log-level").json());
-            standing.add(asAdministrator(node, "/stats").json().required("snapshot"));
+            clusterState.add(List.of(tokens.findValues("secrets"), tokens.findValues("grants"), tokens.path("denied")));
+            clusterState.add(asAdministrator(node, "/cluster/nodes").json().findValues("suffrage"));
+            clusterState.add(asAdministrator(node, "/admin/lease").json().required("held"));
+            clusterState.add(asAdministrator(node, "/admin/drain").json().required("status"));
+            clusterState.add(asAdministrator(node, "/admin/log-level").json());
+            clusterState.add(asAdministrator(node, "/stats").json().required("snapshot"));
         }
-        return standing;
+        return clusterState;
     }
 
     private void shouldExposeNoPrivateNamesOnPublicRoutes() {
@@ -367,7 +377,7 @@ final class CredentialKindsIT {
         }
     }
 
-    /** A token's hash is where its secret would be, so finding that shows that the right bytes are searched. */
+    /** The search must find a token's hash, which proves that it covers the files in which a secret could appear. */
     private void shouldLeaveNoSecretsInFilesOrProcessList() throws IOException {
         String hash = TokenSecretFormat.hash(writer);
         for (TestNode node : cluster.nodes()) {
@@ -416,19 +426,19 @@ final class CredentialKindsIT {
     }
 
     private static TestResponse asAdministrator(TestNode node, String target) {
-        TestResponse response = served(node, ADMIN, "GET " + target, null);
+        TestResponse response = sendUntilServed(node, ADMIN, "GET " + target, null);
         assertThat(response.status()).as(target).isEqualTo(200);
         return response;
     }
 
-    private static TestResponse served(TestNode node, String token, String request, String body) {
+    private static TestResponse sendUntilServed(TestNode node, String token, String request, String body) {
         return Await.until(request, SOON, () -> {
             TestResponse response = send(node, token, request, body);
             return response.status() == 503 || response.status() == 504 ? null : response;
         });
     }
 
-    /** Keeps a connection to each node. */
+    /** Keeps one persistent connection to each node. */
     private final class Client implements AutoCloseable {
         private final InetAddress address;
         private final Map<TestNode, RawClient> connections = new HashMap<>();
@@ -437,23 +447,23 @@ final class CredentialKindsIT {
             this.address = address;
         }
 
-        /** Asks again after 429, with which a node declines to check a JWT after many failures. */
-        RawClient.Answer ask(Way way, String authorization, String route) {
+        /** Retries on 429, which a node returns instead of verifying a JWT after many failed attempts. */
+        RawClient.Answer call(RequestPath requestPath, String authorization, String route) {
             String body = route.startsWith("P") ? BODIES.getOrDefault(route, "{}") : "";
             String query = route.equals("DELETE /admin/tokens") ? "?name=" + PRIVATE + "-admin" : "";
             String request =
                     route.replace("{key}", KEY) + query + " HTTP/1.1\r\nHost: 127.0.0.1\r\nX-Request-ID: same\r\n"
                             + (authorization == null ? "" : "Authorization: " + authorization + "\r\n")
-                            + way.headers() + "Content-Length: " + body.length() + "\r\n\r\n" + body;
-            return Await.until(route + " " + way.name(), SOON, () -> {
-                RawClient connection = connections.remove(way.node());
-                connection = connection == null ? connect(way.node()) : connection;
+                            + requestPath.headers() + "Content-Length: " + body.length() + "\r\n\r\n" + body;
+            return Await.until(route + " " + requestPath.name(), SOON, () -> {
+                RawClient connection = connections.remove(requestPath.node());
+                connection = connection == null ? connect(requestPath.node()) : connection;
                 connection.send(request);
                 RawClient.Answer response = connection.answer(route.startsWith("HEAD"));
                 if ("close".equals(response.header("Connection"))) {
                     connection.close();
                 } else {
-                    connections.put(way.node(), connection);
+                    connections.put(requestPath.node(), connection);
                 }
                 return response.status() == 429 ? null : response;
             });

@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** What a listing must be, computed from a sorted map. */
+/** A reference model that computes the expected result of a list request from a sorted map. */
 final class ListModel {
     private final NavigableMap<Bytes, Stored> keys = new TreeMap<>();
 
     record Stored(Bytes value, long revision) {}
 
-    /** A query without its cursor. {@code null} leaves a parameter out. */
+    /** A list query without its cursor. A {@code null} component omits that parameter. */
     record Query(Bytes prefix, Bytes start, Bytes end, Integer limit, Boolean reverse, Boolean values) {
 
         String target(String cursor, boolean stale) {
@@ -75,15 +75,18 @@ final class ListModel {
     }
 
     /**
-     * All pages at once, those behind {@code after} in the query's direction. @param after {@code null} for the start
+     * Returns the matching keys of all pages that follow {@code after} in the query's direction.
+     *
+     * @param after the last key of the previous page, or {@code null} to start at the beginning
      */
     List<Bytes> matching(Query query, Bytes after) {
         List<Bytes> found = new ArrayList<>();
         NavigableMap<Bytes, Stored> ordered = query.backwards() ? keys.descendingMap() : keys;
         for (Map.Entry<Bytes, Stored> entry : ordered.entrySet()) {
             Bytes key = entry.getKey();
-            boolean behind = after == null || (query.backwards() ? key.compareTo(after) < 0 : key.compareTo(after) > 0);
-            if (behind
+            boolean pastCursor =
+                    after == null || (query.backwards() ? key.compareTo(after) < 0 : key.compareTo(after) > 0);
+            if (pastCursor
                     && (query.prefix() == null || key.startsWith(query.prefix()))
                     && (query.start() == null || key.compareTo(query.start()) >= 0)
                     && (query.end() == null || query.end().isEmpty() || key.compareTo(query.end()) < 0)) {
@@ -93,17 +96,21 @@ final class ListModel {
         return found;
     }
 
-    /** Draws a query whose borders are mostly at, or next to, keys that exist. @param root the prefix of all keys */
+    /**
+     * Returns a random query whose bounds are usually at or next to existing keys.
+     *
+     * @param root the common prefix of all keys
+     */
     Query query(Random random, Bytes root) {
         List<Bytes> all = all();
-        Bytes prefix = random.nextInt(4) == 0 ? beginning(random, all) : root;
+        Bytes prefix = random.nextInt(4) == 0 ? randomPrefix(random, all) : root;
         if (prefix.length() < root.length()) {
             prefix = root;
         }
         return new Query(
                 prefix,
-                random.nextInt(2) == 0 ? border(random, all) : null,
-                random.nextInt(2) == 0 ? border(random, all) : null,
+                random.nextInt(2) == 0 ? randomBound(random, all) : null,
+                random.nextInt(2) == 0 ? randomBound(random, all) : null,
                 switch (random.nextInt(4)) {
                     case 0 -> null;
                     case 1 -> 1 + random.nextInt(3);
@@ -114,18 +121,18 @@ final class ListModel {
                 random.nextInt(3) == 0 ? null : random.nextBoolean());
     }
 
-    private static Bytes border(Random random, List<Bytes> all) {
+    private static Bytes randomBound(Random random, List<Bytes> all) {
         Bytes key = all.get(random.nextInt(all.size()));
         return switch (random.nextInt(6)) {
             case 0 -> key.successor();
             case 1 -> Keys.join(key, Keys.ofBytes(0xff));
-            case 2 -> beginning(random, all);
+            case 2 -> randomPrefix(random, all);
             case 3 -> Keys.random(random, 3);
             default -> key;
         };
     }
 
-    private static Bytes beginning(Random random, List<Bytes> all) {
+    private static Bytes randomPrefix(Random random, List<Bytes> all) {
         byte[] key = all.get(random.nextInt(all.size())).unsafeArray();
         return Bytes.wrap(java.util.Arrays.copyOf(key, 1 + random.nextInt(key.length)));
     }

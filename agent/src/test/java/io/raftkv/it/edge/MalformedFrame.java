@@ -5,14 +5,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.Random;
 
 /**
- * What a stranger sends to the Raft port: noise, other protocols, and frames of the transport that are nearly right.
+ * Generates invalid input for the Raft port: random bytes, other protocols, and almost valid transport frames.
  *
- * <p>A frame is: protocol, version, type, command (2 bytes), version, request id (4), codec, switch, timeout (4),
- * length of the class name (2), of the header (2), of the content (4), and then these three.
+ * <p>A frame consists of the protocol, version, type, command (2 bytes), version, request ID (4), codec, switch,
+ * timeout (4), class name length (2), header length (2) and content length (4), followed by the class name, header and
+ * content.
  */
 final class MalformedFrame {
     private static final int HEADER_BYTES = 24;
-    /** The one that agents speak has neither version nor switch. */
+    /** The protocol that agents use. Its header has neither the first version byte nor the switch byte. */
     private static final int FIRST_PROTOCOL = 1;
 
     private static final String[] CLASSES = {
@@ -57,7 +58,7 @@ final class MalformedFrame {
         };
     }
 
-    /** A frame that announces a content of {@code length} bytes and holds none of it. */
+    /** Returns a frame that declares {@code length} bytes of content but contains none. */
     static byte[] announcing(int length) {
         return frame(new Random(0), FIRST_PROTOCOL, 1, new byte[0], length);
     }
@@ -68,8 +69,8 @@ final class MalformedFrame {
         return bytes;
     }
 
-    /** @param announced the content's length as told, 0 for the truth */
-    private static byte[] frame(Random random, int protocol, int type, byte[] content, int announced) {
+    /** @param declaredLength the content length to put in the header, or 0 for the actual length */
+    private static byte[] frame(Random random, int protocol, int type, byte[] content, int declaredLength) {
         byte[] name = CLASSES[random.nextInt(CLASSES.length)].getBytes(StandardCharsets.US_ASCII);
         byte[] header = noise(random, random.nextInt(3) * 10);
         ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + name.length + header.length + content.length);
@@ -84,7 +85,7 @@ final class MalformedFrame {
                 .put((byte) 0)
                 .putInt(1_000);
         frame.putShort((short) name.length).putShort((short) header.length);
-        frame.putInt(announced == 0 ? content.length : announced);
+        frame.putInt(declaredLength == 0 ? content.length : declaredLength);
         frame.put(name).put(header).put(content);
         return java.util.Arrays.copyOf(frame.array(), frame.position());
     }

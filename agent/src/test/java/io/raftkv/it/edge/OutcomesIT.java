@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * What an answer says of its effect is true, whatever happens to the agents: acknowledged means there, "certainly no
- * effect" means not there, then and later.
+ * Checks that write responses are accurate while agents are killed and paused. An acknowledged write must be present,
+ * and a write that was reported to have no effect must never appear.
  */
 @Tag("weekly-processes")
 @Tag("seeded")
@@ -33,7 +33,7 @@ final class OutcomesIT {
     private static final int WRITERS = 6;
     private static final int FAULTS = 4;
     private static final int TORTURE_FAULTS = 120;
-    /** The document's table: every code whose effect is "none". */
+    /** The error codes whose documented effect is "none". */
     private static final Set<String> NO_EFFECT = Set.of(
             "BAD_REQUEST",
             "CONDITION_FAILED",
@@ -72,7 +72,7 @@ final class OutcomesIT {
         }
         Random random = new Random(seed);
         for (int i = 0; i < faults; i++) {
-            fault(random, i);
+            injectFault(random, i);
         }
         stopping = true;
         for (Thread writer : writers) {
@@ -84,7 +84,7 @@ final class OutcomesIT {
     private void write(String prefix, Random random) {
         for (int i = 0; !stopping; i++) {
             String key = prefix + i;
-            // Of those that run, or did a moment ago: a closed port would answer thousands of times.
+            // Choose among the running nodes, because a closed port would produce thousands of immediate failures.
             List<TestNode> running = cluster.alive();
             TestNode node = running.get(random.nextInt(running.size()));
             byte[] value = key.getBytes(StandardCharsets.UTF_8);
@@ -92,7 +92,7 @@ final class OutcomesIT {
             try {
                 TestResponse response = switch (random.nextInt(4)) {
                     case 0 -> Http.send("PUT", node.url("/keys/" + key), value, "If-None-Match", "*");
-                    // A condition that is checked by reading first.
+                    // The node evaluates this condition by reading the key first.
                     case 1 -> Http.send("PUT", node.url("/keys/" + key), value, "If-None-Match", "\"1\", W/\"2\"");
                     case 2 ->
                         node.post(
@@ -109,14 +109,14 @@ final class OutcomesIT {
         }
     }
 
-    private void fault(Random random, int index) throws Exception {
+    private void injectFault(Random random, int index) throws Exception {
         awaitTraffic();
         TestNode leader = cluster.awaitLeader();
         TestNode victim = random.nextInt(3) > 0 ? leader : cluster.nodes().get(random.nextInt(3));
         switch (index % 3) {
             case 0 -> {
                 Signals.pause(victim);
-                // Longer than an election and than limits.request_timeout: what wakes up answers late.
+                // Pause for longer than an election and limits.request_timeout, so that the resumed node responds late.
                 long until = System.nanoTime()
                         + Duration.ofMillis(4_500 + random.nextInt(2_500)).toNanos();
                 Await.that("the pause is over", Duration.ofSeconds(20), () -> System.nanoTime() > until);
@@ -135,10 +135,10 @@ final class OutcomesIT {
         }
     }
 
-    /** Waits for a number of further outcomes, so that each fault meets requests on their way. */
+    /** Waits for 100 more outcomes, so that each fault hits requests in flight. */
     private void awaitTraffic() {
         int target = outcomes.size() + 100;
-        Await.that("traffic goes on", Duration.ofSeconds(60), () -> outcomes.size() >= target);
+        Await.that("writes continue", Duration.ofSeconds(60), () -> outcomes.size() >= target);
     }
 
     private void verify() throws IOException {
@@ -161,11 +161,11 @@ final class OutcomesIT {
             } else {
                 assertThat(NO_EFFECT).as("the code of %s", entry.getKey()).contains(outcome);
                 assertThat(response.status())
-                        .as("%s said that there is no effect: %s", outcome, entry.getKey())
+                        .as("%s promises that the write had no effect: %s", outcome, entry.getKey())
                         .isEqualTo(404);
             }
         }
         assertThat(counts.get("written")).isGreaterThan(500);
-        assertThat(counts.keySet()).as("faults were felt").hasSizeGreaterThan(1);
+        assertThat(counts.keySet()).as("the faults caused some writes to fail").hasSizeGreaterThan(1);
     }
 }

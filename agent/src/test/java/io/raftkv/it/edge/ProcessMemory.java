@@ -6,10 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What the kernel says that an agent takes.
+ * An agent's memory usage, as the kernel reports it.
  *
- * @param residentBytes now
- * @param peakResidentBytes the most since the process began, or since {@link #forgetPeak}
+ * @param residentBytes the current resident set size
+ * @param peakResidentBytes the peak resident set size since the process started, or since {@link #forgetPeak}
  */
 record ProcessMemory(long residentBytes, long peakResidentBytes) {
 
@@ -18,20 +18,20 @@ record ProcessMemory(long residentBytes, long peakResidentBytes) {
         long peak = 0;
         for (String line : Files.readAllLines(Path.of("/proc/" + node.pid() + "/status"))) {
             if (line.startsWith("VmRSS:")) {
-                resident = kibibytes(line);
+                resident = parseBytes(line);
             } else if (line.startsWith("VmHWM:")) {
-                peak = kibibytes(line);
+                peak = parseBytes(line);
             }
         }
         return new ProcessMemory(resident, peak);
     }
 
-    /** Lets the kernel begin to look for the peak anew (proc(5), clear_refs). */
+    /** Resets the peak resident set size (see clear_refs in proc(5)). */
     static void forgetPeak(TestNode node) throws IOException {
         Files.writeString(Path.of("/proc/" + node.pid() + "/clear_refs"), "5");
     }
 
-    private static long kibibytes(String line) {
+    private static long parseBytes(String line) {
         return Long.parseLong(line.replaceAll("[^0-9]", "")) << 10;
     }
 }

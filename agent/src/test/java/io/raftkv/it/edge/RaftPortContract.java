@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What strangers send to the Raft port closes their connection, and changes neither term nor memory. */
+/** Checks that invalid input on the Raft port closes the connection, without changing the term or exhausting memory. */
 @Tag("seeded")
 abstract class RaftPortContract {
     private static final int FRAMES = 200;
@@ -38,10 +38,10 @@ abstract class RaftPortContract {
         Campaign.of("hostile frames on the Raft port", FRAMES, TORTURE_FRAMES).forEachSeed(seed -> {
             Random random = new Random(seed);
             byte[] bytes = MalformedFrame.draw(random);
-            // After its last byte the peer says that no more will come: whatever it was, the connection ends.
+            // The client half-closes the connection after its last byte, so the node must close it for any input.
             RawResponses.to((random.nextBoolean() ? leader : follower).raftPort(), bytes);
         });
-        assertUnmoved(leader, follower, term);
+        assertUnaffected(leader, follower, term);
         assertThat(ProcessMemory.of(leader).residentBytes() - before.residentBytes())
                 .isLessThan(GROWTH_BYTES_MAX);
         for (TestNode node : List.of(leader, follower)) {
@@ -59,9 +59,10 @@ abstract class RaftPortContract {
         ProcessMemory.forgetPeak(leader);
         List<Thread> floods = new ArrayList<>();
         for (int i = 0; i < 2 * FLOODS; i++) {
-            // Half of them announce more than any frame may have, half what one may have, and not all of them at once.
-            int announced = i < FLOODS ? 1 << 30 : 60 << 20;
-            Thread flood = new Thread(() -> flood(leader, announced));
+            // Half of the frames exceed the size limit. The others are within the limit, but too large to buffer
+            // together.
+            int declaredLength = i < FLOODS ? 1 << 30 : 60 << 20;
+            Thread flood = new Thread(() -> flood(leader, declaredLength));
             flood.start();
             floods.add(flood);
         }
@@ -69,28 +70,28 @@ abstract class RaftPortContract {
             flood.join();
         }
         assertThat(ProcessMemory.of(leader).peakResidentBytes() - before.residentBytes())
-                .as("what %d floods of up to %d bytes took", 2 * FLOODS, FLOOD_BYTES)
+                .as("memory growth from %d floods of up to %d bytes", 2 * FLOODS, FLOOD_BYTES)
                 .isLessThan(GROWTH_BYTES_MAX);
-        assertUnmoved(leader, follower, term);
+        assertUnaffected(leader, follower, term);
     }
 
-    private static void flood(TestNode node, int announced) {
+    private static void flood(TestNode node, int declaredLength) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.raftPort())) {
-            socket.getOutputStream().write(MalformedFrame.announcing(announced));
-            byte[] piece = new byte[1 << 20];
-            for (int sent = 0; sent < Math.min(announced, FLOOD_BYTES) - piece.length; sent += piece.length) {
-                socket.getOutputStream().write(piece);
+            socket.getOutputStream().write(MalformedFrame.announcing(declaredLength));
+            byte[] chunk = new byte[1 << 20];
+            for (int sent = 0; sent < Math.min(declaredLength, FLOOD_BYTES) - chunk.length; sent += chunk.length) {
+                socket.getOutputStream().write(chunk);
             }
-            // Unfinished, it waits for the rest like any other; who waits too is the peak.
+            // The frame is incomplete. Keep the connection open briefly, so that concurrent frames add to the peak.
             node.json("/health");
         } catch (SocketException closed) {
-            // What it should be.
+            // The node is expected to close the connection.
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    private static void assertUnmoved(TestNode leader, TestNode follower, long term) throws IOException {
+    private static void assertUnaffected(TestNode leader, TestNode follower, long term) throws IOException {
         for (TestNode node : List.of(leader, follower)) {
             assertThat(node.json("/health").path("status").asText()).isEqualTo("healthy");
             assertThat(term(node)).as("term of %s", node.id()).isEqualTo(term);

@@ -22,30 +22,36 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Clients that are slow on purpose cost others nothing, and are gone within half a minute. */
+/** Checks that deliberately slow clients do not delay other clients, and are disconnected within 30 seconds. */
 @Tag("weekly-processes")
 final class SlowClientsIT {
     private static final int CONNECTIONS = 500;
-    /** The promise is a second; a machine that runs other builds at the same time needs more for anything. */
+    /** The target is one second, but the test machine may be running other builds. */
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration GONE_WITHIN = Duration.ofSeconds(30);
-    /** From the first to the last of them, and for this machine to notice. */
+    private static final Duration DISCONNECT_TIMEOUT = Duration.ofSeconds(30);
+    /** Allows for the time that it takes to open all connections and to detect that they were closed. */
     private static final Duration MARGIN = Duration.ofSeconds(15);
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
 
-    /** How a client is slow. @param then what it sends now and then */
-    private record Slowness(String first, String then) {
-        private static final List<Slowness> ALL = List.of(
-                new Slowness("", ""),
-                new Slowness("GET /keys/meanwhile HTTP/1.1\r\n", "X: y\r\n"),
-                new Slowness("PUT /keys/half HTTP/1.1\r\nHost: x\r\nContent-Length: 100000\r\n\r\n", "v"),
-                new Slowness("PUT /keys/half HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n", "1\r\nv\r\n"),
-                new Slowness("GET /keys/meanwhile HTTP/1.1\r\nHost: x\r\n\r\n", ""));
+    /**
+     * One kind of slow client.
+     *
+     * @param first the data that the client sends after connecting
+     * @param then the data that the client sends periodically
+     */
+    private record SlowPattern(String first, String then) {
+        private static final List<SlowPattern> ALL = List.of(
+                new SlowPattern("", ""),
+                new SlowPattern("GET /keys/meanwhile HTTP/1.1\r\n", "X: y\r\n"),
+                new SlowPattern("PUT /keys/half HTTP/1.1\r\nHost: x\r\nContent-Length: 100000\r\n\r\n", "v"),
+                new SlowPattern(
+                        "PUT /keys/half HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n", "1\r\nv\r\n"),
+                new SlowPattern("GET /keys/meanwhile HTTP/1.1\r\nHost: x\r\n\r\n", ""));
 
-        static Slowness of(int index) {
+        static SlowPattern of(int index) {
             return ALL.get(index % ALL.size());
         }
     }
@@ -57,43 +63,46 @@ final class SlowClientsIT {
         assertThat(node.put("meanwhile", "served").status()).isEqualTo(201);
         int before = connections(node);
         List<Socket> slow = new ArrayList<>();
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         try {
             for (int i = 0; i < CONNECTIONS; i++) {
                 Socket socket = connect(node);
                 slow.add(socket);
-                send(socket, Slowness.of(i).first());
+                send(socket, SlowPattern.of(i).first());
             }
             assertThat(connections(node)).isGreaterThan(before + CONNECTIONS / 2);
             Duration slowest = Duration.ZERO;
             for (int round = 0; slow.stream().anyMatch(SlowClientsIT::isOpen); round++) {
                 for (int i = 0; i < slow.size(); i++) {
-                    drip(Slowness.of(i), slow.get(i));
+                    drip(SlowPattern.of(i), slow.get(i));
                 }
-                long asked = System.nanoTime();
+                long requestNanos = System.nanoTime();
                 assertThat(node.get("/keys/meanwhile").text()).isEqualTo("served");
-                Duration took = Duration.ofNanos(System.nanoTime() - asked);
-                slowest = took.compareTo(slowest) > 0 ? took : slowest;
-                assertThat(Duration.ofNanos(System.nanoTime() - begun))
+                Duration latency = Duration.ofNanos(System.nanoTime() - requestNanos);
+                slowest = latency.compareTo(slowest) > 0 ? latency : slowest;
+                assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
                         .as(
                                 "%d connections are still open",
                                 slow.stream().filter(SlowClientsIT::isOpen).count())
-                        .isLessThan(GONE_WITHIN.plus(MARGIN));
-                Await.that("a moment", Duration.ofSeconds(5), () -> System.nanoTime() - asked > 250_000_000L);
+                        .isLessThan(DISCONNECT_TIMEOUT.plus(MARGIN));
+                Await.that(
+                        "the next round is due",
+                        Duration.ofSeconds(5),
+                        () -> System.nanoTime() - requestNanos > 250_000_000L);
             }
             System.out.printf(
-                    "slow clients: all %d gone after %d s, the slowest GET took %d ms%n",
-                    CONNECTIONS, (System.nanoTime() - begun) / 1_000_000_000, slowest.toMillis());
+                    "slow clients: all %d disconnected after %d s, the slowest GET took %d ms%n",
+                    CONNECTIONS, (System.nanoTime() - startNanos) / 1_000_000_000, slowest.toMillis());
             assertThat(slowest).isLessThan(RESPONSE_TIMEOUT);
         } finally {
             for (Socket socket : slow) {
                 socket.close();
             }
         }
-        Await.that("none is left", Duration.ofSeconds(10), () -> connections(node) <= before + 2);
+        Await.that("all slow connections are closed", Duration.ofSeconds(10), () -> connections(node) <= before + 2);
         assertThat(node.json("/health").path("status").asText()).isEqualTo("healthy");
         assertThat(node.get("/keys/half").status())
-                .as("nothing of what was never finished")
+                .as("an incomplete PUT has no effect")
                 .isEqualTo(404);
     }
 
@@ -113,8 +122,8 @@ final class SlowClientsIT {
         return !socket.isClosed();
     }
 
-    /** Sends a little more, and closes our side once the server has closed its own. */
-    private static void drip(Slowness slowness, Socket socket) throws IOException {
+    /** Sends a few more bytes, or closes the socket if the server has closed its side. */
+    private static void drip(SlowPattern pattern, Socket socket) throws IOException {
         if (socket.isClosed()) {
             return;
         }
@@ -127,7 +136,7 @@ final class SlowClientsIT {
             socket.close();
         } catch (SocketTimeoutException nothingYet) {
             try {
-                send(socket, slowness.then());
+                send(socket, pattern.then());
             } catch (SocketException closed) {
                 socket.close();
             }
@@ -136,7 +145,7 @@ final class SlowClientsIT {
         }
     }
 
-    /** Established connections of the agent's HTTP port, as the kernel counts them. */
+    /** Returns the number of established connections to the agent's HTTP port, as the kernel reports them. */
     private static int connections(TestNode node) throws IOException {
         String local = String.format("0100007F:%04X", node.httpPort());
         int count = 0;

@@ -19,35 +19,33 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Clients that ask for much and take nothing of it, or next to nothing: what waits for them has a bound, others are
- * served meanwhile, and their connections end when the document says. On a network of its own, where the kernel's
- * buffers are small; that needs root.
+ * Tests clients that request large responses and read them slowly or not at all. The node must bound its buffered
+ * responses, keep serving other clients, and close the connections within the documented timeouts. The test uses a
+ * network namespace with small socket buffers, which requires root.
  */
 @Tag("weekly-processes")
 final class UnreadResponsesIT {
-    /** Control characters take six bytes each in JSON: ten of these are more than a page. */
+    /** JSON escapes each control character as six bytes, so ten such values exceed one page. */
     private static final int ITEM_BYTES = 900_000;
 
     private static final int VALUE_BYTES = 320 << 10;
     private static final int PAGES = 60;
     private static final int VALUES = 16;
 
-    /**
-     * A heap of 192 MiB, which may be used up to its end, and what the process takes beside it; 60 pages are 480 MiB.
-     */
+    /** Allows for a full 192 MiB heap and the process's native memory. Buffering all 60 pages would take 480 MiB. */
     private static final long RESIDENT_BYTES_MAX = 448L << 20;
 
-    /** So much of an answer at most disappears into the kernel's buffers, as on a connection that is far away. */
+    /** Limits how much of a response the kernel can buffer, as on a connection to a distant client. */
     private static final String SEND_BUFFER_BYTES = "4096 16384 32768";
 
-    /** agent/docs/api.md: 20 seconds, and one more for every 32 KiB. */
-    private static final Duration NOTHING_TAKEN = Duration.ofSeconds(20);
+    /** agent/docs/api.md allows 20 seconds, plus one second for every 32 KiB. */
+    private static final Duration BASE_TIMEOUT = Duration.ofSeconds(20);
 
-    private static final Duration VALUE_TAKEN_WITHIN = NOTHING_TAKEN.plusSeconds(VALUE_BYTES / (32 << 10));
-    /** For this machine to notice, among other builds. */
+    private static final Duration VALUE_READ_TIMEOUT = BASE_TIMEOUT.plusSeconds(VALUE_BYTES / (32 << 10));
+    /** Allows for delays on a machine that also runs other builds. */
     private static final Duration MARGIN = Duration.ofSeconds(15);
 
-    /** Of {@code limits.request_timeout}; sixty pages at once keep two busy cores from other work for a while. */
+    /** Matches {@code limits.request_timeout}, because 60 concurrent pages can saturate two busy CPUs for a while. */
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
     @RegisterExtension
@@ -66,61 +64,66 @@ final class UnreadResponsesIT {
                 for (int i = 0; i < VALUES; i++) {
                     clients.add(SlowReadingClient.of(node, "/keys/value", i % 2 == 0 ? Pace.NOTHING : Pace.TOO_SLOW));
                 }
-                SlowReadingClient honest = SlowReadingClient.of(node, "/keys/value", Pace.SLOW);
-                clients.add(honest);
+                SlowReadingClient fastEnough = SlowReadingClient.of(node, "/keys/value", Pace.SLOW);
+                clients.add(fastEnough);
                 for (int i = 0; i < PAGES; i++) {
                     clients.add(SlowReadingClient.of(node, "/keys?values=true&prefix=page/", Pace.NOTHING));
                 }
-                takeUntilAllAreGone(node, clients);
-                assertThat(honest.taken()).as("who takes enough gets all of it").isGreaterThan(VALUE_BYTES);
+                readUntilAllDisconnected(node, clients);
+                assertThat(fastEnough.taken())
+                        .as("a client that reads fast enough receives the whole value")
+                        .isGreaterThan(VALUE_BYTES);
                 assertThat(clients.stream().filter(client -> client.taken() > VALUE_BYTES))
                         .hasSize(1);
                 assertThat(clients.stream().filter(client -> client.pace() == Pace.TOO_SLOW))
-                        .allMatch(client -> client.end().compareTo(NOTHING_TAKEN) >= 0);
+                        .allMatch(client -> client.end().compareTo(BASE_TIMEOUT) >= 0);
             } finally {
                 for (SlowReadingClient client : clients) {
                     client.close();
                 }
             }
-            assertThat(refusals(node)).as("more than the budget was asked for").isNotEmpty();
+            assertThat(refusals(node))
+                    .as("requests rejected for exceeding the memory budget")
+                    .isNotEmpty();
             long peak = ProcessMemory.of(node).peakResidentBytes();
-            System.out.printf("untaken answers: at most %d MiB resident%n", peak >> 20);
+            System.out.printf("unread responses: at most %d MiB resident%n", peak >> 20);
             assertThat(peak).isLessThan(RESIDENT_BYTES_MAX);
             assertThat(node.json("/health").path("status").asText()).isEqualTo("healthy");
             assertThat(node.logText()).doesNotContain("OutOfMemory");
         }
     }
 
-    private static void takeUntilAllAreGone(TestNode node, List<SlowReadingClient> clients) throws IOException {
-        long begun = System.nanoTime();
+    private static void readUntilAllDisconnected(TestNode node, List<SlowReadingClient> clients) throws IOException {
+        long startNanos = System.nanoTime();
         Duration slowest = Duration.ZERO;
         for (int round = 0; clients.stream().anyMatch(SlowReadingClient::isOpen); round++) {
-            Duration soFar = Duration.ofNanos(System.nanoTime() - begun);
+            Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
             for (SlowReadingClient client : clients) {
-                client.take(soFar);
-                assertThat(client.isOpen() && soFar.compareTo(limit(client).plus(MARGIN)) > 0)
-                        .as("%s is still open after %s", client, soFar)
+                client.take(elapsed);
+                assertThat(client.isOpen() && elapsed.compareTo(limit(client).plus(MARGIN)) > 0)
+                        .as("%s is still open after %s", client, elapsed)
                         .isFalse();
             }
-            long asked = System.nanoTime();
+            long requestNanos = System.nanoTime();
             TestResponse written = node.put("meanwhile", "round " + round);
             assertThat(written.status()).as(written.toString()).isEqualTo(201);
             assertThat(node.get("/keys/meanwhile").text()).isEqualTo("round " + round);
-            Duration took = Duration.ofNanos(System.nanoTime() - asked);
-            slowest = took.compareTo(slowest) > 0 ? took : slowest;
-            Await.that("a moment", RESPONSE_TIMEOUT, () -> System.nanoTime() - asked > 100_000_000L);
+            Duration latency = Duration.ofNanos(System.nanoTime() - requestNanos);
+            slowest = latency.compareTo(slowest) > 0 ? latency : slowest;
+            Await.that(
+                    "the next round is due", RESPONSE_TIMEOUT, () -> System.nanoTime() - requestNanos > 100_000_000L);
         }
         System.out.printf(
-                "untaken answers: all %d gone after %d s, the slowest write and read took %d ms%n",
-                clients.size(), (System.nanoTime() - begun) / 1_000_000_000, slowest.toMillis());
+                "unread responses: all %d disconnected after %d s, the slowest write and read took %d ms%n",
+                clients.size(), (System.nanoTime() - startNanos) / 1_000_000_000, slowest.toMillis());
         assertThat(slowest).isLessThan(RESPONSE_TIMEOUT);
     }
 
     private static Duration limit(SlowReadingClient client) {
-        return client.pace() == Pace.NOTHING ? NOTHING_TAKEN : VALUE_TAKEN_WITHIN;
+        return client.pace() == Pace.NOTHING ? BASE_TIMEOUT : VALUE_READ_TIMEOUT;
     }
 
-    /** Puts what is asked for, and lets the process grow to what it takes for one answer after the other. */
+    /** Writes the test data, and warms up the process with sequential list requests. */
     private static void fill(TestNode node) throws IOException {
         byte[] item = new byte[ITEM_BYTES];
         Arrays.fill(item, (byte) 1);

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** As {@link LinearizabilityIT}, for the two cases in which a leader gives way by itself: no room, and no files. */
+/**
+ * Like {@link LinearizabilityIT}, for the two cases in which a leader steps down automatically: low disk space and
+ * deleted data files.
+ */
 @Tag("weekly-processes")
 @Tag("seeded")
 class AutomaticLeadershipTransferIT {
@@ -24,37 +27,38 @@ class AutomaticLeadershipTransferIT {
 
     @Test
     void shouldStayLinearizableWhileLeadersStepDown() {
-        Campaign.of("hand-overs on three nodes", 1, 5)
+        Campaign.of("leadership transfers on three nodes", 1, 5)
                 .forEachSeed(seed ->
                         VerifiedClusterRun.run(cluster, 3, seed, Campaign.scaled(1_000, 6_000), network -> {
                             Operator operator = new Operator(cluster, new Random(seed));
                             TestNode full = cluster.awaitFollower();
                             full.terminate();
                             full.set("storage.reserve", MORE_THAN_ANY_DISK).start();
-                            leadWithoutRoom(full);
+                            leadWithLowDiskSpace(full);
                             full.set("storage.reserve", "0");
                             operator.replace(full);
                             operator.awaitAnswers(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
 
-                            operator.replace(loseFiles(cluster.awaitLeader(), seed % 2 == 0));
+                            operator.replace(deleteFiles(cluster.awaitLeader(), seed % 2 == 0));
                             operator.awaitAnswers(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
-                            return "one leader without room, one without files";
+                            return "one leader with low disk space, one with deleted files";
                         }));
     }
 
-    private void leadWithoutRoom(TestNode full) {
-        full.await("hands over", SOON, () -> {
+    private void leadWithLowDiskSpace(TestNode full) {
+        full.await("transfers leadership", SOON, () -> {
             full.post("/cluster/transfer", "{\"node_id\":\"" + full.id() + "\"}");
             return full.logText().contains("leadership transferred because");
         });
     }
 
     /**
-     * It stands still meanwhile: it wakes up without files, and may have a successor that it knows nothing of.
+     * Deletes the leader's files while it is paused, so it may resume without knowing that it has a successor.
      *
-     * @param untilDeposed whether it surely has one, for whom it must drop the end of a log that has no name any more
+     * @param untilDeposed whether to wait for a successor, which makes the old leader truncate a WAL that has been
+     *     unlinked
      */
-    private TestNode loseFiles(TestNode leader, boolean untilDeposed) throws IOException {
+    private TestNode deleteFiles(TestNode leader, boolean untilDeposed) throws IOException {
         leader.pause();
         try {
             for (Path path : new LocalDisk().list(leader.data())) {
@@ -66,7 +70,10 @@ class AutomaticLeadershipTransferIT {
         } finally {
             leader.resume();
         }
-        leader.await("has left", SOON, () -> leader.get("/health").text().contains("FILES_DELETED"));
+        leader.await(
+                "reports its deleted files",
+                SOON,
+                () -> leader.get("/health").text().contains("FILES_DELETED"));
         return leader;
     }
 

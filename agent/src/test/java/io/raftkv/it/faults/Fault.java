@@ -1,6 +1,6 @@
 package io.raftkv.it.faults;
 
-/** What can happen to nodes and to the network between them. */
+/** The process, disk and network faults that can be injected into a cluster. */
 enum Fault {
     KILL_ONE,
     KILL_LEADER,
@@ -12,28 +12,28 @@ enum Fault {
     STALL_LEADER_DISK,
     /** All fsyncs hang for a while. */
     STALL_ALL_DISKS,
-    /** A majority and the rest do not hear each other. */
+    /** The network is partitioned into a majority and a minority. */
     HALVES,
     /**
-     * The leader is cut off, one that waits longer than the others before it gives up: they have another one by then.
+     * Isolates a leader that has a longer election timeout, so the other nodes elect a successor before it steps down.
      */
     ISOLATE_LEADER,
-    /** The leader is cut off, and killed before it hears of its successor. */
+    /** The leader is isolated, and killed before it learns of its successor. */
     KILL_ISOLATED_LEADER,
-    /** Two halves that only one node hears both of. */
+    /** The network is partitioned into two halves, and one node can reach both. */
     BRIDGE,
-    /** Nobody hears anybody. */
+    /** Every node is isolated from all other nodes. */
     ALL_APART,
-    /** One node hears nobody and is heard by all. */
+    /** One node can send packets to the other nodes, but receives none. */
     DEAF,
-    /** One node hears all and is heard by nobody. */
+    /** One node receives packets from the other nodes, but cannot send any. */
     MUTE,
-    /** 10 to 40 of a hundred packets between nodes are lost. */
+    /** Between 10% and 40% of the packets between nodes are dropped. */
     LOSS,
     /** An operator removes a member, wipes it and lets it join again. */
     REPLACE_MEMBER;
 
-    /** Whether agents start anew at its end. */
+    /** Returns whether recovering from this fault restarts any agent. */
     boolean endsProcesses() {
         return switch (this) {
             case KILL_ONE, KILL_LEADER, KILL_ALL, KILL_ISOLATED_LEADER, TERMINATE_ONE, REPLACE_MEMBER -> true;

@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * As {@link LinearizabilityIT}, with five nodes and the faults that come after those of three; apart, to run beside it.
+ * Like {@link LinearizabilityIT}, with five nodes and the faults that the three-node test does not reach. It is a
+ * separate class so that both can run in parallel.
  */
 @Tag("release-processes")
 @Tag("seeded")

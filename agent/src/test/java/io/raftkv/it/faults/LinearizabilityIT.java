@@ -11,12 +11,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * What clients are told under kills, pauses, partitions, lost packets and operators' procedures is what one copy of the
- * data could have told them, watchers miss nothing, nothing expires early, no lock has two holders, and afterwards every node answers and all replicas are equal.
+ * Checks that client histories are linearizable under kills, pauses, partitions, packet loss and operator procedures.
+ * Watchers must miss no change, nothing may expire early, and no lock may have two holders. Afterward, every node must
+ * respond and all replicas must be equal.
  */
 @Tag("seeded")
 class LinearizabilityIT {
-    /** Together with those of {@link FiveNodeLinearizabilityIT} every kind once. */
+    /** Together with the faults of {@link FiveNodeLinearizabilityIT}, this covers every kind of fault once. */
     static final int FAULTS = Campaign.scaled(11, 16);
 
     private static final int ETCD_PORT = 2379;
@@ -37,7 +38,7 @@ class LinearizabilityIT {
                         () -> VerifiedClients.startOnAllApis(cluster.nodes(), ETCD_PORT, seed)));
     }
 
-    /** The leader dies once with two voters, and once with four. */
+    /** The leader is killed once while there are two voters, and once while there are four. */
     @Test
     void shouldStayLinearizableThroughASwapInEachDirection() {
         runSwaps("a swap in each direction", 2);

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * How soon a node answers again does not depend on how long it was cut off. TCP sends lost data again at intervals that
- * double, so a connection that outlives a partition is silent for as long again after it.
+ * Checks that a node's recovery time does not depend on the length of a partition. TCP retransmits with exponential
+ * backoff, so a connection that survives a partition can stall for as long again after the partition heals.
  */
 @Tag("weekly-processes")
 class LongPartitionIT {
-    /** After the seventh of TCP's attempts, 25 to 33 s after the cut, and long before the eighth, at 51 to 66 s. */
-    private static final Duration CUT_FOR = Duration.ofMillis(34_500);
+    /** Heals after TCP's seventh retransmission, at 25 to 33 s, and long before the eighth, at 51 to 66 s. */
+    private static final Duration PARTITION_DURATION = Duration.ofMillis(34_500);
 
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -31,34 +31,34 @@ class LongPartitionIT {
     void shouldRespondSoonAfterLongPartitionHeals() throws IOException {
         try (NodeNetwork network = FaultCluster.network(3)) {
             FaultCluster.start(cluster, network);
-            TestNode cutOff = cluster.awaitFollower();
+            TestNode isolated = cluster.awaitFollower();
             network.ids().stream()
-                    .filter(id -> !id.equals(cutOff.id()))
-                    .forEach(other -> network.cutBothWays(cutOff.id(), other));
+                    .filter(id -> !id.equals(isolated.id()))
+                    .forEach(other -> network.cutBothWays(isolated.id(), other));
             network.apply();
-            for (long end = System.nanoTime() + CUT_FOR.toNanos(); System.nanoTime() < end; ) {
-                assertThat(answers(cutOff)).isFalse();
+            for (long end = System.nanoTime() + PARTITION_DURATION.toNanos(); System.nanoTime() < end; ) {
+                assertThat(serves(isolated)).isFalse();
             }
 
             network.heal();
             long healed = System.nanoTime();
-            while (!answers(cutOff)) {
+            while (!serves(isolated)) {
                 assertThat(Duration.ofNanos(System.nanoTime() - healed)).isLessThan(RESPONSE_TIMEOUT);
             }
             System.out.printf(
-                    "cut off for %d ms, answers %d ms later%n",
-                    CUT_FOR.toMillis(),
+                    "partitioned for %d ms, served again %d ms later%n",
+                    PARTITION_DURATION.toMillis(),
                     Duration.ofNanos(System.nanoTime() - healed).toMillis());
             cluster.startOver();
         }
     }
 
-    private static boolean answers(TestNode node) {
+    private static boolean serves(TestNode node) {
         try {
             TestResponse read = Http.send(TIMEOUT, "GET", node.url("/keys/key"), null);
             return read.status() == 404
                     && Http.send(TIMEOUT, "DELETE", node.url("/keys/key"), null).status() == 204;
-        } catch (IOException unanswered) {
+        } catch (IOException noResponse) {
             return false;
         }
     }

@@ -20,20 +20,20 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Nodes are taken into the cluster, removed and replaced in random order, three to five at a time, each while another
- * node is in trouble. What is refused because it would stop the cluster is done again once that node is well.
+ * Adds, removes and replaces members in random order, keeping three to five voters, while another node has a fault. A
+ * removal that is rejected because it risks quorum is retried after that node has recovered.
  */
 final class MembershipChurn {
     private static final int VOTERS_MIN = 3;
-    private static final Duration DONE_WITHIN = Duration.ofSeconds(90);
-    private static final Duration REQUEST_WITHIN = Duration.ofSeconds(30);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     private final TestCluster cluster;
     private final NodeNetwork network;
     private final Random random;
     private final Operator operator;
     private final Set<String> members;
-    private final NamedCounters done = new NamedCounters();
+    private final NamedCounters counters = new NamedCounters();
 
     private enum Change {
         JOIN,
@@ -41,17 +41,19 @@ final class MembershipChurn {
         REPLACE
     }
 
-    /** What keeps another node from its work during a change. */
-    private enum Trouble {
+    /** The fault that affects another node during a membership change. */
+    private enum ConcurrentFault {
         NONE,
         /** A voter is down before the change begins. */
         DEAD,
-        /** A voter hears no other node, and none hears it. */
-        CUT_OFF,
-        /** Every third packet from and to a voter is lost. */
+        /** A voter is isolated from all other nodes. */
+        ISOLATED,
+        /** A third of the packets to and from a voter are dropped. */
         LOSS,
-        /** The leader, or another voter if the leader is what changes, is killed meanwhile and starts again at once. */
-        DIES_MEANWHILE
+        /**
+         * The leader is killed and restarted during the change. If the leader is the changed node, another voter is.
+         */
+        KILLED_DURING_CHANGE
     }
 
     MembershipChurn(TestCluster cluster, NodeNetwork network, long seed) {
@@ -62,24 +64,24 @@ final class MembershipChurn {
         this.members = new TreeSet<>(network.ids());
     }
 
-    /** @return what was done */
+    /** Runs the changes and returns a summary for the test report. */
     String run(int changes) throws IOException {
         for (int i = 1; i <= changes; i++) {
-            Change change = draw();
-            TestNode node = draw(change == Change.JOIN ? outside() : members);
-            Trouble trouble = Trouble.values()[random.nextInt(Trouble.values().length)];
-            System.out.println("change " + i + ": " + change + " " + node.id() + " of " + members + ", " + trouble);
-            carryOut(change, node, trouble);
-            requireNobodyHalfWay();
+            Change change = chooseRandom();
+            TestNode node = chooseRandom(change == Change.JOIN ? nonmembers() : members);
+            ConcurrentFault fault = ConcurrentFault.values()[random.nextInt(ConcurrentFault.values().length)];
+            System.out.println("change " + i + ": " + change + " " + node.id() + " of " + members + ", " + fault);
+            applyChange(change, node, fault);
+            requireStableMembership();
         }
-        for (String id : outside()) {
+        for (String id : nonmembers()) {
             join(cluster.node(id), members, members);
-            requireNobodyHalfWay();
+            requireStableMembership();
         }
-        return "changes " + done;
+        return "changes " + counters;
     }
 
-    private Change draw() {
+    private Change chooseRandom() {
         List<Change> possible = members.size() == VOTERS_MIN
                 ? List.of(Change.JOIN, Change.REPLACE)
                 : members.size() == network.ids().size()
@@ -88,89 +90,90 @@ final class MembershipChurn {
         return possible.get(random.nextInt(possible.size()));
     }
 
-    private TestNode draw(Set<String> ids) {
+    private TestNode chooseRandom(Set<String> ids) {
         return cluster.node(List.copyOf(ids).get(random.nextInt(ids.size())));
     }
 
-    private Set<String> outside() {
-        Set<String> outside = new TreeSet<>(network.ids());
-        outside.removeAll(members);
-        return outside;
+    private Set<String> nonmembers() {
+        Set<String> nonmembers = new TreeSet<>(network.ids());
+        nonmembers.removeAll(members);
+        return nonmembers;
     }
 
-    private void carryOut(Change change, TestNode node, Trouble trouble) throws IOException {
+    private void applyChange(Change change, TestNode node, ConcurrentFault fault) throws IOException {
         Set<String> others = new TreeSet<>(members);
         others.remove(node.id());
         TestNode leader = cluster.awaitLeader();
-        TestNode sick = trouble == Trouble.DIES_MEANWHILE && leader != node ? leader : draw(others);
-        begin(trouble, sick);
-        Set<String> well = new TreeSet<>(others);
-        if (trouble != Trouble.NONE) {
-            well.remove(sick.id());
+        TestNode faulty =
+                fault == ConcurrentFault.KILLED_DURING_CHANGE && leader != node ? leader : chooseRandom(others);
+        inject(fault, faulty);
+        Set<String> healthy = new TreeSet<>(others);
+        if (fault != ConcurrentFault.NONE) {
+            healthy.remove(faulty.id());
         }
-        // One that dies later did answer when the change was decided.
-        Set<String> living = trouble == Trouble.DEAD || trouble == Trouble.CUT_OFF ? well : others;
-        CompletableFuture<Void> death = trouble == Trouble.DIES_MEANWHILE
-                ? CompletableFuture.runAsync(() -> sick.kill9().launch())
+        // A node that is killed during the change was still reachable when the leader checked the quorum.
+        Set<String> reachable = fault == ConcurrentFault.DEAD || fault == ConcurrentFault.ISOLATED ? healthy : others;
+        CompletableFuture<Void> restart = fault == ConcurrentFault.KILLED_DURING_CHANGE
+                ? CompletableFuture.runAsync(() -> faulty.kill9().launch())
                 : CompletableFuture.completedFuture(null);
-        boolean safe = change == Change.JOIN || remove(node, well, living);
-        death.join();
+        boolean safe = change == Change.JOIN || remove(node, healthy, reachable);
+        restart.join();
         if (!safe) {
-            heal(sick);
-            operator.awaitAnswers(List.of(sick), Operator.STARTED_AND_ANSWERS_WITHIN);
+            heal(faulty);
+            operator.awaitAnswers(List.of(faulty), Operator.STARTED_AND_ANSWERS_WITHIN);
             assertThat(remove(node, others, others))
-                    .as("removal of " + node.id() + " with all others well")
+                    .as("removal of " + node.id() + " with all other nodes healthy")
                     .isTrue();
         }
         if (change != Change.REMOVE) {
-            join(node, well, living);
+            join(node, healthy, reachable);
         }
-        heal(sick);
-        done.count(change + " " + trouble);
+        heal(faulty);
+        counters.count(change + " " + fault);
     }
 
-    private void begin(Trouble trouble, TestNode sick) {
-        switch (trouble) {
-            case DEAD -> sick.kill9();
-            case CUT_OFF, LOSS -> {
-                int percent = trouble == Trouble.LOSS ? 33 : 100;
+    private void inject(ConcurrentFault fault, TestNode faulty) {
+        switch (fault) {
+            case DEAD -> faulty.kill9();
+            case ISOLATED, LOSS -> {
+                int percent = fault == ConcurrentFault.LOSS ? 33 : 100;
                 network.ids().stream()
-                        .filter(other -> !other.equals(sick.id()))
-                        .forEach(
-                                other -> network.lose(other, sick.id(), percent).lose(sick.id(), other, percent));
+                        .filter(other -> !other.equals(faulty.id()))
+                        .forEach(other ->
+                                network.lose(other, faulty.id(), percent).lose(faulty.id(), other, percent));
                 network.apply();
             }
-            case NONE, DIES_MEANWHILE -> {}
+            case NONE, KILLED_DURING_CHANGE -> {}
         }
     }
 
-    private void heal(TestNode sick) {
+    private void heal(TestNode faulty) {
         network.heal();
-        if (!sick.isAlive()) {
-            sick.launch();
+        if (!faulty.isAlive()) {
+            faulty.launch();
         }
     }
 
     /**
-     * @param well whom an operator would ask
-     * @param living who answers at all
-     * @return false if that was refused, because too few voters would answer then
+     * @param healthy the nodes to which the request may be sent
+     * @param reachable the nodes that count toward a quorum
+     * @return false if the removal was rejected because too few voters would be reachable
      */
-    private boolean remove(TestNode node, Set<String> well, Set<String> living) throws IOException {
-        TestResponse response = ask(well, "/cluster/remove", "{\"node_id\":\"" + node.id() + "\"}");
+    private boolean remove(TestNode node, Set<String> healthy, Set<String> reachable) throws IOException {
+        TestResponse response = postToAny(healthy, "/cluster/remove", "{\"node_id\":\"" + node.id() + "\"}");
         if (response.code().equals("QUORUM_AT_RISK")) {
-            done.count("refused for the quorum");
+            counters.count("rejected to protect quorum");
             return false;
         }
         members.remove(node.id());
-        requireLivingMajority(living);
+        requireReachableMajority(reachable);
         node.kill9().wipe();
         return true;
     }
 
-    private void join(TestNode node, Set<String> well, Set<String> living) throws IOException {
-        ask(
-                well,
+    private void join(TestNode node, Set<String> healthy, Set<String> reachable) throws IOException {
+        postToAny(
+                healthy,
                 "/cluster/join",
                 "{\"node_id\":\"" + node.id() + "\",\"addr\":\"" + node.raftAddress() + "\",\"http\":\"" + node.url("")
                         + "\"}");
@@ -178,26 +181,26 @@ final class MembershipChurn {
         if (!node.isAlive()) {
             node.launch();
         }
-        Await.that(node.id() + " has a vote, see " + node.log(), DONE_WITHIN, () -> {
-            for (String id : well) {
+        Await.that(node.id() + " is a voter, see " + node.log(), CHANGE_TIMEOUT, () -> {
+            for (String id : healthy) {
                 if (voters(cluster.node(id)).contains(node.id())) {
                     return true;
                 }
             }
             return false;
         });
-        Set<String> withIt = new HashSet<>(living);
-        withIt.add(node.id());
-        requireLivingMajority(withIt);
+        Set<String> withNewMember = new HashSet<>(reachable);
+        withNewMember.add(node.id());
+        requireReachableMajority(withNewMember);
     }
 
-    /** Asks the nodes that are well in turn, until one carries it out or refuses it for the sake of the quorum. */
-    private TestResponse ask(Set<String> well, String path, String json) {
-        int[] turn = {random.nextInt(well.size())};
-        return Await.until(path + " " + json + " at " + well, DONE_WITHIN, () -> {
-            TestNode contact = cluster.node(List.copyOf(well).get(turn[0]++ % well.size()));
+    /** Tries the healthy nodes in turn, until one accepts the request or rejects it because it risks quorum. */
+    private TestResponse postToAny(Set<String> healthy, String path, String json) {
+        int[] turn = {random.nextInt(healthy.size())};
+        return Await.until(path + " " + json + " at " + healthy, CHANGE_TIMEOUT, () -> {
+            TestNode contact = cluster.node(List.copyOf(healthy).get(turn[0]++ % healthy.size()));
             TestResponse response = Http.send(
-                    REQUEST_WITHIN,
+                    REQUEST_TIMEOUT,
                     "POST",
                     contact.url(path),
                     json.getBytes(StandardCharsets.UTF_8),
@@ -210,10 +213,10 @@ final class MembershipChurn {
         });
     }
 
-    /** Right after a change was committed, and with the node still in trouble that was so before. */
-    private void requireLivingMajority(Set<String> living) throws IOException {
-        Set<String> voters = Await.until("a node tells the voters", DONE_WITHIN, () -> {
-            for (String id : living) {
+    /** Checks that a majority of the voters is reachable right after a change, while the fault is still active. */
+    private void requireReachableMajority(Set<String> reachable) throws IOException {
+        Set<String> voters = Await.until("a node reports the new voters", CHANGE_TIMEOUT, () -> {
+            for (String id : reachable) {
                 Set<String> reported = voters(cluster.node(id));
                 if (reported.equals(members)) {
                     return reported;
@@ -221,9 +224,9 @@ final class MembershipChurn {
             }
             return null;
         });
-        long alive = voters.stream().filter(living::contains).count();
+        long alive = voters.stream().filter(reachable::contains).count();
         assertThat(2 * alive)
-                .as("living voters, twice: %s of %s", living, voters)
+                .as("twice the number of reachable voters: %s of %s", reachable, voters)
                 .isGreaterThan(voters.size());
     }
 
@@ -237,11 +240,11 @@ final class MembershipChurn {
         return voters;
     }
 
-    /** Every member names the same members, all of them have a vote, and each of them serves. */
-    private void requireNobodyHalfWay() {
+    /** Waits until all members report the same membership, are voters and serve requests. */
+    private void requireStableMembership() {
         List<TestNode> nodes = members.stream().map(cluster::node).toList();
         for (TestNode node : nodes) {
-            Await.that(node.id() + " names " + members + " and nobody else, see " + node.log(), DONE_WITHIN, () -> {
+            Await.that(node.id() + " lists exactly " + members + ", see " + node.log(), CHANGE_TIMEOUT, () -> {
                 JsonNode listed = node.json("/cluster/nodes").path("nodes");
                 return voters(node).equals(members) && listed.size() == members.size();
             });

@@ -12,15 +12,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/** Somebody who works on the cluster while it is in trouble. */
+/** Simulates an operator who runs procedures on the cluster while faults are injected. */
 final class Operator {
-    /** The promise is 15 s on a machine of its own; this one runs five agents and their clients on what it has. */
+    /** The target is 15 s on a dedicated machine, but the test machine runs five agents and their clients. */
     static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
-    /** The same where agents had to start first: five at once, on two cores that others use too. */
+    /** The response timeout if agents must start first, up to five at once on two shared CPUs. */
     static final Duration STARTED_AND_ANSWERS_WITHIN = Duration.ofSeconds(75);
 
-    private static final Duration DONE_WITHIN = Duration.ofSeconds(90);
+    private static final Duration PROCEDURE_TIMEOUT = Duration.ofSeconds(90);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final TestCluster cluster;
@@ -32,12 +32,12 @@ final class Operator {
         this.random = random;
     }
 
-    /** What was tried, and what came of it. */
+    /** Returns the number of attempts by procedure and result. */
     NamedCounters procedures() {
         return procedures;
     }
 
-    /** Tries something that operators do, at any node that runs; it may be refused, or not be answered. */
+    /** Requests a snapshot or a leadership transfer on a random running node. The request may fail or time out. */
     void work() {
         List<TestNode> alive = cluster.alive();
         TestNode node = alive.get(random.nextInt(alive.size()));
@@ -50,11 +50,11 @@ final class Operator {
             procedures.count(name + " "
                     + Http.send(TIMEOUT, "POST", node.url(path), new byte[0]).status());
         } catch (IOException e) {
-            procedures.count(name + " unanswered");
+            procedures.count(name + " without a response");
         }
     }
 
-    /** Removes a member, wipes it, and takes it in again under its name. */
+    /** Removes a member, wipes it, and lets it rejoin with the same ID. */
     void replace(TestNode member) {
         List<TestNode> others =
                 cluster.nodes().stream().filter(node -> node != member).toList();
@@ -70,10 +70,10 @@ final class Operator {
         procedures.count("replace 200");
     }
 
-    /** Lets this member lead, unless it does. */
+    /** Transfers leadership to the member, unless it is already the leader. */
     void letLead(TestNode member) {
         byte[] json = ("{\"node_id\":\"" + member.id() + "\"}").getBytes(StandardCharsets.UTF_8);
-        Await.that(member.id() + " leads", DONE_WITHIN, () -> {
+        Await.that(member.id() + " leads", PROCEDURE_TIMEOUT, () -> {
             TestNode leader = cluster.awaitLeader();
             if (leader == member) {
                 return true;
@@ -86,14 +86,14 @@ final class Operator {
         });
     }
 
-    /** Each node serves a linearizable read and a write, all of them within the time from now on. */
+    /** Waits until every node has served a write and a linearizable read. The limit applies to all nodes together. */
     void awaitAnswers(List<TestNode> nodes, Duration limit) {
-        long end = System.nanoTime() + limit.toNanos();
+        long deadline = System.nanoTime() + limit.toNanos();
         for (TestNode node : nodes) {
-            Duration left = Duration.ofNanos(Math.max(0, end - System.nanoTime()));
-            Await.that(node.id() + " answers, see " + node.log(), left, () -> {
+            Duration remaining = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
+            Await.that(node.id() + " serves requests, see " + node.log(), remaining, () -> {
                 if (!node.isAlive()) {
-                    throw new AssertionError(node.id() + " ended: " + node.logTail());
+                    throw new AssertionError(node.id() + " exited: " + node.logTail());
                 }
                 return Http.send(TIMEOUT, "PUT", node.url("/keys/answers"), new byte[0])
                                         .status()
@@ -106,9 +106,9 @@ final class Operator {
     }
 
     private static void post(TestNode node, String path, String json) {
-        Await.that(path + " at " + node.id() + ": " + json, DONE_WITHIN, () -> {
+        Await.that(path + " at " + node.id() + ": " + json, PROCEDURE_TIMEOUT, () -> {
             TestResponse response = Http.send(
-                    DONE_WITHIN,
+                    PROCEDURE_TIMEOUT,
                     "POST",
                     node.url(path),
                     json.getBytes(StandardCharsets.UTF_8),

@@ -8,29 +8,29 @@ import io.raftkv.it.disk.DiskProbe;
 import java.io.IOException;
 import java.util.function.Supplier;
 
-/** One cluster from its founding through many faults to the judgement on what its clients were told. */
+/** Bootstraps a cluster, injects faults while clients run, and then verifies the clients' history. */
 final class VerifiedClusterRun {
-    /** The default. {@link Nemesis} measures the length of its faults by it. */
+    /** The default timeout. {@link Nemesis} bases the duration of its faults on this value. */
     private static final String ELECTION_TIMEOUT = "1s";
 
-    /** Three times that of the others. */
-    private static final String PATIENT = "3s";
+    /** The last node's election timeout, which is three times that of the other nodes. */
+    private static final String LONG_ELECTION_TIMEOUT = "3s";
 
     private VerifiedClusterRun() {}
 
-    /** What happens to a cluster while its clients work. */
+    /** Injects faults into a cluster while its clients run. */
     interface Trouble {
-        /** Ends with every node in the cluster and well. @return what was done, for the report */
+        /** Must leave every node as a healthy member. Returns a summary for the test report. */
         String run(NodeNetwork network) throws IOException;
     }
 
-    /** @param operations that are recorded at least */
-    static void run(TestCluster cluster, int nodes, long seed, int operations, Trouble trouble) throws IOException {
-        run(cluster, nodes, seed, operations, VerifiedClients.BUSY, trouble);
+    /** @param operations the minimum number of operations to record */
+    static void run(TestCluster cluster, int nodes, long seed, int operations, Trouble faults) throws IOException {
+        run(cluster, nodes, seed, operations, VerifiedClients.BUSY, faults);
     }
 
-    /** @param pauseMillisMax of the clients */
-    static void run(TestCluster cluster, int nodes, long seed, int operations, int pauseMillisMax, Trouble trouble)
+    /** @param pauseMillisMax the longest pause between a client's operations */
+    static void run(TestCluster cluster, int nodes, long seed, int operations, int pauseMillisMax, Trouble faults)
             throws IOException {
         // Larger clusters cover the formats that are written without the Consul API.
         run(
@@ -38,7 +38,7 @@ final class VerifiedClusterRun {
                 nodes,
                 seed,
                 operations,
-                trouble,
+                faults,
                 () -> nodes == 3
                         ? VerifiedClients.startOnBothApis(cluster.nodes(), pauseMillisMax, seed)
                         : VerifiedClients.start(cluster.nodes(), pauseMillisMax, seed));
@@ -49,22 +49,24 @@ final class VerifiedClusterRun {
             int nodes,
             long seed,
             int operations,
-            Trouble trouble,
+            Trouble faults,
             Supplier<VerifiedClients> startClients)
             throws IOException {
         try (NodeNetwork network = FaultCluster.network(nodes)) {
-            String patient = "node" + nodes;
+            String longTimeoutNode = "node" + nodes;
             cluster.equip(node -> {
                 DiskProbe.on(node);
-                node.set("raft.election_timeout", node.id().equals(patient) ? PATIENT : ELECTION_TIMEOUT);
+                node.set(
+                        "raft.election_timeout",
+                        node.id().equals(longTimeoutNode) ? LONG_ELECTION_TIMEOUT : ELECTION_TIMEOUT);
             });
             FaultCluster.start(cluster, network);
             try (VerifiedClients clients = startClients.get()) {
                 clients.watch(cluster::nodes, seed);
                 clients.hold(cluster::nodes, seed);
-                String done = trouble.run(network);
+                String summary = faults.run(network);
                 clients.await(operations);
-                System.out.printf("seed %d, %d nodes: %s%n", seed, nodes, done);
+                System.out.printf("seed %d, %d nodes: %s%n", seed, nodes, summary);
                 System.out.println(clients.judge(cluster.home()));
             }
             assertThat(FaultCluster.stateHashes(cluster)).hasSize(1);

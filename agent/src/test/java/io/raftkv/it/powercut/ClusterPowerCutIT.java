@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** As {@link PowerCutIT}, for three voters that lose their power together or one at a time; apart, to run beside it. */
+/**
+ * Like {@link PowerCutIT}, for three voters that lose power together or one at a time. It is a separate class so that
+ * both can run in parallel.
+ */
 @Tag("seeded")
 class ClusterPowerCutIT {
     @RegisterExtension
@@ -33,7 +36,7 @@ class ClusterPowerCutIT {
                 .forEachSeed(seed -> power.cut(new Random(seed), cluster.nodes(), 1));
 
         // A node must have kept its votes and acknowledged entries, because the next cut may hit another node.
-        Campaign.of("power cuts of one of a cluster", 2, 80).forEachSeed(seed -> {
+        Campaign.of("power cuts of one member", 2, 80).forEachSeed(seed -> {
             Random random = new Random(seed);
             TestNode leader = cluster.awaitLeader();
             TestNode chosen = random.nextBoolean() ? leader : cluster.awaitFollower();

@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Lets nodes lose their power while clients write, segments roll, snapshots are made and nodes start, and remembers
- * what was acknowledged.
+ * Cuts the power to nodes during writes, segment rollovers, snapshots and startup, and tracks the acknowledged writes.
  */
 final class PowerCuts {
     private static final int SIZE_MEBIBYTES = 128;
@@ -21,14 +20,14 @@ final class PowerCuts {
 
     private final TestCluster cluster;
     private final LoopDisks disks;
-    private final List<Writer> earlier = new ArrayList<>();
+    private final List<Writer> finishedWriters = new ArrayList<>();
 
     PowerCuts(TestCluster cluster, LoopDisks disks) {
         this.cluster = cluster;
         this.disks = disks;
     }
 
-    /** Before the first node is made. */
+    /** Configures the disks and the nodes. Must be called before the first node is created. */
     void equip() {
         disks.ofMebibytes(SIZE_MEBIBYTES);
         cluster.equip(node -> node.set("wal.segment_size", "128KiB")
@@ -36,24 +35,24 @@ final class PowerCuts {
                 .set("storage.snapshot_min_interval", "1s"));
     }
 
-    /** @param writesOfTheOthers that are awaited while the nodes are gone */
-    void cut(Random random, List<TestNode> nodes, int writesOfTheOthers) throws IOException {
+    /** @param writesDuringOutage the number of writes that the remaining nodes must acknowledge during the outage */
+    void cut(Random random, List<TestNode> nodes, int writesDuringOutage) throws IOException {
         try (Writer writer = Writer.start(cluster, 4)) {
             writer.awaitMore(30 + random.nextInt(300));
             if (random.nextInt(3) == 0) {
-                snapshotMeanwhile(nodes.get(0));
+                snapshotInBackground(nodes.get(0));
             }
             cutPower(nodes);
             if (cluster.alive().size() > 0) {
-                writer.awaitMore(writesOfTheOthers);
+                writer.awaitMore(writesDuringOutage);
             }
             writer.close();
             nodes.forEach(TestNode::launch);
             if (random.nextInt(4) == 0) {
-                // Once more, inside the start.
+                // Cut the power again during startup.
                 int before = nodes.get(0).logText().length();
                 Await.that(
-                        "something of the start",
+                        "the node has logged its first startup line",
                         SOON,
                         () -> nodes.get(0).logText().length() > before);
                 cutPower(nodes);
@@ -64,16 +63,16 @@ final class PowerCuts {
             for (TestNode node : nodes) {
                 writer.verify(node);
             }
-            earlier.add(writer);
+            finishedWriters.add(writer);
         }
     }
 
-    private static void snapshotMeanwhile(TestNode node) {
+    private static void snapshotInBackground(TestNode node) {
         Thread thread = new Thread(() -> {
             try {
                 node.post("/admin/snapshot", "");
-            } catch (IOException cutOff) {
-                // Most of the time.
+            } catch (IOException interrupted) {
+                // The power cut usually interrupts the request.
             }
         });
         thread.setDaemon(true);
@@ -86,10 +85,10 @@ final class PowerCuts {
         nodes.forEach(node -> disks.of(node).mountAgain());
     }
 
-    /** What was acknowledged before any of the cuts is still there, on every node. */
+    /** Checks that every node still has all writes that were acknowledged before any of the power cuts. */
     void verifyAll() throws IOException {
         for (TestNode node : cluster.nodes()) {
-            for (Writer writer : earlier) {
+            for (Writer writer : finishedWriters) {
                 writer.verify(node);
             }
         }
