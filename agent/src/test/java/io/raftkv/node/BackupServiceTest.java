@@ -38,7 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node gives out as a backup: all that it applied, nothing else, and nothing once it is fenced. */
+/** Checks that a backup contains exactly the applied entries, and that a fenced node serves no backup. */
 final class BackupServiceTest {
     private static final int UNCOMMITTED = 7;
 
@@ -103,7 +103,7 @@ final class BackupServiceTest {
                 .isEqualTo(last);
     }
 
-    /** The others committed an entry that this disk does not have yet. */
+    /** The other members have committed an entry that this node has not written to its own log yet. */
     @Test
     void shouldWaitForLogWhenStateIsAhead() throws Exception {
         StateHeader ahead = ahead();
@@ -172,7 +172,10 @@ final class BackupServiceTest {
                 .hasMessageContaining("starting");
     }
 
-    /** Fetched byte by byte for hours: the node needs the disk to live, and the backup can be made elsewhere. */
+    /**
+     * A slow download can retain WAL segments for hours. The node needs the space, and another node can serve the
+     * backup.
+     */
     @Test
     void shouldAbortBackupWhenDiskRunsLow() throws IOException {
         try (OutgoingBackup backup = backups.prepare(ReadConsistency.STALE, Optional.empty())) {

@@ -14,118 +14,120 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** When a node believes that its files are gone, and what it does then. */
+/** Tests when a node concludes that its data files were deleted, and how it reacts. */
 final class DataDirMonitorTest {
-    private boolean there = true;
-    private IOException unknown;
-    private boolean safe = true;
-    private final List<HealthProblem> left = new ArrayList<>();
-    private final DataDirMonitor files =
-            new DataDirMonitor("node2", Path.of("/var/lib/raftkv"), this::areThere, () -> safe, left::add);
+    private boolean filesExist = true;
+    private IOException checkFailure;
+    private boolean othersAreSafe = true;
+    private final List<HealthProblem> leaveReasons = new ArrayList<>();
+    private final DataDirMonitor monitor = new DataDirMonitor(
+            "node2", Path.of("/var/lib/raftkv"), this::checkFilesExist, () -> othersAreSafe, leaveReasons::add);
     private final List<Throwable> fatal = new ArrayList<>();
-    private int stops;
-    private final Consumer<Throwable> failures = files.engineFailureHandler(fatal::add, () -> stops++);
+    private int engineStops;
+    private final Consumer<Throwable> failures = monitor.engineFailureHandler(fatal::add, () -> engineStops++);
 
-    private boolean areThere() throws IOException {
-        if (unknown != null) {
-            throw unknown;
+    private boolean checkFilesExist() throws IOException {
+        if (checkFailure != null) {
+            throw checkFailure;
         }
-        return there;
+        return filesExist;
     }
 
-    private void look(int times) {
+    private void runChecks(int times) {
         for (int i = 0; i < times; i++) {
-            files.check();
+            monitor.check();
         }
     }
 
     @Test
     void shouldLeaveClusterOnceWhenOtherNodesAreSafe() {
-        there = false;
-        look(20);
+        filesExist = false;
+        runChecks(20);
 
-        assertThat(files.isLossConfirmed()).isTrue();
-        assertThat(left).singleElement().satisfies(problem -> {
+        assertThat(monitor.isLossConfirmed()).isTrue();
+        assertThat(leaveReasons).singleElement().satisfies(problem -> {
             assertThat(problem.code()).isEqualTo(HealthProblem.FILES_DELETED);
             assertThat(problem.text())
                     .contains("/var/lib/raftkv")
                     .contains("do not restart it")
                     .contains("raftkvctl replace node2");
         });
-        assertThat(files.problem()).as("said by the fence from now on").isEmpty();
+        assertThat(monitor.problem())
+                .as("the fence reports the problem after the node has left")
+                .isEmpty();
     }
 
     @Test
     void shouldDelayLeavingSoOtherNodesCanDetectDeletion() {
-        there = false;
-        look(2);
-        assertThat(files.isLossConfirmed()).isTrue();
-        look(2);
-        assertThat(left).isEmpty();
-        look(1);
-        assertThat(left).hasSize(1);
+        filesExist = false;
+        runChecks(2);
+        assertThat(monitor.isLossConfirmed()).isTrue();
+        runChecks(2);
+        assertThat(leaveReasons).isEmpty();
+        runChecks(1);
+        assertThat(leaveReasons).hasSize(1);
     }
 
-    /** As while the log starts over, or a disk fails for a moment. */
+    /** Files can be missing briefly while the log is reset, and a disk can fail transiently. */
     @Test
     void shouldIgnoreSingleMissedCheckAndIoErrors() {
         for (int i = 0; i < 10; i++) {
-            there = false;
-            look(1);
-            there = true;
-            look(1);
+            filesExist = false;
+            runChecks(1);
+            filesExist = true;
+            runChecks(1);
         }
-        unknown = new IOException("Input/output error");
-        look(10);
+        checkFailure = new IOException("Input/output error");
+        runChecks(10);
 
-        assertThat(files.isLossConfirmed()).isFalse();
-        assertThat(left).isEmpty();
+        assertThat(monitor.isLossConfirmed()).isFalse();
+        assertThat(leaveReasons).isEmpty();
     }
 
     @Test
     void shouldStopOnlyTheEngineWhenItFailsOnDeletedFiles() {
-        there = false;
-        safe = false;
+        filesExist = false;
+        othersAreSafe = false;
         failures.accept(new NoSuchFileException("state/000012.sst"));
-        there = true;
-        look(20);
+        filesExist = true;
+        runChecks(20);
 
-        assertThat(stops).isEqualTo(1);
+        assertThat(engineStops).isEqualTo(1);
         assertThat(fatal).isEmpty();
-        assertThat(files.problem())
+        assertThat(monitor.problem())
                 .hasValueSatisfying(problem -> assertThat(problem.text()).contains("kv get --stale"));
 
-        safe = true;
-        look(3);
-        assertThat(left).hasSize(1);
+        othersAreSafe = true;
+        runChecks(3);
+        assertThat(leaveReasons).hasSize(1);
     }
 
     @Test
     void shouldExitOnFailuresUnrelatedToDeletedFiles() {
         failures.accept(new IOException("Input/output error"));
-        there = false;
+        filesExist = false;
         failures.accept(new InvariantViolation("broken"));
         failures.accept(new EngineHangsException("hangs", new StackTraceElement[0]));
         failures.accept(new FsyncFailedException(Path.of("1.wal"), new IOException("Input/output error")));
-        unknown = new IOException("Input/output error");
-        failures.accept(unknown);
+        checkFailure = new IOException("Input/output error");
+        failures.accept(checkFailure);
 
         assertThat(fatal).hasSize(5);
-        assertThat(stops).isZero();
+        assertThat(engineStops).isZero();
     }
 
     @Test
     void shouldKeepRunningUntilOtherNodesAreSafe() {
-        there = false;
-        safe = false;
-        look(20);
-        assertThat(left).isEmpty();
-        assertThat(files.problem())
+        filesExist = false;
+        othersAreSafe = false;
+        runChecks(20);
+        assertThat(leaveReasons).isEmpty();
+        assertThat(monitor.problem())
                 .hasValueSatisfying(problem ->
                         assertThat(problem.text()).contains("do not restart it").contains("raftkvctl kv export"));
 
-        safe = true;
-        look(3);
-        assertThat(left).hasSize(1);
+        othersAreSafe = true;
+        runChecks(3);
+        assertThat(leaveReasons).hasSize(1);
     }
 }

@@ -23,23 +23,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** The engine of a leader that has applied less than its log holds, as far as a backup asks it. */
+/** A fake leader engine that implements only the methods that backups need. Its applied index may trail its log. */
 final class FakeBackupEngine implements RaftEngine {
     private final long appliedIndex;
     private final Runnable snapshot;
-    /** The answer of the leader to {@link #readIndex}. */
+    /** The future that {@link #readIndex} returns. */
     CompletableFuture<Long> confirmation;
-    /** How often its log was cut at the newest snapshot. */
-    int shortened;
+    /** The number of {@link #compactLog} calls. */
+    int compactions;
 
-    /** @param snapshot publishes one */
+    /** @param snapshot the action that publishes a snapshot */
     FakeBackupEngine(long appliedIndex, Runnable snapshot) {
         this.appliedIndex = appliedIndex;
         this.snapshot = snapshot;
         confirmation = CompletableFuture.completedFuture(appliedIndex);
     }
 
-    /** What {@link BackupService} looks at, and nothing else. */
+    /** Returns node resources that contain only the parts that {@link BackupService} uses. */
     static NodeResources parts(Path data, PreparedNode prepared) {
         AgentConfig config;
         try {
@@ -95,7 +95,7 @@ final class FakeBackupEngine implements RaftEngine {
 
     @Override
     public void compactLog() {
-        shortened++;
+        compactions++;
     }
 
     @Override

@@ -11,21 +11,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** An operator copies a snapshot of a follower as a backup, right after a write was acknowledged by the leader. */
+/** Tests manual snapshots, which must include acknowledged writes because operators copy them as backups. */
 final class ManualSnapshotCreatorTest {
-    private final AtomicInteger made = new AtomicInteger();
-    private final FakeBackupEngine engine = new FakeBackupEngine(10, made::incrementAndGet);
+    private final AtomicInteger snapshots = new AtomicInteger();
+    private final FakeBackupEngine engine = new FakeBackupEngine(10, snapshots::incrementAndGet);
 
     @Test
     void shouldWaitUntilAcknowledgedWritesAreApplied() {
         engine.confirmation = new CompletableFuture<>();
         CompletableFuture<SnapshotResult> request =
                 new ManualSnapshotCreator(engine, Duration.ofMinutes(1), Optional::empty, Optional::empty).create();
-        assertThat(made).hasValue(0);
+        assertThat(snapshots).hasValue(0);
 
         engine.confirmation.complete(11L);
         assertThat(request.join().warning()).isNull();
-        assertThat(made).hasValue(1);
+        assertThat(snapshots).hasValue(1);
     }
 
     @Test
@@ -44,10 +44,10 @@ final class ManualSnapshotCreatorTest {
                         .join()
                         .warning())
                 .contains("may lack acknowledged writes");
-        assertThat(made).hasValue(2);
+        assertThat(snapshots).hasValue(2);
     }
 
-    /** Who asks for a snapshot to make room gets the room, unless a member would pay for it. */
+    /** A manual snapshot frees disk space by compacting the log, unless a member still needs the entries. */
     @Test
     void shouldCompactLogOrReportMemberThatRetainsIt() {
         assertThat(new ManualSnapshotCreator(engine, Duration.ofMinutes(1), Optional::empty, Optional::empty)
@@ -55,7 +55,7 @@ final class ManualSnapshotCreatorTest {
                         .join()
                         .warning())
                 .isNull();
-        assertThat(engine.shortened).isEqualTo(1);
+        assertThat(engine.compactions).isEqualTo(1);
 
         assertThat(new ManualSnapshotCreator(
                                 engine, Duration.ofMinutes(1), () -> Optional.of("retained for node3"), Optional::empty)
@@ -63,6 +63,6 @@ final class ManualSnapshotCreatorTest {
                         .join()
                         .warning())
                 .isEqualTo("retained for node3");
-        assertThat(engine.shortened).isEqualTo(1);
+        assertThat(engine.compactions).isEqualTo(1);
     }
 }

@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** One life of a node after its start, without an engine: what it would have appended, applied and published. */
+/** Simulates one run of a started node without an engine. Tests append, apply and snapshot entries directly. */
 public final class NodeIncarnation implements AutoCloseable {
     private final LocalDisk disk = new LocalDisk();
     private final PreparedNode prepared;
@@ -36,7 +36,7 @@ public final class NodeIncarnation implements AutoCloseable {
     private long term;
     private List<SnapshotMember> members;
 
-    /** Begins with the state that the start prepared: the snapshot, and the log after it. */
+    /** Loads the snapshot that startup prepared, and replays the log. */
     public NodeIncarnation(PreparedNode prepared, long term) throws StartRefusedException, IOException {
         this.prepared = prepared;
         this.term = term;
@@ -52,7 +52,7 @@ public final class NodeIncarnation implements AutoCloseable {
         }
     }
 
-    /** Writes keys {@code <name>0} … with their name as value, one entry each. */
+    /** Writes the keys {@code <name>0}, {@code <name>1} and so on, each in its own entry and with the name as value. */
     public NodeIncarnation write(String name, int count) throws IOException {
         for (int i = 0; i < count; i++) {
             commit(List.of(new Mutation.Put(Bytes.utf8(name + i), Bytes.utf8(name))));
@@ -60,26 +60,26 @@ public final class NodeIncarnation implements AutoCloseable {
         return this;
     }
 
-    /** One entry, in a force of its own, that makes these changes. */
+    /** Appends, fsyncs and applies one entry that contains the mutations. */
     public NodeIncarnation commit(List<Mutation> mutations) throws IOException {
         return commitTogether(List.of(new Command.Write(KeyNamespace.DATA, List.of(), mutations)));
     }
 
-    /** The same, of commands that arrived at the same time. */
+    /** Appends, fsyncs and applies one entry that contains a batch of commands. */
     public NodeIncarnation commitTogether(List<Command> commands) throws IOException {
-        ClockReading clock = CommandGroup.needClock(commands) ? new ClockReading(term, next()) : null;
-        CommandGroup group = new CommandGroup(1_700_000_000_000L + next(), clock, commands);
+        ClockReading clock = CommandGroup.needClock(commands) ? new ClockReading(term, nextIndex()) : null;
+        CommandGroup group = new CommandGroup(1_700_000_000_000L + nextIndex(), clock, commands);
         append(WalEntryType.DATA, group.stampMillis(), CommandCodec.encode(group));
         return this;
     }
 
-    /** Drops what the newest snapshot holds from the log, as far as whole segments go. */
+    /** Deletes the WAL segments that only contain entries before the index. */
     public NodeIncarnation compact(long firstIndexKept) throws IOException {
         prepared.wal().wal().truncatePrefix(firstIndexKept);
         return this;
     }
 
-    /** A configuration of these voters, {@code id=host:port}; from now on snapshots name them. */
+    /** Appends a configuration of voters in the form {@code id=host:port}. Subsequent snapshots list these voters. */
     public NodeIncarnation members(String... voters) throws IOException {
         members = Stream.of(voters)
                 .map(voter -> member(voter.split("=")[0], voter.split("=")[1]))
@@ -109,12 +109,10 @@ public final class NodeIncarnation implements AutoCloseable {
                                 view -> members));
     }
 
-    /** What it has applied so far, as the state says of itself. */
     public StateHeader header() {
         return state.header();
     }
 
-    /** As the state says of itself. */
     public String stateHash() {
         return state.header().hash().toHex();
     }
@@ -123,7 +121,7 @@ public final class NodeIncarnation implements AutoCloseable {
         return state.get(KeyNamespace.DATA, Bytes.utf8(key)) != null;
     }
 
-    /** Every key with its value and revision, read from the state. */
+    /** Returns every key with its value and revision. */
     public Map<String, String> content() {
         Map<String, String> content = new TreeMap<>();
         state.scan(KeyNamespace.DATA, KeyRange.ALL, false, (key, value) -> {
@@ -137,12 +135,12 @@ public final class NodeIncarnation implements AutoCloseable {
         return state.header().applied().index();
     }
 
-    private long next() {
+    private long nextIndex() {
         return prepared.wal().wal().lastIndex() + 1;
     }
 
     private void append(WalEntryType type, long stampMillis, byte[] payload) throws IOException {
-        WalEntry entry = new WalEntry(term, next(), type, stampMillis, payload);
+        WalEntry entry = new WalEntry(term, nextIndex(), type, stampMillis, payload);
         prepared.wal().wal().append(List.of(entry));
         apply(entry);
     }

@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** A node with a data directory and a configuration, in a world whose other agents are told what to answer. */
+/** Runs a node's startup on a data directory and a configuration, against fake peers whose responses a test sets. */
 public final class StartingNode {
     final Path data;
     final Map<String, String> settings = new HashMap<>();
@@ -39,7 +39,7 @@ public final class StartingNode {
     private Disk disk = new LocalDisk();
     JoinOutcome joinOutcome = new JoinOutcome.Refused("nobody said that this node may join", false);
 
-    public StartingNode(Path data, String id, String... more) throws IOException {
+    public StartingNode(Path data, String id, String... extraSettings) throws IOException {
         this.data = data;
         settings.put("raft.node_id", id);
         settings.put("storage.data_dir", data.toString());
@@ -48,7 +48,7 @@ public final class StartingNode {
         settings.put("raft.advertise_addr", id + ":7000");
         settings.put("raft.election_timeout", "100ms");
         settings.put("wal.segment_size", "64KiB");
-        for (String setting : more) {
+        for (String setting : extraSettings) {
             settings.put(setting.split("=")[0], setting.split("=", 2)[1]);
         }
     }
@@ -58,17 +58,17 @@ public final class StartingNode {
         return this;
     }
 
-    /** Its data directory is on another disk, all but the lock. */
+    /** Uses another disk for the data directory. The directory lock stays on the local disk. */
     StartingNode on(Disk other) {
         disk = other;
         return this;
     }
 
     public PreparedNode start() throws StartRefusedException, IOException, InterruptedException {
-        return NodeStartup.prepare(config(), disk, new World(), "test", WalListener.NONE, waitListener);
+        return NodeStartup.prepare(config(), disk, new FakePeers(), "test", WalListener.NONE, waitListener);
     }
 
-    /** Starts it and lets it live. */
+    /** Runs the startup and returns the running node. */
     public NodeIncarnation live(long term) throws Exception {
         return new NodeIncarnation(start(), term);
     }
@@ -141,7 +141,7 @@ public final class StartingNode {
         new LocalDisk().deleteTree(data.resolve("raft"));
     }
 
-    /** As {@code cp -r from to} does over what is there already: overwrites in place, times are new. */
+    /** Copies over existing files like {@code cp -r}, which overwrites them in place and updates their timestamps. */
     static void copyOver(Path from, Path to) throws IOException {
         awaitNextTick();
         try (Stream<Path> paths = Files.walk(from)) {
@@ -158,7 +158,10 @@ public final class StartingNode {
         }
     }
 
-    /** Times of files move on every few milliseconds; nobody copies by hand in the very tick of the last snapshot. */
+    /**
+     * Waits for the file system's clock to advance. File timestamps have a granularity of a few milliseconds, and a
+     * manual copy never has the same timestamp as the last snapshot.
+     */
     private static void awaitNextTick() throws IOException {
         Path probe = Files.createTempFile("tick", "");
         FileTime first = Files.getLastModifiedTime(probe);
@@ -168,7 +171,7 @@ public final class StartingNode {
         Files.delete(probe);
     }
 
-    private final class World implements PeerClient {
+    private final class FakePeers implements PeerClient {
         @Override
         public CompletableFuture<Optional<InitStatus>> initStatus(String baseUrl) {
             return initStatuses.containsKey(baseUrl)
@@ -177,8 +180,8 @@ public final class StartingNode {
         }
 
         @Override
-        public synchronized CompletableFuture<PeerHello> hello(String baseUrl, PeerHello mine) {
-            asked.add(mine);
+        public synchronized CompletableFuture<PeerHello> hello(String baseUrl, PeerHello request) {
+            asked.add(request);
             PeerHello response = hellos.get(baseUrl);
             return response == null
                     ? CompletableFuture.failedFuture(new IOException("nobody at " + baseUrl))

@@ -21,27 +21,25 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * The real start of a node in a world that the caller makes: no ports, no file locks, no clock, no chance of its own.
- */
+/** Runs a node's real startup without ports or file locks. The caller supplies the clock and the random IDs. */
 public final class SteppedStart {
     private static final Map<Map<String, String>, AgentConfig> LOADED = new ConcurrentHashMap<>();
-    /** Small, so that a few dozen writes need several segments. */
+    /** Segments are small, so that a few dozen writes span several of them. */
     private static final long SEGMENT_BYTES = 8192;
 
     private SteppedStart() {}
 
-    /** What a world decides for a start. */
+    /** Supplies the nondeterministic inputs of a startup. */
     public interface World {
         Instant now();
 
         UUID newId();
 
-        /** Who sends Raft requests to this node's address. */
+        /** Returns the ID of the node that sends Raft requests to this node's address, if any. */
         Optional<String> caller(AgentConfig config);
     }
 
-    /** A checked configuration, with segments smaller than an operator may choose. */
+    /** Returns a validated configuration whose segment size is below the configurable minimum. */
     public static AgentConfig config(Map<String, String> settings) {
         return LOADED.computeIfAbsent(Map.copyOf(settings), SteppedStart::load);
     }
@@ -78,17 +76,11 @@ public final class SteppedStart {
         }
     }
 
-    /** As {@link NodeStartup#prepare}. */
-    public static PreparedNode prepare(AgentConfig config, Disk disk, PeerClient contacts, World world)
+    /** Runs {@link NodeStartup#prepare} in the simulated environment. */
+    public static PreparedNode prepare(AgentConfig config, Disk disk, PeerClient peers, World world)
             throws StartRefusedException, IOException, InterruptedException {
         return NodeStartup.prepare(new StartupContext(
-                config,
-                new Environment(world),
-                disk,
-                contacts,
-                "simulated",
-                WalListener.NONE,
-                StartupWaitListener.NONE));
+                config, new Environment(world), disk, peers, "simulated", WalListener.NONE, StartupWaitListener.NONE));
     }
 
     private record Environment(World world) implements StartEnvironment {
@@ -99,11 +91,11 @@ public final class SteppedStart {
 
         @Override
         public BootstrapCheckResult checkBeforeBootstrap(
-                AgentConfig config, PeerClient contacts, String version, DataDirectoryScan found) {
+                AgentConfig config, PeerClient peers, String version, DataDirectoryScan scan) {
             List<PeerHello> responses = new ArrayList<>();
-            PeerHello mine = BootstrapCheck.hello(config, version, found);
-            for (String url : BootstrapCheck.targets(config, found)) {
-                contacts.hello(url, mine).handle((response, failure) -> response != null && responses.add(response));
+            PeerHello request = BootstrapCheck.hello(config, version, scan);
+            for (String url : BootstrapCheck.targets(config, scan)) {
+                peers.hello(url, request).handle((response, failure) -> response != null && responses.add(response));
             }
             return BootstrapCheck.evaluate(config, responses, world.caller(config));
         }

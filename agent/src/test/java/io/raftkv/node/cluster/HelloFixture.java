@@ -146,7 +146,7 @@ public final class HelloFixture {
     }
 
     public PeerClient client() {
-        return new World();
+        return new FakePeers();
     }
 
     /** Sends a hello, and returns the future with which the test responds later. */
@@ -242,7 +242,7 @@ public final class HelloFixture {
             return this;
         }
 
-        /** Of its data directory. */
+        /** Sets the instance ID of the sender's data directory. */
         public Greeting instance(String other) {
             instance = other;
             return this;
@@ -284,7 +284,7 @@ public final class HelloFixture {
             return this;
         }
 
-        /** The log of the asking node's directory has held this entry. */
+        /** Reports that the requester's data directory is recorded as having stored the log up to this index. */
         public Greeting reached(String instanceId, long index) {
             you = new RecordedPeerState(null, null, false, new RecordedMatchIndex(instanceId, index));
             return this;
@@ -338,9 +338,9 @@ public final class HelloFixture {
         }
     }
 
-    private final class World implements PeerClient {
+    private final class FakePeers implements PeerClient {
         @Override
-        public CompletableFuture<PeerHello> hello(String baseUrl, PeerHello mine) {
+        public CompletableFuture<PeerHello> hello(String baseUrl, PeerHello request) {
             asked.add(baseUrl);
             PeerHello response = world.get(baseUrl);
             return response == null

@@ -31,12 +31,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The list of nodes is the configuration, whatever the records say: over every state of three other members. */
+/** Checks that the node list follows the Raft configuration for every combination of three other members' records. */
 final class ClusterViewTest {
     private static final int OTHERS = 3;
 
-    /** Where a member stands in the configuration. */
-    private enum Place {
+    /** A member's role in the Raft configuration. */
+    private enum ConfiguredRole {
         VOTER,
         NONVOTER,
         ABSENT
@@ -48,44 +48,46 @@ final class ClusterViewTest {
 
     @Test
     void shouldListExactlyConfiguredMembersAndPendingPromotions() {
-        int states = Place.values().length * RECORDS.length;
-        for (int world = 0; world < states * states * states; world++) {
+        int states = ConfiguredRole.values().length * RECORDS.length;
+        for (int combination = 0; combination < states * states * states; combination++) {
             List<PeerAddress> voters = new ArrayList<>(List.of(HelloFixture.SELF.address()));
             List<PeerAddress> nonvoters = new ArrayList<>();
             List<String> expected = new ArrayList<>(List.of("node1:7000=Voter"));
             MemberRecordCache directory = new MemberRecordCache();
-            int rest = world;
+            int rest = combination;
             for (int i = 0; i < OTHERS; i++) {
-                Place place = Place.values()[rest % Place.values().length];
-                rest /= Place.values().length;
+                ConfiguredRole role = ConfiguredRole.values()[rest % ConfiguredRole.values().length];
+                rest /= ConfiguredRole.values().length;
                 MemberIntent intent = RECORDS[rest % RECORDS.length];
                 rest /= RECORDS.length;
                 PeerAddress address = new PeerAddress("host" + i, 7000);
                 if (intent != null) {
                     record(directory, "id" + i, address, intent);
                 }
-                switch (place) {
+                switch (role) {
                     case VOTER -> voters.add(address);
                     case NONVOTER -> nonvoters.add(address);
                     case ABSENT -> {}
                 }
-                if (place == Place.VOTER) {
+                if (role == ConfiguredRole.VOTER) {
                     expected.add(address + "=Voter");
-                } else if (place == Place.NONVOTER || intent == MemberIntent.PROMOTING) {
+                } else if (role == ConfiguredRole.NONVOTER || intent == MemberIntent.PROMOTING) {
                     expected.add(address + "=Nonvoter");
                 }
             }
             NodesResponse nodes =
                     view(new Membership(voters, nonvoters), directory).nodes();
             assertThat(nodes.nodes())
-                    .as("world %s", world)
+                    .as("combination %s", combination)
                     .extracting(node -> node.address() + "=" + node.suffrage())
                     .containsExactlyInAnyOrderElementsOf(expected);
             assertThat(nodes.count()).isEqualTo(expected.size());
         }
     }
 
-    /** Whoever goes on with the next node before this one votes may leave a cluster that cannot decide anything. */
+    /**
+     * An operator who moves on to the next node before this node is a voter could leave the cluster without a quorum.
+     */
     @ParameterizedTest
     @CsvSource({"VOTER,true", "PROMOTING,true", "NONVOTER,false", ",true"})
     void shouldReportPendingPromotionUntilNodeIsVoter(MemberIntent intent, boolean awaits) {
@@ -120,26 +122,26 @@ final class ClusterViewTest {
 
     @Test
     void shouldReportLagOfUnreachableMember() {
-        PeerAddress away = new PeerAddress("host1", 7000);
+        PeerAddress offline = new PeerAddress("host1", 7000);
         PeerAddress replaced = new PeerAddress("host2", 7000);
         MemberRecordCache directory = new MemberRecordCache();
-        record(directory, "id1", away, MemberIntent.VOTER);
+        record(directory, "id1", offline, MemberIntent.VOTER);
         record(directory, "id2", replaced, MemberIntent.VOTER);
-        MatchIndexCache reach = new MatchIndexCache();
+        MatchIndexCache matchIndexes = new MatchIndexCache();
         Mutation.Put put = (Mutation.Put) MatchIndexCache.put(new MatchIndexes(
                 900,
                 List.of(
-                        new MemberMatchIndex(away.toString(), null, "i", 880),
+                        new MemberMatchIndex(offline.toString(), null, "i", 880),
                         new MemberMatchIndex(replaced.toString(), null, "of its old disk", 900))));
-        reach.onApplied(put.key(), new StoredValue(1, put.value()));
-        Membership membership = new Membership(List.of(HelloFixture.SELF.address(), away, replaced), List.of());
+        matchIndexes.onApplied(put.key(), new StoredValue(1, put.value()));
+        Membership membership = new Membership(List.of(HelloFixture.SELF.address(), offline, replaced), List.of());
         PeerProgress unreachable = new PeerProgress(0, 60_000, false);
 
         ClusterView view = view(
                 new EngineStatus(EngineRole.LEADER, Optional.empty(), 1, 1_000, 1_000, 1_000, membership),
-                Map.of(away, unreachable, replaced, unreachable),
+                Map.of(offline, unreachable, replaced, unreachable),
                 directory,
-                reach);
+                matchIndexes);
 
         assertThat(view.peers()).extracting(PeerStats::lag).containsExactly(120L, null);
     }
@@ -162,7 +164,7 @@ final class ClusterViewTest {
             EngineStatus status,
             Map<PeerAddress, PeerProgress> progress,
             MemberRecordCache directory,
-            MatchIndexCache reach) {
+            MatchIndexCache matchIndexes) {
         RaftEngineStub engine = new RaftEngineStub() {
             @Override
             public EngineStatus status() {
@@ -180,6 +182,6 @@ final class ClusterViewTest {
             }
         };
         return new ClusterView(
-                HelloFixture.SELF, engine, directory, new PeerHelloCache(() -> 0), reach, Duration.ofSeconds(2));
+                HelloFixture.SELF, engine, directory, new PeerHelloCache(() -> 0), matchIndexes, Duration.ofSeconds(2));
     }
 }

@@ -26,16 +26,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is refused before anything is looked up or written. */
+/** Tests the validation that rejects a join before anything is written. */
 class JoinProcedureTest {
     private static final NodeIdentity NODE1 = new NodeIdentity(
             "node1", PeerAddress.parse("node1:7000"), "http://node1:8080", UUID.randomUUID(), 1, "i", 1, "1.0.0");
 
     @Test
     void shouldRejectJoinOnStandaloneNode() {
-        JoinProcedure joining = new JoinProcedure(NODE1, false, null, null, null, null, null);
+        JoinProcedure procedure = new JoinProcedure(NODE1, false, null, null, null, null, null);
 
-        assertThatThrownBy(() -> joining.join(request("node4"), true))
+        assertThatThrownBy(() -> procedure.join(request("node4"), true))
                 .asInstanceOf(InstanceOfAssertFactories.type(ApiException.class))
                 .satisfies(refused -> assertThat(refused.code()).isEqualTo(ErrorCode.CONFLICT))
                 .extracting(ApiException::getMessage)
@@ -46,10 +46,10 @@ class JoinProcedureTest {
     @ParameterizedTest
     @ValueSource(strings = {"http://bad host:8080", "ftp://node4:8080", "node4:8080", "http://", ""})
     void shouldRejectInvalidHttpAddress(String http) {
-        JoinProcedure joining = new JoinProcedure(NODE1, true, null, null, null, null, null);
+        JoinProcedure procedure = new JoinProcedure(NODE1, true, null, null, null, null, null);
         JoinRequest request = new JoinRequest("node4", "node4:7000", http, null, null, null, null, null, null);
 
-        assertThatThrownBy(() -> joining.join(request, true))
+        assertThatThrownBy(() -> procedure.join(request, true))
                 .asInstanceOf(InstanceOfAssertFactories.type(ApiException.class))
                 .satisfies(refused -> assertThat(refused.code()).isEqualTo(ErrorCode.BAD_REQUEST))
                 .extracting(ApiException::getMessage)
@@ -57,25 +57,25 @@ class JoinProcedureTest {
                 .contains("http is '" + http + "'");
     }
 
-    /** It may run in another cluster, on another port: then it would stay a nonvoter that never answers. */
+    /** The node may belong to another cluster and use another port. It would then remain an unreachable nonvoter. */
     @Test
     void shouldWarnWhenJoiningNodeCannotBeProbed() {
-        JoinProcedure joining =
+        JoinProcedure procedure =
                 new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), false), null, null);
         PeerAddress address = PeerAddress.parse("node4:7000");
 
-        assertThat(joining.rejectForeignNode(request("node4"), address))
+        assertThat(procedure.rejectForeignNode(request("node4"), address))
                 .contains("node4 does not respond at http://node4:8080", "runs in another cluster");
-        JoinRequest itself = new JoinRequest("node4", "node4:7000", null, true, null, null, null, null, null);
-        assertThat(joining.rejectForeignNode(itself, address)).isNull();
+        JoinRequest automatic = new JoinRequest("node4", "node4:7000", null, true, null, null, null, null, null);
+        assertThat(procedure.rejectForeignNode(automatic, address)).isNull();
     }
 
     @Test
     void shouldRejectNodeWithOpenRaftPortButNoHttpResponse() {
-        JoinProcedure joining =
+        JoinProcedure procedure =
                 new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), true), null, null);
 
-        assertThatThrownBy(() -> joining.rejectForeignNode(request("node4"), PeerAddress.parse("node4:7000")))
+        assertThatThrownBy(() -> procedure.rejectForeignNode(request("node4"), PeerAddress.parse("node4:7000")))
                 .asInstanceOf(InstanceOfAssertFactories.type(ApiException.class))
                 .satisfies(refused -> assertThat(refused.code()).isEqualTo(ErrorCode.CONFLICT))
                 .extracting(ApiException::getMessage)
@@ -83,27 +83,27 @@ class JoinProcedureTest {
                 .contains("node4:7000 is open", "--http");
     }
 
-    /** The remedy for an emptied disk would take the healthy member out of the cluster. */
+    /** The remedy for a wiped disk would remove the healthy member from the cluster. */
     @Test
     void shouldDistinguishCopiedConfigurationFromWipedDisk() {
         MemberRecord member = new MemberRecord(
                 new NodeDescription("node1", "node1:7000", "http://node1:8080", "its own", 1, "test", null),
                 MemberIntent.VOTER);
         MemberRecords memberRecords = new MemberRecords(Map.of("node1", new VersionedRecord<>(member, 1)), Map.of());
-        PeerHello itself = PeerHello.probe(member.node(), "c", 1, 1);
-        JoinRequest another = new JoinRequest("node1", "node1:7000", null, true, "other", null, null, null, null);
+        PeerHello memberHello = PeerHello.probe(member.node(), "c", 1, 1);
+        JoinRequest duplicate = new JoinRequest("node1", "node1:7000", null, true, "other", null, null, null, null);
 
         assertThatThrownBy(() -> new JoinProcedure(
-                                NODE1, true, null, null, new FakeAgents(Optional.of(itself), true), null, null)
-                        .rejectDuplicateNodeId(another, memberRecords))
+                                NODE1, true, null, null, new FakeAgents(Optional.of(memberHello), true), null, null)
+                        .rejectDuplicateNodeId(duplicate, memberRecords))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("set raft.node_id")
                 .hasMessageNotContaining("replace");
         new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), true), null, null)
-                .rejectDuplicateNodeId(another, memberRecords);
+                .rejectDuplicateNodeId(duplicate, memberRecords);
     }
 
-    /** A later program may have taught the others what this one does not know. */
+    /** A newer version may have upgraded the cluster to formats that the joining node cannot read. */
     @Test
     void shouldRejectVersionThatCannotReadClusterFormats() {
         SupportedFormats later = new SupportedFormats(Map.of("command", 3), Map.of("command", 2));

@@ -29,8 +29,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whom a leader chooses when it is not told: in touch, in service, near enough, and longest running, in this order; and how long it
- * waits.
+ * Tests how a leader chooses a successor if the request names none, and how long it waits. In order of priority, it
+ * prefers a voter that is reachable, is not drained, is nearly caught up and has the longest uptime.
  */
 final class LeadershipTransferProcedureTest {
     private static final Duration WINDOW = Duration.ofMillis(100);
@@ -45,50 +45,50 @@ final class LeadershipTransferProcedureTest {
     void shouldChooseMostUpToDateVoter() {
         progress.put(NODE2, new PeerProgress(90, 10, false));
         progress.put(NODE3, new PeerProgress(100, 10, false));
-        assertThat(chosen()).isEqualTo("node3");
+        assertThat(chosenSuccessor()).isEqualTo("node3");
 
         progress.put(NODE2, new PeerProgress(110, 10, false));
-        assertThat(chosen()).isEqualTo("node2");
+        assertThat(chosenSuccessor()).isEqualTo("node2");
     }
 
     @Test
     void shouldSkipAVoterThatDoesNotRespondToHellos() {
         progress.put(NODE2, new PeerProgress(1, 10, false));
         progress.put(NODE3, new PeerProgress(110, 10, false));
-        says("node2", false);
+        receiveHello("node2", false);
 
-        assertThat(chosen()).isEqualTo("node2");
+        assertThat(chosenSuccessor()).isEqualTo("node2");
     }
 
     @Test
     void shouldSkipDrainedVoterEvenIfMoreUpToDate() {
         progress.put(NODE2, new PeerProgress(90, 10, false));
         progress.put(NODE3, new PeerProgress(100, 10, false));
-        says("node3", true);
-        assertThat(chosen()).isEqualTo("node2");
+        receiveHello("node3", true);
+        assertThat(chosenSuccessor()).isEqualTo("node2");
 
-        says("node3", false);
-        assertThat(chosen()).isEqualTo("node3");
+        receiveHello("node3", false);
+        assertThat(chosenSuccessor()).isEqualTo("node3");
     }
 
     @Test
     void shouldChooseADrainedVoterRatherThanNone() {
         progress.put(NODE2, new PeerProgress(90, WINDOW.toMillis() + 1, false));
         progress.put(NODE3, new PeerProgress(100, 10, false));
-        says("node2", false);
-        says("node3", true);
+        receiveHello("node2", false);
+        receiveHello("node3", true);
 
-        assertThat(chosen()).isEqualTo("node3");
+        assertThat(chosenSuccessor()).isEqualTo("node3");
     }
 
     @Test
     void shouldIgnoreStaleDrainStatus() {
         progress.put(NODE2, new PeerProgress(90, 10, false));
         progress.put(NODE3, new PeerProgress(100, 10, false));
-        says("node3", true);
+        receiveHello("node3", true);
         nanos.addAndGet(HelloSender.MAX_HELLO_AGE.toNanos() + 1);
 
-        assertThat(chosen()).isEqualTo("node3");
+        assertThat(chosenSuccessor()).isEqualTo("node3");
     }
 
     @Test
@@ -98,14 +98,16 @@ final class LeadershipTransferProcedureTest {
         peers.update(hello("node2", 1, false, 1_000L));
         nanos.addAndGet(Duration.ofSeconds(4).toNanos());
         peers.update(hello("node3", 1, false, 3_000L));
-        assertThat(chosen()).as("five seconds by now").isEqualTo("node2");
+        assertThat(chosenSuccessor())
+                .as("node2's uptime has grown to five seconds")
+                .isEqualTo("node2");
 
         progress.put(NODE2, new PeerProgress(9, 10, false));
-        assertThat(chosen()).as("far behind").isEqualTo("node3");
+        assertThat(chosenSuccessor()).as("node2 is far behind").isEqualTo("node3");
 
         progress.put(NODE2, new PeerProgress(110, 10, false));
         peers.update(hello("node2", 1, true, 5_000L));
-        assertThat(chosen()).as("drained").isEqualTo("node3");
+        assertThat(chosenSuccessor()).as("node2 is drained").isEqualTo("node3");
     }
 
     @Test
@@ -116,13 +118,15 @@ final class LeadershipTransferProcedureTest {
         peers.update(hello("node3", 1, false, 3_000L));
 
         peers.onIncomingHello(hello("node2", 2, false, null));
-        assertThat(chosen()).isEqualTo("node3");
+        assertThat(chosenSuccessor()).isEqualTo("node3");
 
         peers.update(hello("node2", 1, false, 60_000L));
-        assertThat(chosen()).as("the call was not its own").isEqualTo("node2");
+        assertThat(chosenSuccessor())
+                .as("node2's own response overrides the incoming hello")
+                .isEqualTo("node2");
     }
 
-    /** A quick rolling restart is over before the leader asks again. */
+    /** A fast rolling restart can finish before the leader's next round of hellos. */
     @Test
     void shouldChooseEarliestStartedVoterWhenNeitherRespondedSinceRestart() {
         progress.put(NODE2, new PeerProgress(100, 10, false));
@@ -136,7 +140,7 @@ final class LeadershipTransferProcedureTest {
         nanos.addAndGet(Duration.ofSeconds(1).toNanos());
         peers.onIncomingHello(hello("node2", 2, false, 4_000L));
 
-        assertThat(chosen()).isEqualTo("node2");
+        assertThat(chosenSuccessor()).isEqualTo("node2");
     }
 
     @Test
@@ -147,17 +151,17 @@ final class LeadershipTransferProcedureTest {
         nanos.addAndGet(Duration.ofMinutes(1).toNanos());
         peers.update(hello("node2", 1, false, null));
         peers.update(hello("node3", 1, false, 3_000L));
-        assertThat(chosen()).isEqualTo("node2");
+        assertThat(chosenSuccessor()).isEqualTo("node2");
 
         peers.update(hello("node2", 2, false, null));
-        assertThat(chosen()).isEqualTo("node3");
+        assertThat(chosenSuccessor()).isEqualTo("node3");
     }
 
-    /** When all machines are shut down together, nobody is left to wait for. */
+    /** If all machines shut down together, the successor stops too, so waiting for it cannot succeed. */
     @Test
     void shouldFailFastWhenSuccessorAlsoStops() {
         progress.put(NODE2, new PeerProgress(110, 10, false));
-        ObedientEngine stopping = new ObedientEngine() {
+        InstantTransferEngine stopping = new InstantTransferEngine() {
             @Override
             public CompletableFuture<Void> transferLeadership(PeerAddress to) {
                 progress.put(to, new PeerProgress(110, WINDOW.toMillis() + 1, false));
@@ -169,7 +173,7 @@ final class LeadershipTransferProcedureTest {
                 .hasMessageContaining("node2, which no longer responds");
     }
 
-    private void says(String node, boolean drained) {
+    private void receiveHello(String node, boolean drained) {
         peers.update(hello(node, 1, drained, null));
     }
 
@@ -195,8 +199,8 @@ final class LeadershipTransferProcedureTest {
                 null);
     }
 
-    private String chosen() {
-        return transfer(new ObedientEngine(), Duration.ofSeconds(5))
+    private String chosenSuccessor() {
+        return transfer(new InstantTransferEngine(), Duration.ofSeconds(5))
                 .transfer(new TransferRequest(null), () -> {})
                 .leader();
     }
@@ -207,8 +211,8 @@ final class LeadershipTransferProcedureTest {
         return new LeadershipTransferProcedure(engine, view, new LeaderTracker(engine, directory), WINDOW, timeout);
     }
 
-    /** Hands leadership over as soon as it is asked. */
-    private class ObedientEngine extends RaftEngineStub {
+    /** Completes a leadership transfer immediately. */
+    private class InstantTransferEngine extends RaftEngineStub {
         private PeerAddress leader = HelloFixture.SELF.address();
 
         @Override

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A removal that an earlier leader has begun, and died: the votes that it had counted are fewer now. */
+/** Tests a removal that a failed leader has started, so fewer voters may be reachable than that leader counted. */
 class RemoveProcedureTest {
     private static final Duration WINDOW = Duration.ofMillis(1);
     private static final PeerAddress SELF = HelloFixture.SELF.address();
@@ -49,20 +49,20 @@ class RemoveProcedureTest {
         progress.put(LEAVING, new PeerProgress(9, 0, false));
         progress.put(FORMER_LEADER, new PeerProgress(9, 60_000, false));
 
-        assertThatThrownBy(this::carryOn)
+        assertThatThrownBy(this::resumeRemoval)
                 .isInstanceOf(ApiException.class)
                 .hasMessageStartingWith("node3 will be removed as soon as enough of the other voters are reachable");
         assertThat(engine.removed).isNull();
     }
 
-    /** It was heard a moment ago, and answers no heartbeat any more. */
+    /** The voter responded a moment ago, but no longer responds to heartbeats. */
     @Test
     void shouldNotCountVoterThatJustFailed() {
         progress.put(LEAVING, new PeerProgress(9, 0, false));
         progress.put(FORMER_LEADER, new PeerProgress(9, 0, false));
         traffic.put(FORMER_LEADER, new PeerTraffic(1, 1, 0, 5, 1));
 
-        assertThatThrownBy(this::carryOn)
+        assertThatThrownBy(this::resumeRemoval)
                 .isInstanceOf(ApiException.class)
                 .hasMessageStartingWith("node3 will be removed as soon as enough of the other voters are reachable");
         assertThat(engine.removed).isNull();
@@ -73,7 +73,7 @@ class RemoveProcedureTest {
         progress.put(LEAVING, new PeerProgress(9, 0, false));
         progress.put(FORMER_LEADER, new PeerProgress(9, 0, false));
 
-        assertThatThrownBy(this::carryOn).isInstanceOf(RemovalAsked.class);
+        assertThatThrownBy(this::resumeRemoval).isInstanceOf(RemovalRequested.class);
         assertThat(engine.removed).isEqualTo(LEAVING);
     }
 
@@ -85,10 +85,10 @@ class RemoveProcedureTest {
         traffic.put(LEAVING, new PeerTraffic(1, 1, 0, 5, 1));
 
         assertThatThrownBy(() -> procedure(Duration.ofHours(1)).remove(new RemoveRequest("node3", null)))
-                .isInstanceOf(RemovalAsked.class);
+                .isInstanceOf(RemovalRequested.class);
     }
 
-    private void carryOn() {
+    private void resumeRemoval() {
         procedure(WINDOW).resume(member);
     }
 
@@ -104,8 +104,10 @@ class RemoveProcedureTest {
         return new RemoveProcedure(HelloFixture.SELF, directory, changes, transfer);
     }
 
-    /** What comes after it is not this test's. */
-    private static final class RemovalAsked extends RuntimeException {
+    /**
+     * Aborts the procedure once it has asked the engine for the removal, because the later steps are not under test.
+     */
+    private static final class RemovalRequested extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
@@ -131,7 +133,7 @@ class RemoveProcedureTest {
         @Override
         public CompletableFuture<Void> remove(PeerAddress peer) {
             removed = peer;
-            throw new RemovalAsked();
+            throw new RemovalRequested();
         }
     }
 }

@@ -2,7 +2,7 @@ package io.raftkv.node.member;
 
 import io.raftkv.api.node.NodeDescription;
 
-/** What a node of that name says of itself, where a test does not care what exactly. */
+/** Creates node descriptions with default values for tests that do not depend on the details. */
 public final class TestNodeDescriptions {
     private TestNodeDescriptions() {}
 

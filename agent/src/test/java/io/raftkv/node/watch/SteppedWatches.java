@@ -34,24 +34,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Watches on a real state machine, without their thread: the test moves the clock, and answers for engine and clients.
+ * Runs watches on a real state machine without the hub's thread. The test advances the clock, and this class fakes the
+ * engine and the clients.
  */
 final class SteppedWatches implements WatchBackend {
     static final long HELD_BYTES = 1 << 20;
 
-    /** Every change of the data space, as the state machine's own listener tells it. */
+    /** Every change in the data namespace, as reported by the state machine's listener. */
     final List<KeyChange> log = new ArrayList<>();
 
     final MemoryKeySpace state = new MemoryKeySpace();
     final List<CompletableFuture<Long>> rounds = new ArrayList<>();
     final WatchHub watchHub;
     Optional<ApiException> refusal = Optional.empty();
-    /** Whether rounds are confirmed at once; else they wait in {@link #rounds}. */
+    /** Whether ReadIndex rounds complete immediately. Otherwise, they wait in {@link #rounds}. */
     boolean confirming = true;
     /** Reads of the revision history that have not run yet. */
     final Queue<Runnable> lookUps = new ArrayDeque<>();
 
-    int roundsAsked;
+    int readIndexRequests;
     int readings;
     /** The number of records that scans of the revision history have visited. */
     int scannedRecords;
@@ -68,21 +69,21 @@ final class SteppedWatches implements WatchBackend {
     private int connections;
     private final LimitLog limitLog = new LimitLog(() -> nanos);
     private final List<WatchResponse> encoded = new ArrayList<>();
-    private final WatchEncoder lines = new Numbering(true, false);
-    private final WatchEncoder complete = new Numbering(false, true);
-    private final WatchEncoder object = new Numbering(false, false);
+    private final WatchEncoder streamEncoder = new NumberingEncoder(true, false);
+    private final WatchEncoder completeEncoder = new NumberingEncoder(false, true);
+    private final WatchEncoder longPollEncoder = new NumberingEncoder(false, false);
 
     SteppedWatches() {
         watchHub = new WatchHub(this, 0, WatchLimits.of(WatchBuffer.MIN_BYTES, 32 * HELD_BYTES), () -> nanos);
     }
 
-    /** Encodes news as their number, with the size that they would have. */
-    private final class Numbering implements WatchEncoder {
-        private final boolean divisible;
+    /** Encodes each response as its sequence number, padded to the response's estimated size. */
+    private final class NumberingEncoder implements WatchEncoder {
+        private final boolean splittable;
         private final boolean stored;
 
-        Numbering(boolean divisible, boolean stored) {
-            this.divisible = divisible;
+        NumberingEncoder(boolean splittable, boolean stored) {
+            this.splittable = splittable;
             this.stored = stored;
         }
 
@@ -104,11 +105,11 @@ final class SteppedWatches implements WatchBackend {
 
         @Override
         public boolean isSplittable() {
-            return divisible;
+            return splittable;
         }
     }
 
-    /** A client that takes each write at once, unless it is {@link #stalled}. */
+    /** A client that completes each write immediately, unless it is {@link #stalled}. */
     final class Receiver implements WatchSink {
         final List<WatchResponse> got = new ArrayList<>();
         WatchSubscription subscription;
@@ -129,9 +130,9 @@ final class SteppedWatches implements WatchBackend {
         }
 
         @Override
-        public void send(EncodedWatchResponse delivery, WatchSubscription own) {
-            assertThat(writing).as("a second write under way").isFalse();
-            assertThat(watchTermination).as("a write after the end").isNull();
+        public void send(EncodedWatchResponse delivery, WatchSubscription source) {
+            assertThat(writing).as("a write while another write is in progress").isFalse();
+            assertThat(watchTermination).as("a write after the watch has ended").isNull();
             got.add(encoded.get(ByteBuffer.wrap(delivery.bytes()).getInt()));
             writing = true;
             if (!stalled) {
@@ -148,10 +149,12 @@ final class SteppedWatches implements WatchBackend {
         }
 
         @Override
-        public void end(WatchTermination why, WatchSubscription own) {
-            assertThat(writing).as("an end while a write is under way").isFalse();
-            watchTermination = why;
-            own.close();
+        public void end(WatchTermination termination, WatchSubscription source) {
+            assertThat(writing)
+                    .as("the watch ends while a write is in progress")
+                    .isFalse();
+            watchTermination = termination;
+            source.close();
         }
 
         @Override
@@ -175,7 +178,7 @@ final class SteppedWatches implements WatchBackend {
 
     Receiver open(KeyRange range, Optional<Long> after, boolean initial, Optional<Duration> timeout) {
         Receiver client = new Receiver();
-        WatchSpec watchSpec = new WatchSpec(range, true, timeout.isPresent() ? object : lines);
+        WatchSpec watchSpec = new WatchSpec(range, true, timeout.isPresent() ? longPollEncoder : streamEncoder);
         client.subscription = watchHub.register(new WatchRequest(watchSpec, after, initial, timeout), client);
         return client;
     }
@@ -184,7 +187,8 @@ final class SteppedWatches implements WatchBackend {
     Receiver openComplete(KeyRange range, long after) {
         Receiver client = new Receiver();
         client.subscription = watchHub.register(
-                new WatchRequest(new WatchSpec(range, true, complete), Optional.of(after), false, Optional.empty()),
+                new WatchRequest(
+                        new WatchSpec(range, true, completeEncoder), Optional.of(after), false, Optional.empty()),
                 client);
         return client;
     }
@@ -210,7 +214,7 @@ final class SteppedWatches implements WatchBackend {
         watchHub.onApplied(run.appliedChanges(), run.header());
     }
 
-    /** As if the state after these commands had come in a snapshot. */
+    /** Applies the commands as if the resulting state had been installed from a snapshot. */
     void install(Command... commands) {
         watchHub.onStateReplaced(run(commands).header());
     }
@@ -225,7 +229,7 @@ final class SteppedWatches implements WatchBackend {
                         List.of(commands)))));
     }
 
-    /** Enough turns for all that can be done without time passing, such as a content in many parts. */
+    /** Runs enough steps to finish all work that does not depend on time, such as a reset in many parts. */
     void settle() {
         for (int i = 0; i < 50; i++) {
             step();
@@ -252,7 +256,7 @@ final class SteppedWatches implements WatchBackend {
 
     @Override
     public CompletableFuture<Long> awaitReadIndex() {
-        roundsAsked++;
+        readIndexRequests++;
         if (confirming) {
             return CompletableFuture.completedFuture(state.header().applied().index());
         }

@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What watchers are told, and when, in simulated time. */
+/** Tests which responses watchers receive, and when, in simulated time. */
 @Tag("seeded")
 final class WatchHubTest {
     private static final ApiException NO_LEADER = new ApiException(ErrorCode.NO_LEADER, "none");
@@ -41,13 +41,13 @@ final class WatchHubTest {
         Campaign.of("watchers against a scan", 10, 1000).forEachSeed(seed -> new Trial(seed).run());
     }
 
-    /** Writers, snapshots and epochs beside watchers of all kinds of ranges that come, stall and go. */
+    /** Interleaves writes, snapshots and new epochs with watchers on random ranges that connect, stall and resume. */
     private static final class Trial {
         private final SteppedWatches node = new SteppedWatches();
         private final Random random;
         private final List<Watched> all = new ArrayList<>();
-        /** Revisions of changes whose command goes on. */
-        private final Set<Long> amid = new HashSet<>();
+        /** The revisions that are not the last of their command, and therefore must never be bookmarks. */
+        private final Set<Long> midCommandRevisions = new HashSet<>();
 
         private record Watched(Receiver client, KeyRange range, long after, boolean initial) {}
 
@@ -61,7 +61,7 @@ final class WatchHubTest {
             }
             all.forEach(watched -> watched.client().resume());
             node.pass(ofSeconds(16));
-            all.forEach(this::judge);
+            all.forEach(this::verify);
             assertThat(all).anyMatch(watched -> watched.client().watchTermination != null);
             assertThat(all.stream()
                             .flatMap(watched -> watched.client().got.stream().skip(1)))
@@ -104,7 +104,7 @@ final class WatchHubTest {
                 node.apply(write);
             }
             for (long revision = before + 1; revision < node.revision(); revision++) {
-                amid.add(revision);
+                midCommandRevisions.add(revision);
             }
         }
 
@@ -131,7 +131,7 @@ final class WatchHubTest {
                     node.open(range, Optional.of(after), initial, Optional.empty()), range, after, initial));
         }
 
-        private void judge(Watched watched) {
+        private void verify(Watched watched) {
             Receiver client = watched.client();
             long bookmark = watched.after();
             boolean reset = false;
@@ -142,11 +142,11 @@ final class WatchHubTest {
                     reset = true;
                     pending.clear();
                 }
-                watchResponse.changes().forEach(change -> pending.add(words(change)));
+                watchResponse.changes().forEach(change -> pending.add(describe(change)));
                 if (watchResponse.bookmark().isPresent()) {
                     long next = watchResponse.bookmark().get();
                     assertThat(next).isGreaterThanOrEqualTo(bookmark);
-                    assertThat(amid.contains(next))
+                    assertThat(midCommandRevisions.contains(next))
                             .as("a bookmark within a command")
                             .isFalse();
                     assertThat(pending)
@@ -169,7 +169,7 @@ final class WatchHubTest {
             return node.log.stream()
                     .filter(change ->
                             change.revision() > after && change.revision() <= upTo && range.contains(change.key()))
-                    .map(change -> words(
+                    .map(change -> describe(
                             change,
                             change.before() == null ? 0 : change.before().revision()))
                     .toList();
@@ -182,16 +182,16 @@ final class WatchHubTest {
                     .forEach(change -> last.put(change.key(), change));
             return last.values().stream()
                     .filter(change -> change.after() != null)
-                    .map(change -> words(change, 0))
+                    .map(change -> describe(change, 0))
                     .toList();
         }
 
-        private static String words(KeyChange change, long previous) {
+        private static String describe(KeyChange change, long previous) {
             int length = change.after() == null ? -1 : change.after().value().length();
             return Arrays.toString(change.key().unsafeArray()) + change.revision() + "<" + previous + "=" + length;
         }
 
-        private static String words(KeyChangeEvent change) {
+        private static String describe(KeyChangeEvent change) {
             int length =
                     change.kind() == KeyChangeKind.DELETE ? -1 : change.value().length();
             return Arrays.toString(change.key().unsafeArray()) + change.revision() + "<" + change.previous() + "="
@@ -285,16 +285,16 @@ final class WatchHubTest {
 
     @Test
     void shouldDeliverNoChangesAfterRevocation() {
-        Receiver woken = node.stream("a");
+        Receiver active = node.stream("a");
         Receiver idle = node.stream("b");
-        woken.allowed = false;
+        active.allowed = false;
         idle.allowed = false;
 
         node.put("a", 1);
         node.pass(ofMillis(100));
 
-        assertThat(woken.keys()).isEmpty();
-        assertThat(List.of(woken, idle))
+        assertThat(active.keys()).isEmpty();
+        assertThat(List.of(active, idle))
                 .allMatch(client -> client.watchTermination.code() == ErrorCode.UNAUTHENTICATED);
     }
 
@@ -320,24 +320,24 @@ final class WatchHubTest {
     @Test
     void shouldDisconnectClientStalledForTwentySeconds() {
         Receiver slow = node.stream("");
-        Receiver quick = node.stream("");
+        Receiver fast = node.stream("");
         slow.stalled = true;
         node.put("a", 1);
         node.put("b", 1);
-        assertThat(quick.keys()).containsExactly("a", "b");
+        assertThat(fast.keys()).containsExactly("a", "b");
 
         node.pass(ofSeconds(19));
         assertThat(slow.disconnected).isFalse();
         node.pass(ofSeconds(1));
         assertThat(slow.disconnected).isTrue();
-        assertThat(quick.disconnected).isFalse();
+        assertThat(fast.disconnected).isFalse();
     }
 
     @Test
     void shouldBoundMemoryOfStalledClientsAndDropThemUnderPressure() {
         List<Receiver> slow =
                 IntStream.range(0, 100).mapToObj(i -> node.stream("large")).toList();
-        Receiver quick = node.stream("small");
+        Receiver fast = node.stream("small");
         slow.forEach(client -> client.stalled = true);
 
         node.put("large", 60_000);
@@ -347,7 +347,7 @@ final class WatchHubTest {
         node.put("small", 1);
         node.pass(ofSeconds(1));
 
-        assertThat(quick.keys()).containsExactly("small");
+        assertThat(fast.keys()).containsExactly("small");
         assertThat(slow).allMatch(client -> client.keys().size() == 1 && client.disconnected == client.stalled);
     }
 

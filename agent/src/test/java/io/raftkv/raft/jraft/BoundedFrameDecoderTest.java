@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** An entry that the HTTP interface takes but the Raft port refuses would block all writes after it. */
+/** An entry that the HTTP API accepts but the Raft port rejects would block all subsequent writes. */
 final class BoundedFrameDecoderTest {
     private static final String LARGEST = "64MiB";
     private static final String TOO_LARGE = "65MiB";
-    /** What the engine adds before a large entry, and the encoding of entry and request. */
-    private static final long AROUND_AN_ENTRY_BYTES = 1 << 20;
+    /** Allows for the entries that the engine batches before a large entry, and for the encoding overhead. */
+    private static final long FRAME_OVERHEAD_BYTES = 1 << 20;
 
     @Test
     void shouldAcceptLargestEntryThatConfigurationAllows() throws InvalidConfigException {
@@ -25,7 +25,7 @@ final class BoundedFrameDecoderTest {
                 Math.max(config.limits().maxRequestSizeBytes(), config.wal().batchBytes())
                         + config.limits().maxKeySizeBytes();
 
-        assertThat(BoundedFrameDecoder.FRAME_BYTES_MAX).isGreaterThan((int) (largest + AROUND_AN_ENTRY_BYTES));
+        assertThat(BoundedFrameDecoder.FRAME_BYTES_MAX).isGreaterThan((int) (largest + FRAME_OVERHEAD_BYTES));
         assertThat(EngineLibraryConfigurer.CHANNEL_HIGH_MARK_BYTES).isGreaterThan(BoundedFrameDecoder.FRAME_BYTES_MAX);
         assertThatThrownBy(() -> config(TOO_LARGE))
                 .as("a higher maximum needs larger frames")

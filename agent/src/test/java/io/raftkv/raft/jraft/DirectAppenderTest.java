@@ -7,11 +7,11 @@ import io.raftkv.raft.OutcomeUnknownException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Whoever is told that nothing was written may write again, so only that may be said which is certain. */
+/** A client may retry a write that reportedly had no effect, so an uncertain failure must report an unknown outcome. */
 final class DirectAppenderTest {
     @Test
     void shouldReportOutcomeUnknownWhenEngineFailsDuringAppend() {
-        DirectAppender proposals = new DirectAppender(new NodeImpl()); // not started, so appending fails within it
+        DirectAppender proposals = new DirectAppender(new NodeImpl()); // The node is not started, so appending fails.
 
         assertThatThrownBy(() -> proposals.append(ByteBuffer.allocate(1), status -> {}))
                 .isInstanceOf(OutcomeUnknownException.class);

@@ -36,7 +36,7 @@ final class MembershipTest {
             cluster.change(member -> member.engine().addNonvoter(nonvoter.address()));
             leader.putNow("key", "value");
             Await.until(
-                    "the nonvoter knows whom to ask",
+                    "the nonvoter knows the leader",
                     () -> nonvoter.engine().status().leader().isPresent());
 
             assertThat(nonvoter.read("key")).isEqualTo("value");
@@ -44,7 +44,7 @@ final class MembershipTest {
             assertThat(leader.engine().status().membership())
                     .isEqualTo(new Membership(List.of(leader.address()), List.of(nonvoter.address())));
             Await.until(
-                    "the leader knows how far the nonvoter is",
+                    "the nonvoter's match index has caught up",
                     () -> leader.engine().progress().get(nonvoter.address()).matchIndex()
                             == leader.engine().status().lastLogIndex());
             nonvoter.stop();
@@ -52,7 +52,7 @@ final class MembershipTest {
         }
     }
 
-    /** As on a busy machine, where the leader's thread loses its processor between asking and listening. */
+    /** On a busy machine, the leader's thread can be descheduled between sending a request and adding its listener. */
     @Test
     void shouldPromoteOnIdleClusterWhenResponsePrecedesCatchUpListener() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
@@ -61,8 +61,8 @@ final class MembershipTest {
             joiner.join(1);
             cluster.change(member -> member.engine().addNonvoter(joiner.address()));
             leader.putNow("key", "value");
-            Await.until("the joiner has everything", () -> "value".equals(joiner.local("key")));
-            listenOnlyAfterTheAnswer(leader, PeerConverter.toEngine(joiner.address()));
+            Await.until("the joiner has caught up", () -> "value".equals(joiner.local("key")));
+            delayListenerUntilResponse(leader, PeerConverter.toEngine(joiner.address()));
 
             Await.result(leader.engine().addVoter(joiner.address()));
 
@@ -70,12 +70,12 @@ final class MembershipTest {
         }
     }
 
-    private static void listenOnlyAfterTheAnswer(TestMember leader, PeerId peer) throws ReflectiveOperationException {
+    private static void delayListenerUntilResponse(TestMember leader, PeerId peer) throws ReflectiveOperationException {
         NodeImpl node = EngineInternals.field(leader.engine(), "node", NodeImpl.class);
         ReplicatorGroup group = EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class);
-        InvocationHandler late = (proxy, method, arguments) -> {
+        InvocationHandler delaying = (proxy, method, arguments) -> {
             if (method.getName().equals("waitCaughtUp")) {
-                Await.until("the member has answered", () -> hasAnswered(group.getReplicator(peer)));
+                Await.until("the member has responded", () -> hasResponded(group.getReplicator(peer)));
             }
             return method.invoke(group, arguments);
         };
@@ -83,10 +83,11 @@ final class MembershipTest {
         field.setAccessible(true);
         field.set(
                 node,
-                Proxy.newProxyInstance(NodeImpl.class.getClassLoader(), new Class<?>[] {ReplicatorGroup.class}, late));
+                Proxy.newProxyInstance(
+                        NodeImpl.class.getClassLoader(), new Class<?>[] {ReplicatorGroup.class}, delaying));
     }
 
-    private static boolean hasAnswered(ThreadId replicator) {
+    private static boolean hasResponded(ThreadId replicator) {
         try {
             return EngineInternals.field(replicator.lock(), "hasSucceeded", Boolean.class);
         } finally {
@@ -111,7 +112,7 @@ final class MembershipTest {
             assertThat(leader.engine().status().membership())
                     .isEqualTo(new Membership(List.of(leader.address(), peer), List.of()));
             Await.until(
-                    "the promoted member knows it",
+                    "the promoted member has become a follower",
                     () -> joiner.engine().status().role() == EngineRole.FOLLOWER);
 
             cluster.change(member -> member.engine().remove(peer));
@@ -136,7 +137,7 @@ final class MembershipTest {
         }
     }
 
-    /** The newcomer is the only one that can lead, and the one that was down has never heard of it. */
+    /** Only the new member can become the leader, and the voter that was down does not know that member. */
     @Test
     void shouldElectAMemberThatAVoterDoesNotKnowYet() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
@@ -153,7 +154,7 @@ final class MembershipTest {
             assertThat(newcomer.read("key")).isEqualTo("value");
             leader.stop();
             Await.until(
-                    "the newcomer gave up the vote that the leader left it",
+                    "the newcomer has abandoned the election that the stopping leader triggered",
                     () -> newcomer.engine().status().role() == EngineRole.FOLLOWER);
 
             down.restart(1);
@@ -206,23 +207,23 @@ final class MembershipTest {
     void shouldTransferLeadershipToNamedMember() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember leader = cluster.awaitLeader();
-            TestMember heir = cluster.follower();
+            TestMember successor = cluster.follower();
             leader.putNow("key", "value");
 
-            List<CompletableFuture<?>> underWay = new ArrayList<>();
+            List<CompletableFuture<?>> inFlight = new ArrayList<>();
             for (int i = 0; i < 200; i++) {
-                underWay.add(leader.put("other" + i, "value"));
+                inFlight.add(leader.put("other" + i, "value"));
             }
 
-            Await.result(leader.engine().transferLeadership(heir.address()));
+            Await.result(leader.engine().transferLeadership(successor.address()));
 
             assertThat(leader.local("other199"))
                     .as("applied before leadership is offered")
                     .isEqualTo("value");
-            underWay.forEach(Await::result);
-            Await.until("the heir leads", heir::leads);
-            assertThat(heir.read("key")).isEqualTo("value");
-            heir.putNow("key", "newer");
+            inFlight.forEach(Await::result);
+            Await.until("the successor leads", successor::leads);
+            assertThat(successor.read("key")).isEqualTo("value");
+            successor.putNow("key", "newer");
             assertThat(leader.read("key")).isEqualTo("newer");
         }
     }

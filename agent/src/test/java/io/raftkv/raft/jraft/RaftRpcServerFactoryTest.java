@@ -29,7 +29,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a stranger on the Raft port can do: nothing. */
+/** Checks that an unauthenticated client cannot affect a node through the Raft port. */
 final class RaftRpcServerFactoryTest {
     private static final int ATTEMPTS = 100;
     private static final int TIMEOUT_MILLIS = 10_000;
@@ -62,7 +62,7 @@ final class RaftRpcServerFactoryTest {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember leader = cluster.awaitLeader();
             for (int length : new int[] {1 << 30, Integer.MAX_VALUE, -1, BoundedFrameDecoder.FRAME_BYTES_MAX}) {
-                // Both versions of the header: the second has a version behind the first byte, and a switch.
+                // Test both header versions. Version 2 adds a version byte after the first byte, and a switch byte.
                 assertThat(closes(
                                 leader,
                                 ByteBuffer.allocate(22)
@@ -70,7 +70,7 @@ final class RaftRpcServerFactoryTest {
                                         .put(1, (byte) 1)
                                         .putInt(18, length)
                                         .array()))
-                        .as("first version, a content of %d bytes", length)
+                        .as("first version, content length %d", length)
                         .isTrue();
                 assertThat(closes(
                                 leader,
@@ -80,7 +80,7 @@ final class RaftRpcServerFactoryTest {
                                         .put(2, (byte) 1)
                                         .putInt(20, length)
                                         .array()))
-                        .as("second version, a content of %d bytes", length)
+                        .as("second version, content length %d", length)
                         .isTrue();
             }
             leader.putNow("key", "value");
@@ -92,8 +92,8 @@ final class RaftRpcServerFactoryTest {
     void shouldNotLetUnauthenticatedClientChangeMembership() throws Exception {
         try (TestCluster cluster = TestCluster.of(2, directory)) {
             TestMember leader = cluster.awaitLeader();
-            RpcClient stranger = new RpcClient();
-            stranger.startup();
+            RpcClient client = new RpcClient();
+            client.startup();
             try {
                 RemovePeerRequest remove = RemovePeerRequest.newBuilder()
                         .setGroupId("any")
@@ -101,10 +101,10 @@ final class RaftRpcServerFactoryTest {
                         .setPeerId(cluster.follower().address().toString())
                         .build();
 
-                assertThatThrownBy(() -> stranger.invokeSync(leader.address().toString(), remove, TIMEOUT_MILLIS))
+                assertThatThrownBy(() -> client.invokeSync(leader.address().toString(), remove, TIMEOUT_MILLIS))
                         .isInstanceOf(Exception.class);
             } finally {
-                stranger.shutdown();
+                client.shutdown();
             }
             assertThat(leader.engine().status().membership().voters()).hasSize(2);
         }
@@ -153,7 +153,7 @@ final class RaftRpcServerFactoryTest {
             assertThat(joiner.read("key")).isEqualTo("value");
             assertThat(closes(bootstrapNode, "in plain text".getBytes(StandardCharsets.US_ASCII)))
                     .isTrue();
-            // Whether the alert arrives before the end of the connection is a matter of time.
+            // Whether the TLS alert arrives before the connection closes depends on timing.
             assertThatThrownBy(() -> readWithoutCertificate(bootstrapNode))
                     .isInstanceOfAny(SSLException.class, SocketException.class);
         }
@@ -161,18 +161,18 @@ final class RaftRpcServerFactoryTest {
 
     @Test
     void shouldRejectMismatchedCertificateFiles() throws Exception {
-        PortTlsFiles right = certificate("node", authority("authority"));
+        PortTlsFiles valid = certificate("node", authority("authority"));
         PortTlsFiles other = certificate("other", authority("another"));
 
         assertRefused(
-                PortTlsFiles.ofRaft(right.certificate(), other.key(), right.ca().get(), Optional.empty()),
+                PortTlsFiles.ofRaft(valid.certificate(), other.key(), valid.ca().get(), Optional.empty()),
                 "does not belong to");
         assertRefused(
-                PortTlsFiles.ofRaft(right.certificate(), right.key(), other.ca().get(), Optional.empty()),
+                PortTlsFiles.ofRaft(valid.certificate(), valid.key(), other.ca().get(), Optional.empty()),
                 "is not signed by");
         assertRefused(
                 PortTlsFiles.ofRaft(
-                        right.certificate(), right.certificate(), right.ca().get(), Optional.empty()),
+                        valid.certificate(), valid.certificate(), valid.ca().get(), Optional.empty()),
                 "PKCS #8");
     }
 
@@ -187,7 +187,7 @@ final class RaftRpcServerFactoryTest {
             socket.getOutputStream().write(bytes);
             socket.getOutputStream().flush();
         } catch (SocketException e) {
-            // Closed while we wrote: what we came for.
+            // The server closed the connection during the write, as expected.
         }
     }
 
@@ -206,7 +206,7 @@ final class RaftRpcServerFactoryTest {
         }
     }
 
-    /** Trusts whoever answers and shows no certificate of its own. */
+    /** Connects without a client certificate, and trusts any server certificate. */
     private static int readWithoutCertificate(TestMember member) throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {new TrustingManager()}, null);
@@ -244,7 +244,7 @@ final class RaftRpcServerFactoryTest {
         }
     }
 
-    /** A certificate authority as {@code <name>.pem} and {@code <name>.key}. */
+    /** Creates a certificate authority in {@code <name>.pem} and {@code <name>.key}. */
     private Path authority(String name) throws Exception {
         openssl(
                 "req",

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A leader that steps down asks a member to stand, and holds the lock of that member's replicator while it does. A
- * lock that stays held stops a thread that takes the answers of members, and all members of a process share those.
+ * A leader that steps down asks a member to campaign, and holds that member's replicator lock during the call. A leaked
+ * lock would block one of the response threads, which all members in a process share.
  */
 final class RejectedLeadershipTransferTest {
-    /** The leader does not step down by itself while its only follower is gone. */
+    /** The timeout is long enough that the leader does not step down while its only follower is stopped. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
 
     @TempDir
@@ -37,15 +37,15 @@ final class RejectedLeadershipTransferTest {
             ThreadId replicator = EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class)
                     .getReplicator(PeerConverter.toEngine(successor.address()));
             ReentrantLock lock = EngineInternals.field(replicator, "lock", ReentrantLock.class);
-            AbstractClientService calls = (AbstractClientService) node.getRpcService();
+            AbstractClientService rpcService = (AbstractClientService) node.getRpcService();
             successor.stop();
             Await.until(
                     "the connection is gone",
-                    () -> !calls.isConnected(
+                    () -> !rpcService.isConnected(
                             PeerConverter.toEngine(successor.address()).getEndpoint()));
             Field dialExecutor = AsyncConnectRpcClient.class.getDeclaredField("dialExecutor");
             dialExecutor.setAccessible(true);
-            dialExecutor.set(calls.getRpcClient(), new FasterThanItsCaller(lock));
+            dialExecutor.set(rpcService.getRpcClient(), new CallerBlockingExecutor(lock));
 
             leader.stop();
 
@@ -55,11 +55,14 @@ final class RejectedLeadershipTransferTest {
         }
     }
 
-    /** As if the caller lost the processor: it goes on when the task has ended, or waits for the caller's lock. */
-    private static final class FasterThanItsCaller extends ThreadPoolExecutor {
+    /**
+     * Simulates a descheduled caller, which continues only once the task has finished or is blocked on the caller's
+     * lock.
+     */
+    private static final class CallerBlockingExecutor extends ThreadPoolExecutor {
         private final ReentrantLock lock;
 
-        FasterThanItsCaller(ReentrantLock lock) {
+        CallerBlockingExecutor(ReentrantLock lock) {
             super(0, 1, 0, TimeUnit.SECONDS, new SynchronousQueue<>());
             this.lock = lock;
         }
@@ -68,7 +71,7 @@ final class RejectedLeadershipTransferTest {
         public void execute(Runnable task) {
             Thread thread = new Thread(task, "dial");
             thread.start();
-            Await.until("the port has refused", () -> !thread.isAlive() || lock.hasQueuedThread(thread));
+            Await.until("the connection has been refused", () -> !thread.isAlive() || lock.hasQueuedThread(thread));
         }
     }
 }

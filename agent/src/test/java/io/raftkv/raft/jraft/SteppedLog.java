@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Our log behind the same class through which the engine reaches it, driven by somebody else than the engine. */
+/** Gives tests direct access to the WAL through the storage adapter that the engine uses. */
 public final class SteppedLog {
     private final JraftLogStorage storage;
     private final Wal wal;
 
-    /** @param fatal hears what would end the process */
+    /** @param fatal receives the errors that would make the process exit */
     public SteppedLog(
             PreparedNode prepared,
             LogCompactionPolicy compaction,
@@ -39,20 +39,20 @@ public final class SteppedLog {
         return wal;
     }
 
-    /** As the engine reads it, to apply or to send it; {@code null} outside the log. */
+    /** Reads an entry as the engine does to apply or replicate it. Returns {@code null} if the log lacks the index. */
     public WalEntry read(long index) {
         LogEntry entry = storage.getEntry(index);
         return entry == null ? null : LogEntryConverter.toWal(entry);
     }
 
-    /** @return whether the entries are on this disk, as the engine would tell the leader */
+    /** Returns whether all entries were stored, in which case the engine would acknowledge them to the leader. */
     public boolean append(List<WalEntry> entries) {
         return storage.appendEntries(
                         entries.stream().map(LogEntryConverter::toEngine).toList())
                 == entries.size();
     }
 
-    /** After a snapshot, as the engine does. */
+    /** Compacts the log, as the engine does after a snapshot. */
     public boolean truncatePrefix(long firstIndexKept) {
         return storage.truncatePrefix(firstIndexKept);
     }

@@ -17,51 +17,51 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Votes over many lives that end by a power cut or a kill: a node that told somebody of its term never goes back behind
- * it, and never gives a second vote in one term.
+ * Votes across many restarts that follow a power cut or a kill. A node must never return to a term below one that it
+ * has reported, and must never vote twice in one term.
  */
 @Tag("seeded")
 class TermAndVotePowerCutTest {
     private static final int RUNS = 200;
     private static final int TORTURE_RUNS = 2_000;
-    private static final int LIVES = 12;
+    private static final int RESTARTS = 12;
     private static final Path RAFT = Path.of("/data/raft");
 
     @Test
     void shouldNeverForgetAVote() {
         Campaign.of("power cuts of term and vote", RUNS, TORTURE_RUNS)
-                .forEachSeed(seed -> new Lives(new Random(seed)).run());
+                .forEachSeed(seed -> new Trial(new Random(seed)).run());
     }
 
-    /** The storage ends the process when it cannot store. */
-    private static final class ProcessEnded extends RuntimeException {
+    /** Represents the process exit that the storage triggers when a write fails. */
+    private static final class ProcessExited extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        ProcessEnded(Throwable cause) {
+        ProcessExited(Throwable cause) {
             super(cause);
         }
     }
 
-    private static final class Lives {
+    private static final class Trial {
         private final Random random;
         private final SimulatedDisk disk;
         private final Map<Long, PeerId> votes = new HashMap<>();
-        private long termTold;
+        private long reportedTerm;
 
-        Lives(Random random) {
+        Trial(Random random) {
             this.random = random;
             this.disk = new SimulatedDisk(random.nextLong());
         }
 
         void run() throws IOException {
             disk.createDirectories(RAFT);
-            for (int life = 0; life < LIVES; life++) {
+            for (int restart = 0; restart < RESTARTS; restart++) {
                 disk.cutPowerAt(disk.operations() + 1 + random.nextInt(40));
                 try {
-                    live();
-                } catch (SimulatedDisk.PowerCut atTheStart) {
-                    // Reading forces.
-                } catch (ProcessEnded e) {
+                    voteUntilPowerCut();
+                } catch (SimulatedDisk.PowerCut duringLoad) {
+                    // Loading the term also performs an fsync, so the power cut can interrupt it.
+                } catch (ProcessExited e) {
                     assertThat(e).hasRootCauseInstanceOf(SimulatedDisk.PowerCut.class);
                 }
                 if (random.nextInt(3) == 0) {
@@ -72,13 +72,13 @@ class TermAndVotePowerCutTest {
             }
         }
 
-        private void live() throws IOException {
+        private void voteUntilPowerCut() throws IOException {
             JraftTermStorage storage = new JraftTermStorage(
                     new TermAndVoteFile(disk, RAFT), new DiskOperationTracker(Duration.ZERO), cause -> {
-                        throw new ProcessEnded(cause);
+                        throw new ProcessExited(cause);
                     });
             storage.load();
-            requireRemembered(storage);
+            requirePersisted(storage);
             while (true) {
                 PeerId candidate = new PeerId("node" + (1 + random.nextInt(3)), 7000);
                 if (storage.getVotedFor().isEmpty() && random.nextBoolean()) {
@@ -88,28 +88,28 @@ class TermAndVotePowerCutTest {
                 } else {
                     storage.setTermAndVotedFor(storage.getTerm() + 1 + random.nextInt(3), PeerId.emptyPeer());
                 }
-                tell(storage);
+                recordResponse(storage);
             }
         }
 
-        /** What the engine answers a candidate once its call has returned. */
-        private void tell(JraftTermStorage storage) {
-            termTold = storage.getTerm();
+        /** Records the term and vote that the engine would send to a candidate once the storage call has returned. */
+        private void recordResponse(JraftTermStorage storage) {
+            reportedTerm = storage.getTerm();
             if (!storage.getVotedFor().isEmpty()) {
-                PeerId before = votes.put(termTold, storage.getVotedFor());
+                PeerId before = votes.put(reportedTerm, storage.getVotedFor());
                 assertThat(before == null || before.equals(storage.getVotedFor()))
-                        .as("second vote in term %s", termTold)
+                        .as("second vote in term %s", reportedTerm)
                         .isTrue();
             }
         }
 
-        private void requireRemembered(JraftTermStorage storage) {
-            assertThat(storage.getTerm()).isGreaterThanOrEqualTo(termTold);
+        private void requirePersisted(JraftTermStorage storage) {
+            assertThat(storage.getTerm()).isGreaterThanOrEqualTo(reportedTerm);
             if (votes.containsKey(storage.getTerm())) {
                 assertThat(storage.getVotedFor()).isEqualTo(votes.get(storage.getTerm()));
             }
-            // A vote that was stored and not told counts from now on: this life would tell it.
-            tell(storage);
+            // A vote that was stored but never sent counts as well, because the restarted node would send it.
+            recordResponse(storage);
         }
     }
 }

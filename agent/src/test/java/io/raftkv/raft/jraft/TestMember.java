@@ -49,10 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
-/**
- * One member of a {@link TestCluster}: an engine over real files, restartable, with the start rules in their simplest
- * form.
- */
+/** One member of a {@link TestCluster}. It runs a restartable engine on real files, with simplified start rules. */
 final class TestMember implements EngineListener {
     static final long MARGIN_ENTRIES = 10;
     private static final long SEGMENT_BYTES = 16 << 10;
@@ -83,7 +80,7 @@ final class TestMember implements EngineListener {
         this.address = address;
     }
 
-    /** Counts from the next start on. */
+    /** Makes this member report that it has watchers. */
     void watch() {
         watched = true;
     }
@@ -121,37 +118,37 @@ final class TestMember implements EngineListener {
         return state;
     }
 
-    /** Begins an empty group with itself as the only voter, its term starting above {@code term}. */
+    /** Bootstraps an empty group with this member as the only voter. The first term is higher than {@code term}. */
     void found(long term) throws IOException {
         EngineFileStore files = files();
         files.writeTermAndVote(TermAndVote.withoutVote(term));
-        start(1, 0, alone());
+        start(1, 0, soleVoter());
     }
 
-    /** Begins a new epoch from what is on disk, as the only voter. */
+    /** Bootstraps a new epoch from the data on disk, with this member as the only voter. */
     void refound(long epoch) throws IOException {
-        RecoveredWal found = wal(epoch);
-        long lastIndex = found.wal().lastIndex();
-        long term = found.wal().lastTerm();
-        found.wal().close();
+        RecoveredWal recovered = wal(epoch);
+        long lastIndex = recovered.wal().lastIndex();
+        long term = recovered.wal().lastTerm();
+        recovered.wal().close();
         Optional<PublishedSnapshot> newest = new SnapshotStore(disk, dataDirectory).newest();
         term = Math.max(term, newest.map(snapshot -> snapshot.manifest().term()).orElse(0L));
         files().writeTermAndVote(TermAndVote.withoutVote(term));
-        start(epoch, lastIndex, alone());
+        start(epoch, lastIndex, soleVoter());
     }
 
-    /** Waits, empty, for a leader to add it. */
+    /** Starts with an empty log, and waits for a leader to add this member. */
     void join(long epoch) throws IOException {
         files().writeTermAndVote(TermAndVote.withoutVote(0));
         start(epoch, 0, new Membership(List.of(), List.of()));
     }
 
-    /** Starts again from its own files. */
+    /** Restarts from this member's existing files. */
     void restart(long epoch) throws IOException {
         start(epoch, 0, new Membership(List.of(), List.of()));
     }
 
-    private Membership alone() {
+    private Membership soleVoter() {
         return new Membership(List.of(address), List.of());
     }
 
@@ -175,7 +172,8 @@ final class TestMember implements EngineListener {
         if (newest.isPresent()) {
             SnapshotManifest manifest = newest.get().manifest();
             files().placeSnapshot(
-                            newest.get().directory(), manifest.epoch() == epoch ? manifest : founded(manifest, epoch));
+                            newest.get().directory(),
+                            manifest.epoch() == epoch ? manifest : bootstrapManifest(manifest, epoch));
             state = RebuildableKeySpace.of(disk, stateDirectory, rocks, SnapshotPublisher.source(newest.get()));
         } else {
             files().clearSnapshot();
@@ -211,7 +209,7 @@ final class TestMember implements EngineListener {
                 PlaintextMode.REFUSED);
     }
 
-    private SnapshotManifest founded(SnapshotManifest from, long epoch) {
+    private SnapshotManifest bootstrapManifest(SnapshotManifest from, long epoch) {
         return new SnapshotManifest(
                 from.formatVersion(),
                 clusterId,
@@ -273,13 +271,13 @@ final class TestMember implements EngineListener {
         return ((CommandResult.Written) proposalResult.results().get(0)).revision();
     }
 
-    /** What this member's state holds now, or {@code null}. */
+    /** Returns the key's value in this member's local state, or {@code null} if the key is absent. */
     String local(String key) {
         StoredValue value = state.get(KeyNamespace.DATA, Bytes.utf8(key));
         return value == null ? null : value.value().toUtf8();
     }
 
-    /** A linearizable read. */
+    /** Performs a linearizable read. */
     String read(String key) {
         Await.result(engine.readIndex());
         return local(key);
@@ -303,7 +301,7 @@ final class TestMember implements EngineListener {
         whenStateReplaced = action;
     }
 
-    /** Runs on the thread that reports the first failure, before the engine itself hears of it. */
+    /** Sets an action that runs on the thread that reports the first failure, before the engine handles the failure. */
     void whenFailed(Runnable action) {
         whenFailed = action;
     }
