@@ -19,7 +19,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What lasts is one event at its start and one at its end, with the times at which it began and ended. */
+/** Tests that a lasting condition produces one start event and one end event, each with the time of the transition. */
 final class EventDetectorTest {
     private static final long RESERVE = 100;
 
@@ -27,8 +27,8 @@ final class EventDetectorTest {
 
     @Test
     void shouldReportOneLowDiskEventForFlappingDisk() {
-        List<HistoryEvent> events =
-                minute(second -> room(second, second >= 10 && second < 40 && second % 5 == 0 ? 99 : 101));
+        List<HistoryEvent> events = eventsOverOneMinute(
+                second -> detectWithFreeBytes(second, second >= 10 && second < 40 && second % 5 == 0 ? 99 : 101));
 
         assertThat(events)
                 .containsExactly(
@@ -42,15 +42,15 @@ final class EventDetectorTest {
         eventDetector = new EventDetector(List.of(
                 HistoryEvent.of(at(-9), HistoryEvent.DISK_SPACE_LOW), HistoryEvent.of(at(-8), HistoryEvent.STOPPED)));
 
-        assertThat(minute(second -> room(second, 500)))
+        assertThat(eventsOverOneMinute(second -> detectWithFreeBytes(second, 500)))
                 .extracting(HistoryEvent::code)
                 .containsExactly(HistoryEvent.DISK_SPACE_RECOVERED);
     }
 
     @Test
     void shouldRecordWhenMemberStopsAndResumesResponding() {
-        List<HistoryEvent> events =
-                minute(second -> member(second, second > 10 && second < 30 ? (second - 10) * 1000L : 0L));
+        List<HistoryEvent> events = eventsOverOneMinute(
+                second -> detectWithSilentMember(second, second > 10 && second < 30 ? (second - 10) * 1000L : 0L));
 
         assertThat(events)
                 .containsExactly(
@@ -59,8 +59,8 @@ final class EventDetectorTest {
     }
 
     @Test
-    void shouldNotDateASilenceToBeforeThisNodeBecameLeader() {
-        assertThat(minute(second -> member(second, (second + 600) * 1000L)))
+    void shouldNotBackdateUnresponsiveMemberToBeforeThisNodeBecameLeader() {
+        assertThat(eventsOverOneMinute(second -> detectWithSilentMember(second, (second + 600) * 1000L)))
                 .containsExactly(HistoryEvent.of(at(0), HistoryEvent.MEMBER_SILENT, "member", "node2"));
     }
 
@@ -68,20 +68,20 @@ final class EventDetectorTest {
     void shouldRecordOnlyALongWaitForALeaderIfNoPeersAreKnown() {
         ClusterEventDetector detector = new ClusterEventDetector(member -> Optional.empty());
 
-        assertThat(minute(second -> detector.detect(at(second), second == 20, List.of())))
+        assertThat(eventsOverOneMinute(second -> detector.detect(at(second), second == 20, List.of())))
                 .containsExactly(HistoryEvent.of(at(21), HistoryEvent.NO_LEADER, "silent", ""));
     }
 
     @Test
-    void shouldNotBlameAMemberForThisNodesOwnPause() {
-        member(0, 0L);
+    void shouldNotReportMemberAsUnresponsiveAfterLocalPause() {
+        detectWithSilentMember(0, 0L);
 
-        assertThat(member(70, 70_000L)).isEmpty();
+        assertThat(detectWithSilentMember(70, 70_000L)).isEmpty();
     }
 
     @Test
     void shouldReportMemberThatNeverRespondedToThisLeader() {
-        assertThat(minute(second -> member(second, null)))
+        assertThat(eventsOverOneMinute(second -> detectWithSilentMember(second, null)))
                 .containsExactly(
                         HistoryEvent.of(at(0), HistoryEvent.MEMBER_SILENT, "member", "node2", "reached", false));
     }
@@ -89,7 +89,7 @@ final class EventDetectorTest {
     @Test
     void shouldReportDeletedFilesOnceEvenIfNodeLeavesLater() {
         ProblemDetector detector = new ProblemDetector();
-        List<HistoryEvent> events = minute(second -> detector.detect(
+        List<HistoryEvent> events = eventsOverOneMinute(second -> detector.detect(
                 at(second),
                 List.of(new HealthProblem(
                         second < 9 ? HealthProblem.FILES_MISSING : HealthProblem.FILES_DELETED, ""))));
@@ -101,7 +101,7 @@ final class EventDetectorTest {
     void shouldRecordSustainedSlowFsyncsButNotOneSlowFsync() {
         SlowFsyncDetector detector = new SlowFsyncDetector();
 
-        assertThat(minute(second -> {
+        assertThat(eventsOverOneMinute(second -> {
                     int millis =
                             second == 2 || (second >= 20 && second < 40 && second != 30) ? 300 : second < 15 ? 0 : 2;
                     return detector.detect(at(second), Duration.ofMillis(millis)).stream()
@@ -126,7 +126,7 @@ final class EventDetectorTest {
     void shouldRecordSilentMembersWhileLeaderlessAndLaterRemovals() {
         ClusterEventDetector detector = new ClusterEventDetector(member -> Optional.of(at(49)));
 
-        assertThat(minute(second -> {
+        assertThat(eventsOverOneMinute(second -> {
                     List<PeerStats> peers = List.of(
                             new PeerStats("node2", null, null, 0, second, 0, 0, 0),
                             new PeerStats("node3", null, null, 0, 7, 0, 0, 0));
@@ -147,7 +147,7 @@ final class EventDetectorTest {
         List<PeerStats> peers = List.of(
                 new PeerStats("node2", null, null, 0, 0, 0, 0, 0), new PeerStats("node3", null, null, 0, 0, 0, 0, 0));
 
-        assertThat(minute(second -> detector.detect(at(second), true, second == 2 ? List.of() : peers)))
+        assertThat(eventsOverOneMinute(second -> detector.detect(at(second), true, second == 2 ? List.of() : peers)))
                 .isEmpty();
     }
 
@@ -155,7 +155,8 @@ final class EventDetectorTest {
     void shouldRecordTheStartAndEndOfAProblemWithItsCode() {
         ProblemDetector detector = new ProblemDetector();
 
-        assertThat(minute(second -> detector.detect(at(second), stalled(second >= 10 && second < 40 && second != 20))))
+        assertThat(eventsOverOneMinute(
+                        second -> detector.detect(at(second), stalled(second >= 10 && second < 40 && second != 20))))
                 .containsExactly(
                         HistoryEvent.of(at(10), HistoryEvent.PROBLEM_BEGAN, "problem", "DISK_STALLED"),
                         HistoryEvent.of(at(40), HistoryEvent.PROBLEM_ENDED, "problem", "DISK_STALLED"));
@@ -177,7 +178,7 @@ final class EventDetectorTest {
         ProblemSampler sampler = new ProblemSampler(List::of, () -> Optional.of(at(30)), List::of);
         ProblemDetector detector = new ProblemDetector();
 
-        assertThat(minute(second -> detector.detect(at(second), sampler.sample(at(second), false))))
+        assertThat(eventsOverOneMinute(second -> detector.detect(at(second), sampler.sample(at(second), false))))
                 .containsExactly(HistoryEvent.of(at(31), HistoryEvent.PROBLEM_BEGAN, "problem", "CERTIFICATE_EXPIRED"));
     }
 
@@ -186,7 +187,7 @@ final class EventDetectorTest {
         BackupPosition position = new BackupPosition(new UUID(0, 1), "main", new UUID(0, 2), 1, 7, 0, 7, 10_000);
         ProblemDetector detector = new ProblemDetector();
 
-        List<HistoryEvent> events = minute(second -> {
+        List<HistoryEvent> events = eventsOverOneMinute(second -> {
             String error = second < 30 ? null : "/srv/repo/" + second + ": No space left on device";
             BackupPositionStatus status =
                     new BackupPositionStatus(position.withLastError(error), 90_000 + second * 1000L, true, true);
@@ -203,21 +204,21 @@ final class EventDetectorTest {
         return isStalled ? List.of(new HealthProblem(HealthProblem.DISK_STALLED, "")) : List.of();
     }
 
-    private List<HistoryEvent> room(int second, long free) {
+    private List<HistoryEvent> detectWithFreeBytes(int second, long free) {
         List<HealthProblem> problems =
                 free < RESERVE ? List.of(new HealthProblem(HealthProblem.NO_SPACE, "")) : List.of();
         return eventDetector.detect(at(second), problems, () -> new DiskStats(free, 1000, RESERVE), List.of());
     }
 
-    private List<HistoryEvent> member(int second, Long silentMillis) {
+    private List<HistoryEvent> detectWithSilentMember(int second, Long silentMillis) {
         PeerStats member = new PeerStats("node2", 0L, silentMillis, 0, silentMillis == null ? 0 : 1, 0, 0, 0);
         return eventDetector.detect(at(second), List.of(), () -> null, List.of(member));
     }
 
-    private static List<HistoryEvent> minute(IntFunction<List<HistoryEvent>> look) {
+    private static List<HistoryEvent> eventsOverOneMinute(IntFunction<List<HistoryEvent>> detectAtSecond) {
         List<HistoryEvent> events = new ArrayList<>();
         for (int second = 0; second < 60; second++) {
-            events.addAll(look.apply(second));
+            events.addAll(detectAtSecond.apply(second));
         }
         return events;
     }

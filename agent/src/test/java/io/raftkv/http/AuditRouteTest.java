@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What an agent writes down of its administrators, and what it answers when asked for it. */
+/** Tests which requests an agent records in its audit log, and how {@code /admin/audit} returns the entries. */
 final class AuditRouteTest {
     private static final String REMOVE = "{\"node_id\":\"node3\"}";
 
@@ -74,7 +74,7 @@ final class AuditRouteTest {
 
         send(server, method, path, body);
 
-        AuditEntry entry = only(server);
+        AuditEntry entry = singleEntry(server);
         assertThat(entry.action()).isEqualTo(method + " " + path);
         assertThat(entry.status()).isEqualTo(200);
         assertThat(entry.node()).isEqualTo("node1");
@@ -112,7 +112,7 @@ final class AuditRouteTest {
                 "X-Raftkv-Operator: alice@ops1",
                 "X-Request-ID: r-1");
 
-        AuditEntry entry = only(server);
+        AuditEntry entry = singleEntry(server);
         assertThat(entry.principal()).isEqualTo("ann");
         assertThat(entry.operator()).isEqualTo("alice@ops1");
         assertThat(entry.target()).containsOnlyKeys("node_id").containsEntry("node_id", "node3");
@@ -120,7 +120,7 @@ final class AuditRouteTest {
         assertThat(entry.operation()).isEqualTo("9f2c");
         assertThat(entry.requestId()).isEqualTo("r-1");
         assertThat(entry.durationMillis()).isPositive();
-        assertThat(content(server)).doesNotContain(token, Tokens.SECRET);
+        assertThat(auditFileContent(server)).doesNotContain(token, Tokens.SECRET);
     }
 
     @Test
@@ -146,7 +146,7 @@ final class AuditRouteTest {
         send(server, "POST", "/cluster/hello", "{}", "Authorization: Bearer " + Tokens.of("read"));
         send(server, "GET", "/keys/private-name", null);
 
-        assertThat(content(server)).doesNotContain("private-name");
+        assertThat(auditFileContent(server)).doesNotContain("private-name");
         assertThat(entries(server))
                 .extracting(AuditEntry::action, AuditEntry::status, AuditEntry::code, AuditEntry::principal)
                 .containsExactly(
@@ -155,7 +155,7 @@ final class AuditRouteTest {
                         org.assertj.core.groups.Tuple.tuple("GET /admin/hash", 401, "UNAUTHENTICATED", "anonymous"),
                         org.assertj.core.groups.Tuple.tuple(
                                 "POST /cluster/remove", 401, "UNAUTHENTICATED", "anonymous"));
-        assertThat(content(server)).doesNotContain("guessed-secret");
+        assertThat(auditFileContent(server)).doesNotContain("guessed-secret");
     }
 
     @Test
@@ -185,8 +185,8 @@ final class AuditRouteTest {
 
         send(follower, "POST", "/cluster/remove", REMOVE, "X-Raftkv-Operation: 9f2c", "X-Raftkv-Operator: alice@ops1");
 
-        AuditEntry atLeader = only(leader);
-        AuditEntry atFollower = only(follower);
+        AuditEntry atLeader = singleEntry(leader);
+        AuditEntry atFollower = singleEntry(follower);
         assertThat(atLeader.forwardedBy()).isEqualTo("node1");
         assertThat(atLeader.forwardedFor()).isEqualTo("127.0.0.1");
         assertThat(atLeader.forwarded()).isNull();
@@ -207,11 +207,11 @@ final class AuditRouteTest {
         follower.cluster.before =
                 () -> CompletableFuture.failedFuture(new NotLeaderException(Optional.of(leader.url())));
         follower.cluster.leader = new LeaderResponse("node2", "Follower", "node2:7000", leader.url(), 3);
-        String claim = "X-Raftkv-Forwarded-For: by=node9;for=10.9.9.9";
+        String forwardedForHeader = "X-Raftkv-Forwarded-For: by=node9;for=10.9.9.9";
 
         send(follower, "POST", "/cluster/remove", REMOVE);
-        send(leader, "POST", "/cluster/remove", REMOVE, claim, "X-Raftkv-Forwarded: 1");
-        send(leader, "POST", "/cluster/remove", REMOVE, claim);
+        send(leader, "POST", "/cluster/remove", REMOVE, forwardedForHeader, "X-Raftkv-Forwarded: 1");
+        send(leader, "POST", "/cluster/remove", REMOVE, forwardedForHeader);
 
         assertThat(entries(leader)).extracting(AuditEntry::forwardedBy).containsExactly(null, null, "node1");
         assertThat(entries(leader)).extracting(AuditEntry::forwardedFor).containsExactly(null, null, "127.0.0.1");
@@ -224,9 +224,9 @@ final class AuditRouteTest {
             send(server, "POST", "/cluster/remove", "{\"node_id\":\"n" + i + "\"}");
         }
 
-        JsonNode two = get(server, "?limit=2");
-        assertThat(two.path("entries").findValuesAsText("node_id")).containsExactly("n5", "n4");
-        assertThat(two.path("more").asBoolean()).isTrue();
+        JsonNode limited = get(server, "?limit=2");
+        assertThat(limited.path("entries").findValuesAsText("node_id")).containsExactly("n5", "n4");
+        assertThat(limited.path("more").asBoolean()).isTrue();
         assertThat(get(server, "").path("entries")).hasSize(5);
         assertThat(get(server, "").path("more").asBoolean()).isFalse();
         assertThat(get(server, "?since=2100-01-01T00:00:00Z").path("entries")).isEmpty();
@@ -247,7 +247,10 @@ final class AuditRouteTest {
         assertThat(response.path("damaged_lines").asInt()).isEqualTo(1);
     }
 
-    /** A full disk mostly: what an operator does then is the remedy, and must go on. */
+    /**
+     * Audit writes usually fail because the disk is full. The administrative requests that fix the problem must still
+     * succeed.
+     */
     @Test
     void shouldKeepServingAndReportWhenAuditWriteFails() throws IOException {
         TestServer server = start(new TestServer());
@@ -307,9 +310,11 @@ final class AuditRouteTest {
         send(server, "DELETE", "/v1/kv/private?recurse", null, token);
         send(server, "GET", "/admin/audit", null, token);
 
-        assertThat(only(server).principal()).isEqualTo("ann");
-        assertThat(only(server).target()).containsEntry("deleted_keys", "12").containsEntry("requests", "4");
-        assertThat(content(server)).doesNotContain("private");
+        assertThat(singleEntry(server).principal()).isEqualTo("ann");
+        assertThat(singleEntry(server).target())
+                .containsEntry("deleted_keys", "12")
+                .containsEntry("requests", "4");
+        assertThat(auditFileContent(server)).doesNotContain("private");
     }
 
     @Test
@@ -345,22 +350,22 @@ final class AuditRouteTest {
         return Json.mapper().readTree(text(server, "/admin/audit" + query));
     }
 
-    private static AuditEntry only(TestServer server) throws IOException {
+    private static AuditEntry singleEntry(TestServer server) throws IOException {
         List<AuditEntry> entries = entries(server);
         assertThat(entries).hasSize(1);
         return entries.get(0);
     }
 
-    /** From the file: the newest first. */
+    /** Reads the entries from the audit file, newest first. */
     private static List<AuditEntry> entries(TestServer server) throws IOException {
         List<AuditEntry> entries = new ArrayList<>();
-        for (String line : content(server).lines().toList()) {
+        for (String line : auditFileContent(server).lines().toList()) {
             entries.add(0, Json.mapper().readValue(line, AuditEntry.class));
         }
         return entries;
     }
 
-    private static String content(TestServer server) throws IOException {
+    private static String auditFileContent(TestServer server) throws IOException {
         return Files.exists(file(server)) ? Files.readString(file(server)) : "";
     }
 
@@ -376,7 +381,7 @@ final class AuditRouteTest {
         }
         send(server, "GET", "/admin/audit", null);
 
-        AuditEntry entry = only(server);
+        AuditEntry entry = singleEntry(server);
         assertThat(entry.target()).containsEntry("overwrites", "12");
         assertThat(server.eventLog.records).extracting(EventRecord::request).containsExactly(entry);
     }

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What the tasks of a connection may rely on. */
+/** Tests the ordering, threading and error handling of the tasks that run on a {@link ClientSocket}. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 final class ClientSocketTasksTest {
     private final Server server = new Server(JettySetup.threadPool());
     private final CompletableFuture<ClientSocket> connected = new CompletableFuture<>();
-    private final List<String> ran = new CopyOnWriteArrayList<>();
+    private final List<String> executed = new CopyOnWriteArrayList<>();
     private RawClient client;
     private ClientSocket socket;
 
@@ -62,13 +62,13 @@ final class ClientSocketTasksTest {
         for (int i = 0; i < 1000; i++) {
             String task = String.valueOf(i);
             socket.execute(() -> {
-                ran.add(task);
+                executed.add(task);
                 threads.add(Thread.currentThread());
             });
         }
         awaitTasks();
 
-        assertThat(ran).hasSize(1000).isSortedAccordingTo((a, b) -> Integer.parseInt(a) - Integer.parseInt(b));
+        assertThat(executed).hasSize(1000).isSortedAccordingTo((a, b) -> Integer.parseInt(a) - Integer.parseInt(b));
         assertThat(threads).doesNotContain(Thread.currentThread());
         assertThat(threads.stream().distinct()).hasSize(1);
     }
@@ -83,10 +83,10 @@ final class ClientSocketTasksTest {
         socket.execute(() -> {
             throw new InvariantViolation("of the process");
         });
-        socket.execute(() -> ran.add("behind"));
+        socket.execute(() -> executed.add("behind"));
         awaitTasks();
 
-        assertThat(ran).containsExactly("behind");
+        assertThat(executed).containsExactly("behind");
         assertThat(reported).extracting(Throwable::getMessage).containsExactly("of the process");
         assertThat(client.get("/").status()).isEqualTo(200);
     }
@@ -94,27 +94,27 @@ final class ClientSocketTasksTest {
     @Test
     void shouldRunTaskInlineOnlyInsideAnotherTask() throws InterruptedException {
         socket.execute(() -> {
-            socket.executeSoon(() -> ran.add("inside"));
-            ran.add("outside");
+            socket.executeSoon(() -> executed.add("inside"));
+            executed.add("outside");
         });
         awaitTasks();
-        assertThat(ran).containsExactly("inside", "outside");
+        assertThat(executed).containsExactly("inside", "outside");
 
-        CountDownLatch held = new CountDownLatch(1);
-        socket.execute(() -> waitFor(held));
-        socket.executeSoon(() -> ran.add("of another thread"));
-        assertThat(ran).hasSize(2);
-        held.countDown();
+        CountDownLatch release = new CountDownLatch(1);
+        socket.execute(() -> waitFor(release));
+        socket.executeSoon(() -> executed.add("of another thread"));
+        assertThat(executed).hasSize(2);
+        release.countDown();
         awaitTasks();
-        assertThat(ran).endsWith("of another thread");
+        assertThat(executed).endsWith("of another thread");
     }
 
     @Test
     void shouldRunTaskSubmittedAfterServerStopped() throws Exception {
         server.stop();
-        socket.execute(() -> ran.add("late"));
+        socket.execute(() -> executed.add("late"));
 
-        assertThat(ran).containsExactly("late");
+        assertThat(executed).containsExactly("late");
     }
 
     private void awaitTasks() throws InterruptedException {

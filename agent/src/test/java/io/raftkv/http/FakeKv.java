@@ -39,14 +39,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** A key space in memory with the rules of the real one; {@link #before} lets a test get in the way. */
+/**
+ * An in-memory key space with the same semantics as the real one. Tests can use {@link #before} to delay or fail
+ * requests.
+ */
 public final class FakeKv implements KvService, WatchBackend {
     final NavigableMap<Bytes, StoredValue> values = new TreeMap<>();
     private final LimitLog limitLog = new LimitLog(System::nanoTime);
     long revision = 0;
     public volatile Supplier<CompletableFuture<?>> before = () -> CompletableFuture.completedFuture(null);
     public volatile Supplier<CompletableFuture<?>> beforeWrites = () -> before.get();
-    /** ReadIndex rounds of watches. */
+    /** Counts the ReadIndex rounds that watches have requested. */
     public final AtomicInteger rounds = new AtomicInteger();
 
     volatile ReadConsistency lastConsistency;
@@ -128,10 +131,10 @@ public final class FakeKv implements KvService, WatchBackend {
         mutate(List.of(new Mutation.Delete(Bytes.utf8(key))));
     }
 
-    /** As a snapshot from the leader does it: nobody hears how the key got this value. */
+    /** Sets a key as a snapshot from the leader would: watches see a state replacement instead of a change event. */
     synchronized void install(String key, String value) {
         values.put(Bytes.utf8(key), new StoredValue(++revision, Bytes.utf8(value)));
-        watches.ifPresent(present -> present.onStateReplaced(header()));
+        watches.ifPresent(hub -> hub.onStateReplaced(header()));
     }
 
     private StateHeader header() {
@@ -142,9 +145,9 @@ public final class FakeKv implements KvService, WatchBackend {
         for (int i = 0; i < conditions.size(); i++) {
             Condition condition = conditions.get(i);
             long actual = find(condition.key()).map(StoredValue::revision).orElse(0L);
-            boolean holds =
+            boolean conditionMet =
                     condition instanceof Condition.RevisionIs expected ? expected.revision() == actual : actual != 0;
-            if (!holds) {
+            if (!conditionMet) {
                 return new CommandResult.ConditionFailed(i, condition.key(), actual);
             }
         }
@@ -153,19 +156,20 @@ public final class FakeKv implements KvService, WatchBackend {
     }
 
     private CommandResult mutate(List<Mutation> mutations) {
-        AppliedChanges trail = new AppliedChanges(revision, new ArrayList<>());
+        AppliedChanges appliedChanges = new AppliedChanges(revision, new ArrayList<>());
         List<MutationResult> results = new ArrayList<>();
         for (Mutation mutation : mutations) {
             long previous = find(mutation.key()).map(StoredValue::revision).orElse(0L);
             boolean existed = previous != 0;
             Bytes value = mutation instanceof Mutation.Put put ? put.value() : null;
             if (existed || value != null) {
-                trail.steps()
+                appliedChanges
+                        .steps()
                         .add(new AppliedKeyChange(
-                                revision + 1, previous, trail.steps().isEmpty(), mutation.key(), value, null));
+                                revision + 1, previous, appliedChanges.steps().isEmpty(), mutation.key(), value, null));
             }
             if (mutation instanceof Mutation.Put put) {
-                values.put(put.key(), new StoredValue(++revision, put.value(), end(put.expiry())));
+                values.put(put.key(), new StoredValue(++revision, put.value(), expiryOf(put.expiry())));
                 results.add(new MutationResult(revision, existed));
             } else {
                 revision += existed ? 1 : 0;
@@ -173,12 +177,12 @@ public final class FakeKv implements KvService, WatchBackend {
                 results.add(new MutationResult(0, existed));
             }
         }
-        watches.ifPresent(present -> present.onApplied(trail, header()));
+        watches.ifPresent(hub -> hub.onApplied(appliedChanges, header()));
         return new CommandResult.Written(revision, results);
     }
 
-    /** The service clock stands at 0. */
-    private static KeyExpiry end(ExpiryPolicy expiryPolicy) {
+    /** Converts the policy to an expiry, assuming that the service clock is at 0. */
+    private static KeyExpiry expiryOf(ExpiryPolicy expiryPolicy) {
         if (expiryPolicy instanceof ExpiryPolicy.Session session) {
             return KeyExpiry.withSession(session.id());
         }

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node remembers of its requests and of its lives. */
+/** Tests the request metrics and the start and stop events that a node records in its history. */
 final class HistoryRouteTest {
     @TempDir
     private Path directory;
@@ -44,10 +44,10 @@ final class HistoryRouteTest {
             for (ErrorCode code : List.of(ErrorCode.NO_SPACE, ErrorCode.NO_LEADER, ErrorCode.OUTCOME_UNKNOWN)) {
                 server.kv.before = () -> CompletableFuture.failedFuture(new ApiException(code, "no"));
                 client.put("/keys/c", "3");
-                client.put("/keys/c", "3", "X-Raftkv-Forwarded: 1"); // which the node that the client asked counts
+                client.put("/keys/c", "3", "X-Raftkv-Forwarded: 1"); // counted only by the forwarding node
             }
 
-            HistorySample all = history(client).samples().stream()
+            HistorySample total = history(client).samples().stream()
                     .reduce(HistorySample::merge)
                     .orElseThrow();
 
@@ -62,10 +62,10 @@ final class HistoryRouteTest {
                             HistoryMetric.LAG, 5L,
                             HistoryMetric.ROUND_TRIP_MICROS, 200_000L,
                             HistoryMetric.ROLE, HistoryMetric.ROLE_LEADER)
-                    .forEach((historyMetric, figure) -> assertThat(all.get(historyMetric))
+                    .forEach((historyMetric, expected) -> assertThat(total.get(historyMetric))
                             .as("%s", historyMetric)
-                            .isEqualTo(figure));
-            assertThat(all.get(HistoryMetric.PUT_P99_MICROS)).isPositive();
+                            .isEqualTo(expected));
+            assertThat(total.get(HistoryMetric.PUT_P99_MICROS)).isPositive();
         }
     }
 

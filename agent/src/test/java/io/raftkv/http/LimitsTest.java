@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
-/** What happens at the limits: an honest refusal, and nothing grows. */
+/** Tests that the HTTP server rejects requests over its limits with an accurate error and bounded resource usage. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 final class LimitsTest {
-    private static final Duration SHORT = Duration.ofMillis(800);
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(800);
 
-    /** One value of 40 MB ended a leader with 256 MB of heap, and then the next leader. */
+    /** Without this limit, a single 40 MB value crashes a leader with a 256 MB heap, and then each successor. */
     @Test
     void shouldLimitBodySizeToFractionOfHeap() {
         assertThat(JettySetup.bodyBytesMax(64 << 20, 256 << 20)).isEqualTo(16 << 20);
@@ -33,7 +33,8 @@ final class LimitsTest {
 
     @Test
     void shouldReturn504WhenWriteTimesOut() throws IOException {
-        try (TestServer server = new TestServer().limits(1 << 20, 64, SHORT, 0).start();
+        try (TestServer server =
+                        new TestServer().limits(1 << 20, 64, SHORT_TIMEOUT, 0).start();
                 RawClient client = server.client()) {
             CompletableFuture<Void> late = new CompletableFuture<>();
             server.kv.before = () -> late;
@@ -42,8 +43,10 @@ final class LimitsTest {
             assertThat(write.code()).isEqualTo("OUTCOME_UNKNOWN");
             RawClient.Answer read = client.get("/keys/a");
             assertThat(read.status()).isEqualTo(504);
-            assertThat(read.code()).as("a read has no outcome to wonder about").isEqualTo("TIMEOUT");
-            // The late result is dropped, and the connection is still good.
+            assertThat(read.code())
+                    .as("a read has no side effects, so its outcome is never unknown")
+                    .isEqualTo("TIMEOUT");
+            // The late result is discarded, and the connection remains usable.
             late.complete(null);
             assertThat(client.get("/health").status()).isEqualTo(200);
         }
@@ -51,7 +54,8 @@ final class LimitsTest {
 
     @Test
     void shouldTimeOutIncompleteBody() throws IOException {
-        try (TestServer server = new TestServer().limits(1 << 20, 64, SHORT, 0).start();
+        try (TestServer server =
+                        new TestServer().limits(1 << 20, 64, SHORT_TIMEOUT, 0).start();
                 RawClient client = server.client()) {
             client.send("PUT /keys/slow HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\n12345");
             RawClient.Answer response = client.answer(false);
@@ -64,14 +68,15 @@ final class LimitsTest {
 
     @Test
     void shouldCloseConnectionsThatSendHeadersTooSlowly() throws IOException {
-        try (TestServer server = new TestServer().limits(1 << 20, 64, SHORT, 0).start();
+        try (TestServer server =
+                        new TestServer().limits(1 << 20, 64, SHORT_TIMEOUT, 0).start();
                 RawClient slow = server.client();
                 RawClient idle = server.client()) {
             assertThat(idle.get("/health").status()).isEqualTo(200);
             slow.send("GET /health HTTP/1.1\r\nHo");
             assertThat(slow.drainUntilClosed()).isZero();
             assertThat(idle.get("/health").status())
-                    .as("an idle connection stays")
+                    .as("an idle connection stays open")
                     .isEqualTo(200);
         }
     }
@@ -157,9 +162,9 @@ final class LimitsTest {
                 Thread sender = new Thread(() -> {
                     try (RawClient client = server.client()) {
                         client.send("PUT /keys/huge HTTP/1.1\r\nHost: x\r\nContent-Length: 67108864\r\n\r\n");
-                        byte[] piece = new byte[1 << 20];
+                        byte[] chunk = new byte[1 << 20];
                         for (int sent = 0; sent < 64; sent++) {
-                            client.send(piece);
+                            client.send(chunk);
                         }
                         statuses.add(client.answer(false).status());
                     } catch (IOException e) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A live scrape against the catalogue, and what alerts and the runbook rely on. */
+/** Compares a live scrape with the metrics catalog, and tests the series that alerts and runbooks depend on. */
 final class MetricsRouteTest {
     private static final Path DOCUMENT = Path.of("docs/metrics.md");
 
@@ -37,18 +37,18 @@ final class MetricsRouteTest {
     @Test
     void shouldExposeExactlyTheCatalogMetrics() throws IOException {
         Scrape scrape = Scrape.of(text());
-        Map<String, String> wanted = new TreeMap<>();
+        Map<String, String> expected = new TreeMap<>();
         for (MetricsCatalog metric : MetricsCatalog.values()) {
-            wanted.put(metric.metric(), metric.kind().name().toLowerCase(java.util.Locale.ROOT));
+            expected.put(metric.metric(), metric.kind().name().toLowerCase(java.util.Locale.ROOT));
         }
-        wanted.remove(MetricsCatalog.TLS_NOT_AFTER.metric()); // absent without TLS
-        wanted.remove(MetricsCatalog.HTTP_TOP_CLIENT.metric()); // absent below the connection limit
-        wanted.remove(MetricsCatalog.TLS_NOT_BEFORE.metric());
+        expected.remove(MetricsCatalog.TLS_NOT_AFTER.metric()); // absent without TLS
+        expected.remove(MetricsCatalog.HTTP_TOP_CLIENT.metric()); // absent below the connection limit
+        expected.remove(MetricsCatalog.TLS_NOT_BEFORE.metric());
         Map<String, String> live = new TreeMap<>(scrape.types);
         live.keySet().removeIf(name -> name.startsWith("jvm_") || name.startsWith("process_"));
-        assertThat(live).isEqualTo(wanted);
+        assertThat(live).isEqualTo(expected);
         for (MetricsCatalog metric : MetricsCatalog.values()) {
-            if (wanted.containsKey(metric.metric())) {
+            if (expected.containsKey(metric.metric())) {
                 assertThat(scrape.labels.get(metric.metric()))
                         .as(metric.metric())
                         .isEqualTo(new TreeSet<>(metric.labels()));
@@ -141,7 +141,9 @@ final class MetricsRouteTest {
         assertThat(Scrape.of(text()).series).hasSizeLessThan(2400);
     }
 
-    /** The table in the document is this table; a failure prints what it should be. */
+    /**
+     * The table in {@code docs/metrics.md} must match the catalog. On failure, the message shows the expected table.
+     */
     @Test
     void shouldMatchMetricsDocumentation() throws IOException {
         String table = Arrays.stream(MetricsCatalog.values())
@@ -161,7 +163,7 @@ final class MetricsRouteTest {
         }
     }
 
-    /** What a scrape says. */
+    /** The metric types, labels, series and help entries parsed from a scrape. */
     private record Scrape(
             Map<String, String> types, Map<String, Set<String>> labels, Set<String> series, Set<String> helps) {
         private static final List<String> HISTOGRAM_PARTS = List.of("_bucket", "_count", "_sum");

@@ -15,7 +15,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** HTTP/1.1 over a bare socket: sends exactly the bytes that a test wants, also those that no client library would. */
+/**
+ * An HTTP/1.1 client on a plain socket. It sends exactly the given bytes, including malformed requests that a client
+ * library would reject.
+ */
 public final class RawClient implements AutoCloseable {
     private final Socket socket;
     private final InputStream in;
@@ -29,7 +32,7 @@ public final class RawClient implements AutoCloseable {
     public static RawClient connect(int port) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(15_000);
-        // Else a body behind its head waits for the server's system to confirm the head, 40 ms.
+        // Without TCP_NODELAY, the body waits about 40 ms for the server's delayed ACK of the headers.
         socket.setTcpNoDelay(true);
         return new RawClient(socket);
     }
@@ -38,7 +41,9 @@ public final class RawClient implements AutoCloseable {
         return new RawClient(socket);
     }
 
-    /** @param headers whole lines, without line ends */
+    /**
+     * @param headers complete header lines without line terminators
+     */
     public Answer request(String method, String target, byte[] body, String... headers) throws IOException {
         StringBuilder head = new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: localhost\r\n");
         for (String header : headers) {
@@ -79,12 +84,12 @@ public final class RawClient implements AutoCloseable {
         socket.shutdownOutput();
     }
 
-    /** Whether the server ends the connection without a further byte. */
+    /** Blocks for the next byte, and returns whether the server closed the connection instead of sending one. */
     public boolean isClosedByServer() throws IOException {
         return in.read() < 0;
     }
 
-    /** How many more bytes the server sends before it ends the connection. */
+    /** Reads until the server closes the connection, and returns the number of bytes read, or 0 after a reset. */
     public int drainUntilClosed() throws IOException {
         try {
             return in.readAllBytes().length;
@@ -93,7 +98,7 @@ public final class RawClient implements AutoCloseable {
         }
     }
 
-    /** The next status line, with the headers behind it skipped. */
+    /** Returns the next response's status line and skips its headers. */
     public String statusLine() throws IOException {
         String status = line();
         while (!line().isEmpty()) {
@@ -159,7 +164,9 @@ public final class RawClient implements AutoCloseable {
         socket.close();
     }
 
-    /** @param headers by lower-case name */
+    /**
+     * @param headers the response headers, keyed by lowercase name
+     */
     public record Answer(int status, Map<String, String> headers, byte[] body) {
         public String text() {
             return new String(body, StandardCharsets.UTF_8);
@@ -169,7 +176,7 @@ public final class RawClient implements AutoCloseable {
             try {
                 return Json.mapper().readTree(body);
             } catch (IOException e) {
-                throw new UncheckedIOException("no JSON: " + text(), e);
+                throw new UncheckedIOException("the body is not JSON: " + text(), e);
             }
         }
 

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Who is woken because tokens are rejected learns whose, and a flood of them does not flood the log. */
+/** Tests that the log names the client whose credentials were rejected, and that these log lines are rate-limited. */
 final class RejectedCredentialsTest {
     @Test
     void shouldLogOneClientPerTenSecondsAndCountTheRest() {
@@ -21,10 +21,10 @@ final class RejectedCredentialsTest {
         lines.start();
         logger.addAppender(lines);
         AtomicLong clock = new AtomicLong();
-        AuthFailureLog rejected = new AuthFailureLog(clock::get);
+        AuthFailureLog failureLog = new AuthFailureLog(clock::get);
         try {
             for (int i = 0; i <= 20; i++) {
-                rejected.log(AuthFailureReason.EXPIRED, "10.0.0." + i);
+                failureLog.log(AuthFailureReason.EXPIRED, "10.0.0." + i);
                 clock.addAndGet(TimeUnit.SECONDS.toNanos(1));
             }
         } finally {

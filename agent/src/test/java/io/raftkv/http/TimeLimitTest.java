@@ -10,22 +10,29 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What holds when time runs out: an answer that says "no effect" stays true, and idle means idle. */
+/**
+ * Tests that a write that is reported as {@code TIMEOUT} is never applied later, and that the idle timeout affects only
+ * idle connections.
+ */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 final class TimeLimitTest {
-    private static final Duration SHORT = Duration.ofMillis(800);
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(800);
 
     @Test
     void shouldNotWriteAfterReportingNoEffect() throws IOException {
-        try (TestServer server = new TestServer().limits(1 << 20, 64, SHORT, 0).start();
+        try (TestServer server =
+                        new TestServer().limits(1 << 20, 64, SHORT_TIMEOUT, 0).start();
                 RawClient client = server.client()) {
             server.kv.set("a", "old");
             CompletableFuture<Void> lateRead = new CompletableFuture<>();
             server.kv.before = () -> lateRead;
-            // A list cannot be a condition of the state machine: the revision is read first, and that takes too long.
+            // The state machine cannot evaluate a list of ETags, so the server first reads the revision. That read
+            // times out.
             RawClient.Answer response = client.put("/keys/a", "new", "If-Match: \"1\", \"2\"");
             assertThat(response.status()).isEqualTo(504);
-            assertThat(response.code()).as("certainly no effect").isEqualTo("TIMEOUT");
+            assertThat(response.code())
+                    .as("the write is known to have had no effect")
+                    .isEqualTo("TIMEOUT");
 
             lateRead.complete(null);
             assertThat(client.get("/keys/a").text()).isEqualTo("old");
@@ -46,10 +53,10 @@ final class TimeLimitTest {
                 RawClient.Answer response = client.put("/keys/a", "x");
                 assertThat(response.status()).isEqualTo(201);
                 assertThat(idle.isClosedByServer())
-                        .as("nothing was ever asked on this one")
+                        .as("a connection that never sent a request is closed")
                         .isTrue();
                 assertThat(client.isClosedByServer())
-                        .as("nor again on this one")
+                        .as("a connection is closed once it is idle after its request")
                         .isTrue();
             }
         }

@@ -14,20 +14,25 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** However the process ends, its last line says why. {@code SingleNodeIT} shows it of real processes. */
+/**
+ * Tests that the last log line always states why the process exited. {@code SingleNodeIT} tests the same with real
+ * processes.
+ */
 final class FatalExitTest {
-    private static final String ASKED = "stopped during startup because it received SIGTERM";
+    private static final String SIGTERM_MESSAGE = "stopped during startup because it received SIGTERM";
 
     private final List<String> events = new CopyOnWriteArrayList<>();
 
-    /** As the engine's server fails, whose thread the signal interrupts while it opens its port. */
+    /** The Raft engine throws this exception if a signal interrupts its thread while it binds its port. */
     @Test
     void shouldNotReportPortConflictForInterruptedStartup() {
-        Exception port = new IOException(
+        Exception bindFailure = new IOException(
                 "cannot listen for Raft on 10.0.0.1:7000: is the port already in use?",
                 new IllegalStateException("Failed to start the Server!", new InterruptedException()));
 
-        assertThat(StopSignal.TERM.startupAbortedMessage(port)).contains(ASKED).doesNotContain("port already in use");
+        assertThat(StopSignal.TERM.startupAbortedMessage(bindFailure))
+                .contains(SIGTERM_MESSAGE)
+                .doesNotContain("port already in use");
         assertThat(StopSignal.TERM.startupAbortedMessage(new ClosedByInterruptException()))
                 .endsWith("kill)");
     }
@@ -35,7 +40,7 @@ final class FatalExitTest {
     @Test
     void shouldReportDiskFailureDuringInterruptedStartup() {
         assertThat(StopSignal.TERM.startupAbortedMessage(new IOException("No space left on device")))
-                .contains(ASKED, "startup had also failed", "No space left on device");
+                .contains(SIGTERM_MESSAGE, "startup had also failed", "No space left on device");
     }
 
     @Test
@@ -45,14 +50,14 @@ final class FatalExitTest {
         assertThat(events).containsExactly("line", "exit 70");
     }
 
-    /** An interruption closes files, and so it can be what has failed. */
+    /** An interrupt closes file channels, so the interrupt itself can be the cause of the fatal error. */
     @Test
     void shouldLogExitReasonFromInterruptedThread() {
         Thread.currentThread().interrupt();
         try {
             FatalExit.logAndHalt(
                     () -> {
-                        LockSupport.parkNanos(50_000_000); // long enough for a thread that does not wait
+                        LockSupport.parkNanos(50_000_000); // exposes a halt that does not wait
                         events.add("line");
                     },
                     AgentExitCode.FATAL,
@@ -66,11 +71,11 @@ final class FatalExitTest {
 
     @Test
     void shouldHaltEvenIfLoggingBlocks() {
-        CountDownLatch never = new CountDownLatch(1);
+        CountDownLatch neverReleased = new CountDownLatch(1);
         FatalExit.logAndHalt(
                 () -> {
                     try {
-                        never.await();
+                        neverReleased.await();
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One line for each event, whatever a library hands to its logger. */
+/** Tests that each event is logged as one line, even if a library logs line breaks or an exception. */
 final class LogSetupTest {
     @ParameterizedTest
     @ValueSource(strings = {"text", "json"})
@@ -36,37 +36,40 @@ final class LogSetupTest {
 
     @ParameterizedTest
     @CsvSource({"org.eclipse.jetty.Server, ' LIB   Server slow'", "io.raftkv.node.Agent, ' WARN  Agent slow'"})
-    void shouldUseSeparateLogLevelForLibraries(String logger, String end) {
+    void shouldUseSeparateLogLevelForLibraries(String logger, String expectedSuffix) {
         LoggerContext context = new LoggerContext();
         LoggingEvent event =
                 new LoggingEvent(getClass().getName(), context.getLogger(logger), Level.WARN, "slow", null, null);
 
         assertThat(new String(LogSetup.encoder("text", context).encode(event), StandardCharsets.UTF_8))
-                .endsWith(end + "\n");
+                .endsWith(expectedSuffix + "\n");
     }
 
-    /** Whoever looks for errors of a node, such as an upgrade, must not find that another node is down. */
+    /**
+     * Libraries log errors when a peer is down. Checks that search a node's log for errors, for example during an
+     * upgrade, must not match those messages.
+     */
     @Test
     void shouldLogLibraryErrorsAsWarnings() {
-        assertThat(printed("com.alipay.sofa.jraft.rpc.impl.AbstractClientService"))
+        assertThat(logError("com.alipay.sofa.jraft.rpc.impl.AbstractClientService"))
                 .startsWith("WARN  the disk fails");
-        assertThat(printed("io.raftkv.node.Agent")).startsWith("ERROR the disk fails");
+        assertThat(logError("io.raftkv.node.Agent")).startsWith("ERROR the disk fails");
     }
 
-    private static String printed(String logger) {
+    private static String logError(String logger) {
         LoggerContext context = new LoggerContext();
         context.setMDCAdapter(new LogbackMDCAdapter());
         PatternLayoutEncoder encoder = new PatternLayoutEncoder();
         encoder.setContext(context);
         encoder.setPattern("%-5level %msg %ex{short}");
         encoder.start();
-        ErrorDowngradingAppender lines = new ErrorDowngradingAppender();
+        ErrorDowngradingAppender appender = new ErrorDowngradingAppender();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        lines.setContext(context);
-        lines.setEncoder(encoder);
-        lines.start();
-        lines.setOutputStream(out);
-        context.getLogger(logger).addAppender(lines);
+        appender.setContext(context);
+        appender.setEncoder(encoder);
+        appender.start();
+        appender.setOutputStream(out);
+        context.getLogger(logger).addAppender(appender);
 
         context.getLogger(logger).error("the {} fails", "disk", new IllegalStateException("EIO"));
 

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A member that is down must not fill the log. */
+/** Tests that repeated library warnings, for example about a member that is down, do not flood the log. */
 final class RepeatedWarningsTest {
     private final AtomicLong nanos = new AtomicLong(Long.MAX_VALUE);
     private final LoggerContext context = new LoggerContext();
@@ -35,12 +35,12 @@ final class RepeatedWarningsTest {
 
     @Test
     void shouldLogRepeatedLibraryWarningOncePerMinute() {
-        Logger engine = context.getLogger("com.alipay.remoting");
+        Logger libraryLogger = context.getLogger("com.alipay.remoting");
         for (int second = 0; second < 90; second++) {
-            engine.warn("no connection to {}", "node2");
+            libraryLogger.warn("no connection to {}", "node2");
             nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
         }
-        engine.warn("no connection to {}", "node3");
+        libraryLogger.warn("no connection to {}", "node3");
 
         assertThat(output())
                 .containsExactly("no connection to node2", "no connection to node2", "no connection to node3");
@@ -48,31 +48,31 @@ final class RepeatedWarningsTest {
 
     @Test
     void shouldTreatMessagesThatDifferOnlyInNumbersAsDuplicates() {
-        Logger engine = context.getLogger("com.alipay.sofa.jraft.core.NodeImpl");
+        Logger libraryLogger = context.getLogger("com.alipay.sofa.jraft.core.NodeImpl");
         for (int index = 0; index < 1000; index++) {
-            engine.warn("Node {} reject AppendEntriesRequest, prevLogIndex={}, term=1", "10.0.0.1:7000", index);
+            libraryLogger.warn("Node {} reject AppendEntriesRequest, prevLogIndex={}, term=1", "10.0.0.1:7000", index);
         }
-        engine.warn("Node {} reject AppendEntriesRequest, prevLogIndex={}, term=1", "10.0.0.2:7000", 1);
+        libraryLogger.warn("Node {} reject AppendEntriesRequest, prevLogIndex={}, term=1", "10.0.0.2:7000", 1);
 
         assertThat(output()).hasSize(2);
     }
 
     @Test
     void shouldNeverSuppressAgentWarnings() {
-        Logger own = context.getLogger("io.raftkv.node.EngineEventDispatcher");
-        own.warn("the disk is full");
-        own.warn("the disk is full");
+        Logger agentLogger = context.getLogger("io.raftkv.node.EngineEventDispatcher");
+        agentLogger.warn("the disk is full");
+        agentLogger.warn("the disk is full");
 
         assertThat(output()).hasSize(2);
     }
 
-    /** What is not written must not keep the same words from being written once somebody asked for more. */
+    /** A message below the log level must not suppress the same message after the level is made more verbose. */
     @Test
     void shouldNotCountMessagesBelowLogLevel() {
-        Logger engine = context.getLogger("com.alipay.remoting");
-        engine.info("connected");
-        engine.setLevel(Level.INFO);
-        engine.info("connected");
+        Logger libraryLogger = context.getLogger("com.alipay.remoting");
+        libraryLogger.info("connected");
+        libraryLogger.setLevel(Level.INFO);
+        libraryLogger.info("connected");
 
         assertThat(output()).containsExactly("connected");
     }

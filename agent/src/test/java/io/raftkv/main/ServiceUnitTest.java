@@ -11,11 +11,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the unit for systemd promises about a node that fails to start. */
+/** Tests the systemd unit's restart policy and the packaging of the systemd files. */
 final class ServiceUnitTest {
     private static final Path UNIT = Path.of("../packaging/systemd/raftkv.service");
 
-    /** A disk may be full for hours. No failure may count as the last one. */
+    /** A disk can stay full for hours, so systemd must never stop retrying. */
     @Test
     void shouldRetryStartIndefinitely() throws IOException {
         assertThat(values("StartLimitIntervalSec")).containsExactly("0");
@@ -25,7 +25,7 @@ final class ServiceUnitTest {
         assertThat(values("RestartPreventExitStatus")).isEmpty();
     }
 
-    /** Several nodes that are restarted after one update of a library stop the cluster. */
+    /** If needrestart restarted several nodes after the same library update, the cluster could lose quorum. */
     @Test
     void shouldKeepNeedrestartFromRestartingNodes() throws IOException {
         Matcher exclusion = Pattern.compile("^\\$nrconf\\{override_rc}\\{qr\\((.+)\\)} = 0;$", Pattern.MULTILINE)

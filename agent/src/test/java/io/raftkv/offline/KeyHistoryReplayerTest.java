@@ -37,7 +37,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What some logs tell of their keys, compared with what was written. */
+/** Compares the key history that is replayed from WALs with the changes that were written. */
 class KeyHistoryReplayerTest {
     private static final long FIRST_STAMP = 1_700_000_000_000L;
     private static final int ROUNDS = 4;
@@ -47,13 +47,13 @@ class KeyHistoryReplayerTest {
 
     private final Disk disk = new LocalDisk();
 
-    /** A change as a simple map sees it. */
-    private record Seen(long index, long revision, String key, String value) {}
+    /** A change in the reference model. The value is {@code null} for a deletion. */
+    private record ModelChange(long index, long revision, String key, String value) {}
 
     /**
-     * Logs with a snapshot at their beginning, cut at random out of one long log, as backups are: some overlap, some
-     * leave a gap. In any case each change that one of them has is told once, and what was written in a gap shows in the
-     * difference of the states around it.
+     * Replays random ranges of one long log, each starting with a snapshot as a backup does. Some ranges overlap and
+     * some leave gaps. Each change in a range must be reported exactly once. Changes in a gap must appear as the
+     * difference between the states before and after the gap.
      */
     @Test
     void shouldReportEachChangeOnceFromAnyRemainingLogParts() throws Exception {
@@ -64,11 +64,11 @@ class KeyHistoryReplayerTest {
             WrittenLog log = new WrittenLog(home.resolve("node" + round), random);
             Path parts = Files.createDirectory(home.resolve("parts" + round));
 
-            Heard received = new Heard(log);
+            VerifyingListener received = new VerifyingListener(log);
             Optional<Path> state = Optional.empty();
-            for (Part part : parts(log, random)) {
-                Path data = log.cut(part, parts.resolve("data-" + part.from() + "-" + part.to()));
-                Path kept = parts.resolve("state-" + part.from() + "-" + part.to());
+            for (LogRange part : parts(log, random)) {
+                Path data = log.extract(part, parts.resolve("data-" + part.from() + "-" + part.to()));
+                Path savedState = parts.resolve("state-" + part.from() + "-" + part.to());
                 NavigableMap<Long, Path> exports = new TreeMap<>();
                 for (long index : List.of(part.from(), random.nextLong(part.from(), part.to() + 1), part.to())) {
                     exports.put(index, parts.resolve("keys-" + part.from() + "-" + index));
@@ -77,9 +77,9 @@ class KeyHistoryReplayerTest {
                         .replay(
                                 new ReplayPeriod(Optional.empty(), Optional.empty(), 0, Long.MAX_VALUE),
                                 state,
-                                Optional.of(kept));
-                state = Optional.of(kept);
-                received.requireAll(part);
+                                Optional.of(savedState));
+                state = Optional.of(savedState);
+                received.assertReported(part);
                 for (Map.Entry<Long, Path> export : exports.entrySet()) {
                     assertThat(Files.readAllLines(export.getValue()))
                             .map(line -> Json.mapper().readTree(line))
@@ -94,25 +94,28 @@ class KeyHistoryReplayerTest {
         }
     }
 
-    /** @param from index of its snapshot */
-    private record Part(long from, long to) {}
+    /**
+     * @param from the index of the snapshot at which the range starts
+     */
+    private record LogRange(long from, long to) {}
 
-    /** In the order in which raftkvctl takes them: each reaches further than the one before. */
-    private static List<Part> parts(WrittenLog log, Random random) {
-        List<Part> parts = new ArrayList<>();
-        List<Long> begins = new ArrayList<>(log.snapshots.keySet());
-        for (int i = 0; i < begins.size(); i++) {
-            long from = begins.get(i);
-            parts.add(new Part(from, Math.min(log.end, from + random.nextInt(60))));
+    /** Returns random log ranges in the order in which raftkvctl replays them: each ends after its predecessor. */
+    private static List<LogRange> parts(WrittenLog log, Random random) {
+        List<LogRange> parts = new ArrayList<>();
+        List<Long> snapshotIndexes = new ArrayList<>(log.snapshots.keySet());
+        for (int i = 0; i < snapshotIndexes.size(); i++) {
+            long from = snapshotIndexes.get(i);
+            parts.add(new LogRange(from, Math.min(log.end, from + random.nextInt(60))));
         }
-        parts.sort(Comparator.comparingLong(Part::from));
-        List<Part> further = new ArrayList<>();
-        for (Part part : parts) {
-            if (further.isEmpty() || part.to() > further.get(further.size() - 1).to()) {
-                further.add(part);
+        parts.sort(Comparator.comparingLong(LogRange::from));
+        List<LogRange> advancing = new ArrayList<>();
+        for (LogRange part : parts) {
+            if (advancing.isEmpty()
+                    || part.to() > advancing.get(advancing.size() - 1).to()) {
+                advancing.add(part);
             }
         }
-        return further;
+        return advancing;
     }
 
     private KeyHistoryReplayer history(Path data, NavigableMap<Long, Path> exports, KeyHistoryListener listener)
@@ -126,12 +129,12 @@ class KeyHistoryReplayerTest {
                 listener);
     }
 
-    /** Writes at random, over so few keys that conditions often fail, and what a map makes of them. */
+    /** A log of random writes and its reference model. The writes use so few keys that their conditions often fail. */
     private final class WrittenLog {
         final TreeMap<Long, SnapshotManifest> snapshots = new TreeMap<>();
-        final List<Seen> seen = new ArrayList<>();
+        final List<ModelChange> modelChanges = new ArrayList<>();
         final long end;
-        private final Map<String, Seen> present = new TreeMap<>();
+        private final Map<String, ModelChange> currentState = new TreeMap<>();
         private final Path data;
         private final Random random;
         private long revision;
@@ -158,30 +161,30 @@ class KeyHistoryReplayerTest {
         }
 
         private Command write(long index) {
-            String guard = key();
+            String conditionKey = key();
             boolean absent = random.nextBoolean();
             boolean conditional = random.nextInt(3) == 0;
             List<Condition> conditions = !conditional
                     ? List.of()
                     : List.of(
                             absent
-                                    ? new Condition.RevisionIs(Bytes.utf8(guard), 0)
-                                    : new Condition.Exists(Bytes.utf8(guard)));
-            boolean holds = !conditional || present.containsKey(guard) != absent;
+                                    ? new Condition.RevisionIs(Bytes.utf8(conditionKey), 0)
+                                    : new Condition.Exists(Bytes.utf8(conditionKey)));
+            boolean conditionMet = !conditional || currentState.containsKey(conditionKey) != absent;
             List<Mutation> mutations = new ArrayList<>();
             for (int count = random.nextInt(3); count >= 0; count--) {
                 String key = key();
                 if (random.nextInt(3) == 0) {
                     mutations.add(new Mutation.Delete(Bytes.utf8(key)));
-                    if (holds && present.remove(key) != null) {
-                        seen.add(new Seen(index, ++revision, key, null));
+                    if (conditionMet && currentState.remove(key) != null) {
+                        modelChanges.add(new ModelChange(index, ++revision, key, null));
                     }
                 } else {
                     String value = "v" + random.nextInt(3);
                     mutations.add(new Mutation.Put(Bytes.utf8(key), Bytes.utf8(value)));
-                    if (holds) {
-                        seen.add(new Seen(index, ++revision, key, value));
-                        present.put(key, seen.get(seen.size() - 1));
+                    if (conditionMet) {
+                        modelChanges.add(new ModelChange(index, ++revision, key, value));
+                        currentState.put(key, modelChanges.get(modelChanges.size() - 1));
                     }
                 }
             }
@@ -192,8 +195,8 @@ class KeyHistoryReplayerTest {
             return "key" + random.nextInt(6);
         }
 
-        /** What a backup unpacks to. */
-        Path cut(Part part, Path target) throws IOException {
+        /** Creates a directory with the range's snapshot and WAL, like an extracted backup. */
+        Path extract(LogRange part, Path target) throws IOException {
             SnapshotManifest manifest = snapshots.get(part.from());
             Files.createDirectories(target.resolve("snapshots"));
             String name = "snapshots/snapshot-" + part.from();
@@ -205,9 +208,9 @@ class KeyHistoryReplayerTest {
             return target;
         }
 
-        Map<String, Seen> at(long index) {
-            Map<String, Seen> state = new HashMap<>();
-            seen.stream().filter(each -> each.index() <= index).forEach(each -> {
+        Map<String, ModelChange> at(long index) {
+            Map<String, ModelChange> state = new HashMap<>();
+            modelChanges.stream().filter(each -> each.index() <= index).forEach(each -> {
                 if (each.value() == null) {
                     state.remove(each.key());
                 } else {
@@ -217,48 +220,48 @@ class KeyHistoryReplayerTest {
             return state;
         }
 
-        List<Seen> between(long after, long upTo) {
-            return seen.stream()
+        List<ModelChange> between(long after, long upTo) {
+            return modelChanges.stream()
                     .filter(each -> each.index() > after && each.index() <= upTo)
                     .toList();
         }
     }
 
-    private static final class Heard implements KeyHistoryListener {
+    private static final class VerifyingListener implements KeyHistoryListener {
         private final WrittenLog log;
-        private final List<Seen> changes = new ArrayList<>();
-        private final Map<String, Seen> differences = new HashMap<>();
-        private long known = -1;
-        private long begun;
+        private final List<ModelChange> changes = new ArrayList<>();
+        private final Map<String, ModelChange> differences = new HashMap<>();
+        private long lastReplayedIndex = -1;
+        private long startIndex;
         private boolean continued;
 
-        Heard(WrittenLog log) {
+        VerifyingListener(WrittenLog log) {
             this.log = log;
         }
 
         @Override
         public void onStart(StateHeader state, boolean continues, boolean complete) {
-            begun = state.applied().index();
+            startIndex = state.applied().index();
             continued = continues;
             if (complete) {
-                assertThat(log.between(known, begun)).isEmpty();
+                assertThat(log.between(lastReplayedIndex, startIndex)).isEmpty();
             }
         }
 
         @Override
         public void onDifference(Bytes key, StoredValue before, StoredValue after) {
-            differences.put(key.toUtf8(), after == null ? null : seen(0, after.revision(), key, after));
+            differences.put(key.toUtf8(), after == null ? null : toModelChange(0, after.revision(), key, after));
         }
 
         @Override
         public void onChange(KeyChange change) {
             assertThat(change.stampMillis())
                     .isEqualTo(FIRST_STAMP + change.position().index());
-            changes.add(seen(change.position().index(), change.revision(), change.key(), change.after()));
+            changes.add(toModelChange(change.position().index(), change.revision(), change.key(), change.after()));
         }
 
-        private static Seen seen(long index, long revision, Bytes key, StoredValue value) {
-            return new Seen(
+        private static ModelChange toModelChange(long index, long revision, Bytes key, StoredValue value) {
+            return new ModelChange(
                     index,
                     revision,
                     key.toUtf8(),
@@ -267,18 +270,18 @@ class KeyHistoryReplayerTest {
 
         @Override
         public void onEnd(StateHeader state) {
-            assertThat(state.applied().index()).isGreaterThanOrEqualTo(begun);
+            assertThat(state.applied().index()).isGreaterThanOrEqualTo(startIndex);
         }
 
-        void requireAll(Part part) {
-            boolean overlaps = known >= part.from();
+        void assertReported(LogRange part) {
+            boolean overlaps = lastReplayedIndex >= part.from();
             assertThat(continued).isEqualTo(overlaps);
-            assertThat(begun).isEqualTo(overlaps ? known : part.from());
-            assertThat(changes).isEqualTo(log.between(begun, part.to()));
-            if (known >= 0 && !overlaps) {
-                Map<String, Seen> before = log.at(known);
-                Map<String, Seen> after = log.at(begun);
-                Map<String, Seen> expected = new HashMap<>();
+            assertThat(startIndex).isEqualTo(overlaps ? lastReplayedIndex : part.from());
+            assertThat(changes).isEqualTo(log.between(startIndex, part.to()));
+            if (lastReplayedIndex >= 0 && !overlaps) {
+                Map<String, ModelChange> before = log.at(lastReplayedIndex);
+                Map<String, ModelChange> after = log.at(startIndex);
+                Map<String, ModelChange> expected = new HashMap<>();
                 before.forEach((key, value) -> {
                     if (!after.containsKey(key)) {
                         expected.put(key, null);
@@ -286,7 +289,7 @@ class KeyHistoryReplayerTest {
                 });
                 after.forEach((key, value) -> {
                     if (!value.equals(before.get(key))) {
-                        expected.put(key, new Seen(0, value.revision(), key, value.value()));
+                        expected.put(key, new ModelChange(0, value.revision(), key, value.value()));
                     }
                 });
                 assertThat(differences).isEqualTo(expected);
@@ -295,11 +298,11 @@ class KeyHistoryReplayerTest {
             }
             changes.clear();
             differences.clear();
-            known = part.to();
+            lastReplayedIndex = part.to();
         }
     }
 
-    /** What somebody sees who looks into a stopped node. */
+    /** Runs the offline {@code history} command on a stopped node's data directory. */
     @Test
     void shouldPrintHistoryOfRequestedKeys() throws Exception {
         Path data = home.resolve("node1");
@@ -314,11 +317,11 @@ class KeyHistoryReplayerTest {
         }
         Instant since = Instant.ofEpochMilli(FIRST_STAMP + before + 1);
 
-        Ended named = StoppedNodeFixture.run(
+        Ended byKey = StoppedNodeFixture.run(
                 "history", "--key", "app/é", "--values", "2", "--since", since, "-o", "json", "--work-dir", home, data);
 
         List<JsonNode> lines = new ArrayList<>();
-        for (String line : named.out().lines().toList()) {
+        for (String line : byKey.out().lines().toList()) {
             lines.add(Json.mapper().readTree(line));
         }
         assertThat(lines)
@@ -330,10 +333,11 @@ class KeyHistoryReplayerTest {
         assertThat(lines.get(2).path("replaced").asBoolean()).isTrue();
         assertThat(lines.get(2).path("size_bytes").asInt()).isEqualTo(5);
         assertThat(lines.get(3).path("change").asText()).isEqualTo("deleted");
-        Ended below = StoppedNodeFixture.run(
+        Ended byPrefix = StoppedNodeFixture.run(
                 "history", "--prefix", "app", "--prefix", "app/", "--until", since, "--work-dir", home, data);
-        assertThat(below.out().lines().filter(line -> line.contains("  put  "))).hasSize(3);
-        assertThat(below.out()).contains("from the beginning, index 0").doesNotContain("deleted", "other", "newer");
+        assertThat(byPrefix.out().lines().filter(line -> line.contains("  put  ")))
+                .hasSize(3);
+        assertThat(byPrefix.out()).contains("from the beginning, index 0").doesNotContain("deleted", "other", "newer");
         assertThat(StoppedNodeFixture.run("history", "--key", "!", "--base64", data)
                         .exitCode())
                 .isEqualTo(2);

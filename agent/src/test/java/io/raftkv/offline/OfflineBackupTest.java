@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code backup} and {@code snapshot-diff} on the files of a stopped node. */
+/** Tests the offline {@code backup} and {@code snapshot-diff} commands on a stopped node's data directory. */
 class OfflineBackupTest {
     @TempDir
     static Path home;
@@ -31,7 +31,7 @@ class OfflineBackupTest {
     Path temporary;
 
     @BeforeAll
-    static void stopANode() throws Exception {
+    static void createStoppedNode() throws Exception {
         node = new StoppedNodeFixture(home.resolve("node1"));
     }
 
@@ -41,13 +41,13 @@ class OfflineBackupTest {
         all[0] = "backup";
         System.arraycopy(arguments, 0, all, 1, arguments.length);
         all[all.length - 1] = archive;
-        Ended ended = run(all);
-        assertThat(ended.exitCode()).as(ended.err()).isZero();
+        Ended result = run(all);
+        assertThat(result.exitCode()).as(result.err()).isZero();
         return new BackupVerifier(new LocalDisk()).verify(archive, (done, total) -> {});
     }
 
-    /** What a restore of the archive holds. */
-    private JsonNode restored(VerifiedBackup backup) throws IOException {
+    /** Extracts the backup and returns the output of the {@code hash} command for the result. */
+    private JsonNode restoreAndHash(VerifiedBackup backup) throws IOException {
         Path target = temporary.resolve("restored");
         new BackupExtractor(new LocalDisk())
                 .extract(RestorePoint.endOf(backup), target, Optional.empty(), (done, total) -> {});
@@ -72,7 +72,7 @@ class OfflineBackupTest {
 
         assertThat(backup.last().index()).isEqualTo(node.lastIndex);
         assertThat(backup.state().orElseThrow().stateHash()).isEqualTo(node.stateHash);
-        assertThat(restored(backup).path("state_hash").asText()).isEqualTo(node.stateHash);
+        assertThat(restoreAndHash(backup).path("state_hash").asText()).isEqualTo(node.stateHash);
     }
 
     @Test
@@ -83,19 +83,19 @@ class OfflineBackupTest {
         VerifiedBackup backup = backUp("--whole-log", copy);
 
         assertThat(backup.snapshot().orElseThrow().index()).isEqualTo(node.firstSnapshotIndex);
-        assertThat(restored(backup).path("state_hash").asText()).isEqualTo(node.stateHash);
+        assertThat(restoreAndHash(backup).path("state_hash").asText()).isEqualTo(node.stateHash);
     }
 
-    /** What stands before the damage is an old state, however good the snapshot behind it. */
+    /** The entries before the corruption yield only an outdated state, even if a later snapshot is intact. */
     @Test
     void shouldRefuseADamagedLog() throws Exception {
         Path copy = node.copyTo(temporary.resolve("damaged"));
         StoppedNodeFixture.flip(StoppedNodeFixture.segments(copy).get(1), 200);
 
-        Ended ended = run("backup", "--whole-log", copy, temporary.resolve("backup.tar.gz"));
+        Ended result = run("backup", "--whole-log", copy, temporary.resolve("backup.tar.gz"));
 
-        assertThat(ended.exitCode()).isEqualTo(11);
-        assertThat(ended.err()).contains("the log is corrupt", "raftkv-agent offline repair --to DIR");
+        assertThat(result.exitCode()).isEqualTo(11);
+        assertThat(result.err()).contains("the log is corrupt", "raftkv-agent offline repair --to DIR");
         assertThat(temporary.resolve("backup.tar.gz")).doesNotExist();
     }
 
@@ -112,7 +112,7 @@ class OfflineBackupTest {
         assertThat(refused.err()).contains("never created a snapshot", "--whole-log");
         assertThat(backup.snapshot().orElseThrow().index()).isEqualTo(node.lastIndex);
         assertThat(backup.snapshot().orElseThrow().members()).hasSize(3);
-        assertThat(restored(backup).path("state_hash").asText()).isEqualTo(node.stateHash);
+        assertThat(restoreAndHash(backup).path("state_hash").asText()).isEqualTo(node.stateHash);
         assertThat(work).isEmptyDirectory();
         assertThat(copy.resolve("snapshots")).doesNotExist();
     }
@@ -129,20 +129,20 @@ class OfflineBackupTest {
     void shouldCountChangesBetweenSnapshots() throws Exception {
         Path first = node.data.resolve("snapshots/snapshot-" + node.firstSnapshotIndex);
 
-        JsonNode there = Json.mapper()
+        JsonNode forward = Json.mapper()
                 .readTree(run("snapshot-diff", "-o", "json", "--keys", 2, first, node.data)
                         .out());
-        Ended back = run("snapshot-diff", node.data, first);
+        Ended reverse = run("snapshot-diff", node.data, first);
 
-        assertThat(there.path("added").path("keys").asInt()).isEqualTo(20);
-        assertThat(there.path("removed").path("keys").asInt()).isZero();
-        assertThat(there.path("b").path("index").asLong()).isEqualTo(node.secondSnapshotIndex);
-        assertThat(there.path("keys")).hasSize(2);
-        assertThat(back.out()).contains("removed       20 keys, ").doesNotContain("KEY ");
+        assertThat(forward.path("added").path("keys").asInt()).isEqualTo(20);
+        assertThat(forward.path("removed").path("keys").asInt()).isZero();
+        assertThat(forward.path("b").path("index").asLong()).isEqualTo(node.secondSnapshotIndex);
+        assertThat(forward.path("keys")).hasSize(2);
+        assertThat(reverse.out()).contains("removed       20 keys, ").doesNotContain("KEY ");
         assertThat(run("snapshot-diff", first, temporary).exitCode()).isEqualTo(4);
     }
 
-    /** The snapshot alone is an old state, and a backup of it would count as the newest one. */
+    /** The snapshot alone is outdated, but a backup of it would be treated as the newest backup. */
     @Test
     void shouldRefuseANodeWhoseLogIsGone() throws Exception {
         Path copy = node.copyTo(temporary.resolve("without-log"));
@@ -150,9 +150,9 @@ class OfflineBackupTest {
             Files.delete(segment);
         }
 
-        Ended ended = run("backup", copy, temporary.resolve("backup.tar.gz"));
+        Ended result = run("backup", copy, temporary.resolve("backup.tar.gz"));
 
-        assertThat(ended.exitCode()).isEqualTo(11);
-        assertThat(ended.err()).contains("this node's log is missing");
+        assertThat(result.exitCode()).isEqualTo(11);
+        assertThat(result.err()).contains("this node's log is missing");
     }
 }

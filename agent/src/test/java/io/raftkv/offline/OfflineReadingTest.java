@@ -16,7 +16,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code inspect}, {@code hash} and {@code diff} say of stopped nodes, and that looking changes nothing. */
+/**
+ * Tests the output of {@code inspect}, {@code hash} and {@code diff} for stopped nodes, and that read-only commands
+ * modify no files.
+ */
 class OfflineReadingTest {
     @TempDir
     static Path home;
@@ -27,7 +30,7 @@ class OfflineReadingTest {
     Path temporary;
 
     @BeforeAll
-    static void stopANode() throws Exception {
+    static void createStoppedNode() throws Exception {
         node = new StoppedNodeFixture(home.resolve("node1"));
     }
 
@@ -46,22 +49,22 @@ class OfflineReadingTest {
 
     @Test
     void shouldReportIdentityAndContentsOfStoppedNode() throws IOException {
-        JsonNode seen = json(run("inspect", "-o", "json", node.data));
+        JsonNode report = json(run("inspect", "-o", "json", node.data));
 
-        assertThat(seen.path("node_id").asText()).isEqualTo("node1");
-        assertThat(seen.path("epoch").asLong()).isEqualTo(1);
-        assertThat(seen.path("starts").asLong()).isEqualTo(1);
-        assertThat(seen.path("start").asText()).isEqualTo("ok");
-        assertThat(seen.path("wal").path("first_index").asLong()).isEqualTo(1);
-        assertThat(seen.path("wal").path("last_index").asLong()).isEqualTo(node.lastIndex);
-        assertThat(seen.path("wal").path("segments").asInt()).isGreaterThan(2);
-        assertThat(seen.path("wal").path("verdict").asText()).isEqualTo("whole");
-        assertThat(seen.path("state").path("key_count").asLong()).isEqualTo(45);
-        assertThat(seen.path("members").findValuesAsText("address"))
+        assertThat(report.path("node_id").asText()).isEqualTo("node1");
+        assertThat(report.path("epoch").asLong()).isEqualTo(1);
+        assertThat(report.path("starts").asLong()).isEqualTo(1);
+        assertThat(report.path("start").asText()).isEqualTo("ok");
+        assertThat(report.path("wal").path("first_index").asLong()).isEqualTo(1);
+        assertThat(report.path("wal").path("last_index").asLong()).isEqualTo(node.lastIndex);
+        assertThat(report.path("wal").path("segments").asInt()).isGreaterThan(2);
+        assertThat(report.path("wal").path("verdict").asText()).isEqualTo("whole");
+        assertThat(report.path("state").path("key_count").asLong()).isEqualTo(45);
+        assertThat(report.path("members").findValuesAsText("address"))
                 .containsExactly("node1:7000", "node2:7000", "node3:7000");
-        assertThat(seen.path("snapshots").findValuesAsText("index"))
+        assertThat(report.path("snapshots").findValuesAsText("index"))
                 .containsExactly("" + node.secondSnapshotIndex, "" + node.firstSnapshotIndex);
-        assertThat(seen.path("snapshots").get(0).path("chosen").asBoolean()).isTrue();
+        assertThat(report.path("snapshots").get(0).path("chosen").asBoolean()).isTrue();
         assertThat(run("inspect", node.data).out()).contains("node1 at node1:7000", "this node", "45 keys");
     }
 
@@ -70,10 +73,10 @@ class OfflineReadingTest {
         Path torn = tornCopy();
         Map<String, String> before = StoppedNodeFixture.everyByte(torn);
 
-        Ended ended = run("inspect", torn);
+        Ended result = run("inspect", torn);
 
-        assertThat(ended.exitCode()).isZero();
-        assertThat(ended.out()).contains("torn tail", "never acknowledged");
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.out()).contains("torn tail", "never acknowledged");
         assertThat(StoppedNodeFixture.everyByte(torn)).isEqualTo(before);
     }
 
@@ -88,16 +91,17 @@ class OfflineReadingTest {
 
     @Test
     void shouldRebuildTheStateThatTheNodeHad() throws IOException {
-        JsonNode atTheEnd = json(run("hash", "-o", "json", node.data));
-        JsonNode atTheFirst = json(run("hash", "-o", "json", "--at-index", node.firstSnapshotIndex, node.data));
-        JsonNode between = json(run("hash", "-o", "json", "--at-index", node.firstSnapshotIndex + 1, node.data));
+        JsonNode atLastIndex = json(run("hash", "-o", "json", node.data));
+        JsonNode atFirstSnapshot = json(run("hash", "-o", "json", "--at-index", node.firstSnapshotIndex, node.data));
+        JsonNode betweenSnapshots =
+                json(run("hash", "-o", "json", "--at-index", node.firstSnapshotIndex + 1, node.data));
 
-        assertThat(atTheEnd.path("state_hash").asText()).isEqualTo(node.stateHash);
-        assertThat(atTheEnd.path("index").asLong()).isEqualTo(node.lastIndex);
-        assertThat(atTheEnd.path("replayed_from").asLong()).isEqualTo(node.secondSnapshotIndex);
-        assertThat(atTheEnd.path("committed").asLong()).isEqualTo(node.secondSnapshotIndex);
-        assertThat(atTheFirst.path("key_count").asLong()).isEqualTo(20);
-        assertThat(between.path("key_count").asLong()).isEqualTo(21);
+        assertThat(atLastIndex.path("state_hash").asText()).isEqualTo(node.stateHash);
+        assertThat(atLastIndex.path("index").asLong()).isEqualTo(node.lastIndex);
+        assertThat(atLastIndex.path("replayed_from").asLong()).isEqualTo(node.secondSnapshotIndex);
+        assertThat(atLastIndex.path("committed").asLong()).isEqualTo(node.secondSnapshotIndex);
+        assertThat(atFirstSnapshot.path("key_count").asLong()).isEqualTo(20);
+        assertThat(betweenSnapshots.path("key_count").asLong()).isEqualTo(21);
     }
 
     @Test
@@ -113,36 +117,36 @@ class OfflineReadingTest {
 
     @Test
     void shouldReportAvailableIndexRange() {
-        Ended ended = run("hash", "--at-index", node.lastIndex + 1, node.data);
+        Ended result = run("hash", "--at-index", node.lastIndex + 1, node.data);
 
-        assertThat(ended.exitCode()).isEqualTo(4);
-        assertThat(ended.err()).contains("one of: 0 to " + node.lastIndex + System.lineSeparator());
+        assertThat(result.exitCode()).isEqualTo(4);
+        assertThat(result.err()).contains("one of: 0 to " + node.lastIndex + System.lineSeparator());
     }
 
     @Test
     void shouldCompareMembersAtLastCommonIndex() throws Exception {
         Path ahead = node.copyTo(temporary.resolve("ahead"));
-        writeOn(ahead, "more");
+        writeThreeKeys(ahead, "more");
 
-        Ended ended = run("diff", "-o", "json", node.data, ahead);
+        Ended result = run("diff", "-o", "json", node.data, ahead);
 
-        assertThat(ended.exitCode()).isZero();
-        assertThat(json(ended).path("same").asBoolean()).isTrue();
-        assertThat(json(ended).path("index").asLong()).isEqualTo(node.lastIndex);
-        assertThat(json(ended).path("b").path("reaches").asLong()).isEqualTo(node.lastIndex + 3);
+        assertThat(result.exitCode()).isZero();
+        assertThat(json(result).path("same").asBoolean()).isTrue();
+        assertThat(json(result).path("index").asLong()).isEqualTo(node.lastIndex);
+        assertThat(json(result).path("b").path("reaches").asLong()).isEqualTo(node.lastIndex + 3);
     }
 
     @Test
     void shouldNameTheFirstKeysThatDiffer() throws Exception {
         Path one = node.copyTo(temporary.resolve("one"));
         Path other = node.copyTo(temporary.resolve("other"));
-        writeOn(one, "mine");
-        writeOn(other, "yours");
+        writeThreeKeys(one, "mine");
+        writeThreeKeys(other, "yours");
 
-        Ended ended = run("diff", "--limit", 4, one, other);
+        Ended result = run("diff", "--limit", 4, one, other);
 
-        assertThat(ended.exitCode()).isEqualTo(14);
-        assertThat(ended.out())
+        assertThat(result.exitCode()).isEqualTo(14);
+        assertThat(result.out())
                 .contains("DIFFERENT: 6 keys", "mine0", "mine1", "mine2", "yours0", "only_a", "only_b")
                 .contains("and 2 more")
                 .doesNotContain("yours1");
@@ -150,13 +154,14 @@ class OfflineReadingTest {
 
     @Test
     void shouldNotCompareMembersOfDifferentClusters() throws Exception {
-        Path stranger = temporary.resolve("stranger");
-        try (NodeIncarnation nodeIncarnation =
-                StoppedNodeFixture.node(stranger).with("raft.bootstrap", "true").live(1)) {
+        Path otherCluster = temporary.resolve("stranger");
+        try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(otherCluster)
+                .with("raft.bootstrap", "true")
+                .live(1)) {
             nodeIncarnation.write("a", 1);
         }
 
-        assertThat(run("diff", node.data, stranger).exitCode()).isEqualTo(6);
+        assertThat(run("diff", node.data, otherCluster).exitCode()).isEqualTo(6);
     }
 
     @Test
@@ -168,24 +173,24 @@ class OfflineReadingTest {
         assertThat(run("inspect").exitCode()).isEqualTo(2);
         assertThat(temporary.resolve("nowhere")).doesNotExist();
 
-        Path used = node.copyTo(temporary.resolve("used"));
-        try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(used).live(StoppedNodeFixture.TERM + 1)) {
+        Path locked = node.copyTo(temporary.resolve("used"));
+        try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(locked).live(StoppedNodeFixture.TERM + 1)) {
             assertThat(nodeIncarnation.appliedIndex()).isPositive();
             for (String command : new String[] {"inspect", "check", "hash", "recover"}) {
-                Ended ended = run(command, used);
-                assertThat(ended.exitCode()).as(command).isEqualTo(9);
-                assertThat(ended.err()).contains("in use by another process");
+                Ended result = run(command, locked);
+                assertThat(result.exitCode()).as(command).isEqualTo(9);
+                assertThat(result.err()).contains("in use by another process");
             }
         }
     }
 
-    private static void writeOn(Path data, String name) throws Exception {
+    private static void writeThreeKeys(Path data, String name) throws Exception {
         try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(data).live(StoppedNodeFixture.TERM + 1)) {
             nodeIncarnation.write(name, 3);
         }
     }
 
-    private static JsonNode json(Ended ended) throws IOException {
-        return Json.mapper().readTree(ended.out());
+    private static JsonNode json(Ended result) throws IOException {
+        return Json.mapper().readTree(result.out());
     }
 }

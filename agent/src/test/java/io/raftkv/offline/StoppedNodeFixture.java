@@ -18,10 +18,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A member of three that was stopped: several segments, two snapshots, entries after them. And what commands say of it.
+ * The data directory of a stopped member of a three-node cluster, with several WAL segments, two snapshots and entries
+ * after the snapshots. Also provides methods that run offline commands and corrupt files.
  */
 final class StoppedNodeFixture {
-    /** Makes each entry some kilobytes, so that few of them fill a segment of 64 KiB. */
+    /** Pads each entry to about 3 KB, so that a few entries fill a 64 KiB segment. */
     static final String LONG = "x".repeat(3000);
 
     static final long TERM = 3;
@@ -47,12 +48,12 @@ final class StoppedNodeFixture {
         }
     }
 
-    /** The agent of a directory, to be started on it again. */
+    /** Returns an agent that can be started on the data directory. */
     static StartingNode node(Path data) throws IOException {
         return new StartingNode(data, "node1");
     }
 
-    /** An exact copy, times and all, to damage. */
+    /** Copies the data directory, including its timestamps, so that a test can corrupt the copy. */
     Path copyTo(Path target) {
         return copy(data, target);
     }
@@ -72,7 +73,7 @@ final class StoppedNodeFixture {
         }
     }
 
-    /** How a command ended, and what it said. */
+    /** The exit code, standard output and standard error of a command. */
     record Ended(int exitCode, String out, String err) {}
 
     static Ended run(Object... arguments) {
@@ -90,7 +91,7 @@ final class StoppedNodeFixture {
         return matching(data, ".wal");
     }
 
-    /** The file of keys that a snapshot does not share with the one before it. */
+    /** Returns the snapshot's newest SST file, which the previous snapshot does not share. */
     Path newestTableOf(Path copy, long snapshotIndex) throws IOException {
         List<Path> tables = matching(copy.resolve("snapshots/snapshot-" + snapshotIndex), ".sst");
         return tables.get(tables.size() - 1);
@@ -104,7 +105,7 @@ final class StoppedNodeFixture {
         }
     }
 
-    /** In place, as a bad disk does: hard links see it too. */
+    /** Flips one bit in place, as a faulty disk would, so that all hard links to the file are affected. */
     static void flip(Path file, long offset) throws IOException {
         try (RandomAccessFile opened = new RandomAccessFile(file.toFile(), "rw")) {
             opened.seek(offset);
@@ -114,7 +115,7 @@ final class StoppedNodeFixture {
         }
     }
 
-    /** Every file with its time and bytes: what must not change when somebody only looks. */
+    /** Returns the modification time and SHA-256 digest of every file, so that tests can detect any modification. */
     static Map<String, String> everyByte(Path directory) throws IOException {
         Map<String, String> all = new TreeMap<>();
         try (Stream<Path> files = Files.walk(directory)) {

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RebuildableKeySpaceTest extends KeySpaceContract {
-    private static final RocksOptions SMALL = RocksOptions.ofBudget(8 << 20);
+    private static final RocksOptions SMALL_BUDGET = RocksOptions.ofBudget(8 << 20);
 
     private static final long LOG_SEED = 7;
 
@@ -50,7 +50,7 @@ class RebuildableKeySpaceTest extends KeySpaceContract {
 
     @Override
     protected KeySpace open() throws IOException {
-        return RebuildableKeySpace.empty(disk, directory.resolve("contract"), SMALL);
+        return RebuildableKeySpace.empty(disk, directory.resolve("contract"), SMALL_BUDGET);
     }
 
     @Test
@@ -58,7 +58,8 @@ class RebuildableKeySpaceTest extends KeySpaceContract {
         Path snapshot = snapshot("snapshot", 200);
         Map<String, String> before = digests(snapshot);
 
-        try (RebuildableKeySpace state = RebuildableKeySpace.of(disk, stateDirectory(), SMALL, source(snapshot))) {
+        try (RebuildableKeySpace state =
+                RebuildableKeySpace.of(disk, stateDirectory(), SMALL_BUDGET, source(snapshot))) {
             new KvStateMachine(state).apply(new RandomEntries(LOG_SEED).next(2000));
             state.checkpoint(directory.resolve("flushes"));
             assertThat(digests(snapshot)).isEqualTo(before);
@@ -77,7 +78,8 @@ class RebuildableKeySpaceTest extends KeySpaceContract {
         Files.createDirectories(stateDirectory().resolve("generation-1"));
         Files.writeString(stateDirectory().resolve("generation-1/CURRENT"), "rubbish");
 
-        try (RebuildableKeySpace state = RebuildableKeySpace.of(disk, stateDirectory(), SMALL, source(snapshot))) {
+        try (RebuildableKeySpace state =
+                RebuildableKeySpace.of(disk, stateDirectory(), SMALL_BUDGET, source(snapshot))) {
             assertThat(state.header()).isEqualTo(expected);
             assertThat(StateTotals.of(state).matches(expected)).isTrue();
         }
@@ -86,7 +88,7 @@ class RebuildableKeySpaceTest extends KeySpaceContract {
     @Test
     void shouldServeOldViewsFromTheOldStateAfterItWasReplaced() throws Exception {
         Path snapshot = snapshot("snapshot", 60);
-        try (RebuildableKeySpace state = RebuildableKeySpace.empty(disk, stateDirectory(), SMALL)) {
+        try (RebuildableKeySpace state = RebuildableKeySpace.empty(disk, stateDirectory(), SMALL_BUDGET)) {
             new KvStateMachine(state).apply(new RandomEntries(5).next(3));
             StateHeader old = state.header();
             try (KeySpaceView view = state.view()) {
@@ -102,11 +104,11 @@ class RebuildableKeySpaceTest extends KeySpaceContract {
         }
     }
 
-    /** What the state machine remembers of the old state must not be counted in the new one. */
+    /** Data that the state machine cached from the old state must not affect the totals of the new state. */
     @Test
     void shouldContinueWithASnapshotThatReplacedTheState() throws Exception {
         Path snapshot = snapshot("snapshot", 60);
-        try (RebuildableKeySpace state = RebuildableKeySpace.empty(disk, stateDirectory(), SMALL)) {
+        try (RebuildableKeySpace state = RebuildableKeySpace.empty(disk, stateDirectory(), SMALL_BUDGET)) {
             KvStateMachine machine = new KvStateMachine(state);
             machine.apply(new RandomEntries(5).next(50));
             state.replace(source(snapshot));
@@ -121,7 +123,8 @@ class RebuildableKeySpaceTest extends KeySpaceContract {
     void shouldNeverShowAClosedDatabaseToReaders() throws Exception {
         Path snapshot = snapshot("snapshot", 60);
         AtomicBoolean stop = new AtomicBoolean();
-        try (RebuildableKeySpace state = RebuildableKeySpace.of(disk, stateDirectory(), SMALL, source(snapshot))) {
+        try (RebuildableKeySpace state =
+                RebuildableKeySpace.of(disk, stateDirectory(), SMALL_BUDGET, source(snapshot))) {
             StateHeader expected = state.header();
             List<CompletableFuture<Void>> readers = IntStream.range(0, 2)
                     .mapToObj(i -> CompletableFuture.runAsync(() -> readUntil(stop, state, expected)))
@@ -137,17 +140,17 @@ class RebuildableKeySpaceTest extends KeySpaceContract {
         }
     }
 
-    /** RocksDB would fail in the middle, and then accept no more writes. */
+    /** Otherwise RocksDB would fail during the flush and then reject all writes. */
     @Test
     void shouldNotCheckpointWithoutDiskSpaceForUnflushedWrites() throws Exception {
         AtomicLong free = new AtomicLong(1 << 20);
-        Disk measured = (Disk) Proxy.newProxyInstance(
+        Disk limitedDisk = (Disk) Proxy.newProxyInstance(
                 Disk.class.getClassLoader(),
                 new Class<?>[] {Disk.class},
                 (proxy, method, arguments) ->
                         method.getName().equals("usableBytes") ? free.get() : method.invoke(disk, arguments));
         Path copy = directory.resolve("copy");
-        try (RebuildableKeySpace state = RebuildableKeySpace.empty(measured, stateDirectory(), SMALL)) {
+        try (RebuildableKeySpace state = RebuildableKeySpace.empty(limitedDisk, stateDirectory(), SMALL_BUDGET)) {
             new KvStateMachine(state).apply(new RandomEntries(LOG_SEED).next(100));
             assertThatThrownBy(() -> state.checkpoint(copy))
                     .isInstanceOfSatisfying(
@@ -161,7 +164,7 @@ class RebuildableKeySpaceTest extends KeySpaceContract {
         }
     }
 
-    /** RocksDB accepts no more writes once a flush has found the disk full, and that ends the node. */
+    /** After a flush fails on a full disk, RocksDB rejects all writes and the node exits. */
     @Test
     void shouldKeepUnflushedBytesBelowDefaultDiskReserve() throws Exception {
         long reserve = ConfigLoader.load(new ConfigSources(Map.of("raft.node_id", "node1"), Map.of(), Optional.empty()))
@@ -169,22 +172,24 @@ class RebuildableKeySpaceTest extends KeySpaceContract {
                 .storage()
                 .reserveBytes();
         Bytes value = Bytes.wrap(new byte[1 << 20]);
-        long most = 0;
+        long peakUnflushedBytes = 0;
         try (RocksKeySpace state = RocksKeySpace.open(stateDirectory(), RocksOptions.ofBudget(16L << 30))) {
             KvStateMachine machine = new KvStateMachine(state);
             for (int i = 1; i <= 300; i++) {
                 Mutation put = new Mutation.Put(Bytes.utf8("key" + i), value);
                 Command write = new Command.Write(KeyNamespace.DATA, List.of(), List.of(put));
                 machine.apply(new LogPosition(1, i), new CommandGroup(i, List.of(write)));
-                most = Math.max(most, state.unflushedBytes());
+                peakUnflushedBytes = Math.max(peakUnflushedBytes, state.unflushedBytes());
             }
         }
-        assertThat(most).as("with much memory").isLessThan(reserve / 2);
+        assertThat(peakUnflushedBytes)
+                .as("peak unflushed bytes with a 16 GiB memory budget")
+                .isLessThan(reserve / 2);
     }
 
     @Test
     void shouldRefuseReadersAfterItWasClosed() throws Exception {
-        RebuildableKeySpace state = RebuildableKeySpace.empty(disk, stateDirectory(), SMALL);
+        RebuildableKeySpace state = RebuildableKeySpace.empty(disk, stateDirectory(), SMALL_BUDGET);
         state.close();
         state.close();
         assertThatThrownBy(() -> state.get(KeyNamespace.DATA, Bytes.utf8("a")))
@@ -207,7 +212,7 @@ class RebuildableKeySpaceTest extends KeySpaceContract {
 
     private Path snapshot(String name, int entries) throws IOException {
         Path snapshot = directory.resolve(name);
-        try (RebuildableKeySpace state = RebuildableKeySpace.empty(disk, directory.resolve("origin"), SMALL)) {
+        try (RebuildableKeySpace state = RebuildableKeySpace.empty(disk, directory.resolve("origin"), SMALL_BUDGET)) {
             new KvStateMachine(state).apply(new RandomEntries(LOG_SEED).next(entries));
             state.checkpoint(snapshot);
         }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** A data directory with a state that snapshots are made of. */
+/** A data directory with a state from which tests create snapshots. */
 public final class SnapshotFixture implements AutoCloseable {
     static final UUID CLUSTER = UUID.fromString("7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11");
     public static final List<SnapshotMember> MEMBERS = List.of(new SnapshotMember("node1", "node1:7000", "", "Voter"));
@@ -45,19 +45,19 @@ public final class SnapshotFixture implements AutoCloseable {
         epoch = next;
     }
 
-    /** Applies some entries and publishes. */
+    /** Applies 30 random entries and publishes a snapshot. */
     public PublishedSnapshot snapshot() throws IOException {
         new KvStateMachine(state).apply(log.next(30));
         return publisher.create(state, origin());
     }
 
-    /** Moves the applied index without changing a key. */
+    /** Advances the applied index without changing any key. */
     public void skip(long entries) {
         LogPosition applied = state.header().applied();
         new KvStateMachine(state).skip(new LogPosition(applied.term(), applied.index() + entries));
     }
 
-    /** Makes everything in snapshots/ and the mark an hour older, in their order. */
+    /** Backdates everything in {@code snapshots/} and the {@code published} marker by one hour. */
     void letTimePass() throws IOException {
         try (Stream<Path> paths = Stream.concat(Files.walk(store.directory()), Stream.of(data.resolve("published")))) {
             for (Path path : paths.toList()) {
@@ -67,12 +67,12 @@ public final class SnapshotFixture implements AutoCloseable {
         }
     }
 
-    /** As {@code cp -r} does: existing files are overwritten in place. */
+    /** Copies the files like {@code cp -r}, which overwrites existing files in place. */
     public static void copyOver(Path from, Path to) throws IOException {
         copy(from, to, false);
     }
 
-    /** As {@code cp -a} does: times are kept. */
+    /** Copies the files like {@code cp -a}, which preserves modification times. */
     static void copyKeepingTimes(Path from, Path to) throws IOException {
         copy(from, to, true);
     }

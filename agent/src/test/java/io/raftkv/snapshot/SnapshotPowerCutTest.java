@@ -17,42 +17,44 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Publishing and pruning over many lives that end by a power cut or a kill inside a call: a snapshot is absent or
- * whole, none is taken for one that an operator brought in, and what was published, or found by a start, is not lost
- * again: the log has been cut on the strength of it. The files are stand-ins for those that RocksDB writes.
+ * Publishes and prunes snapshots while power cuts and kills interrupt random disk operations.
+ *
+ * <p>After each restart, every snapshot must be complete or absent, and no snapshot may be mistaken for one that an
+ * operator copied in. The newest snapshot that was published or found at startup must never be lost, because the WAL
+ * may already have been compacted up to it. Random files replace RocksDB's files.
  */
 @Tag("seeded")
 class SnapshotPowerCutTest {
     private static final int RUNS = 60;
     private static final int TORTURE_RUNS = 2_000;
-    private static final int LIVES = 10;
+    private static final int CRASHES_PER_RUN = 10;
     private static final Path DATA = Path.of("/data");
 
     @Test
     void shouldKeepEverySnapshotCompleteOrAbsent() {
         Campaign.of("power cuts of snapshots", RUNS, TORTURE_RUNS)
-                .forEachSeed(seed -> new Lives(new Random(seed)).run());
+                .forEachSeed(seed -> new CrashSimulation(new Random(seed)).run());
     }
 
-    private static final class Lives {
+    private static final class CrashSimulation {
         private final Random random;
         private final SimulatedDisk disk;
         private SnapshotStore store;
         private long newestIndex;
-        private long sharedFiles;
+        private long fileCount;
 
-        Lives(Random random) {
+        CrashSimulation(Random random) {
             this.random = random;
             this.disk = new SimulatedDisk(random.nextLong());
         }
 
         void run() throws IOException {
-            for (int life = 0; life < LIVES; life++) {
+            for (int crashes = 0; crashes < CRASHES_PER_RUN; crashes++) {
                 disk.cutPowerAt(disk.operations() + 1 + random.nextInt(random.nextBoolean() ? 20 : 120));
                 try {
-                    live();
+                    runUntilPowerCut();
                 } catch (SimulatedDisk.PowerCut e) {
-                    // Inside any call.
+                    // Expected: the power cut can interrupt any call.
                 }
                 if (random.nextInt(3) == 0) {
                     disk.kill();
@@ -60,12 +62,12 @@ class SnapshotPowerCutTest {
                     disk.crash(Survival.values()[random.nextInt(3)]);
                 }
             }
-            requireWhole();
+            recoverAndVerify();
         }
 
-        private void live() throws IOException {
+        private void runUntilPowerCut() throws IOException {
             disk.createDirectories(DATA);
-            requireWhole();
+            recoverAndVerify();
             while (true) {
                 if (random.nextInt(3) == 0) {
                     store.prune(1 + random.nextInt(3));
@@ -75,13 +77,13 @@ class SnapshotPowerCutTest {
             }
         }
 
-        /** As the publisher does: files are linked from the last snapshot or written, then forced. */
+        /** Simulates the publisher: each file is either hard-linked from the last snapshot, or written and fsynced. */
         private long publish(long index) throws IOException {
             Path staging = store.newStaging();
             disk.createDirectories(staging);
             List<SnapshotFileEntry> files = new ArrayList<>();
             Optional<PublishedSnapshot> last = store.newest();
-            files.add(written(staging));
+            files.add(writeRandomFile(staging));
             for (int number = 0; number < random.nextInt(3); number++) {
                 if (last.isPresent() && random.nextBoolean()) {
                     SnapshotFileEntry shared = last.get().manifest().files().get(0);
@@ -90,17 +92,17 @@ class SnapshotPowerCutTest {
                         files.add(shared);
                     }
                 } else {
-                    files.add(written(staging));
+                    files.add(writeRandomFile(staging));
                 }
             }
             store.publish(staging, manifest(index, files));
             return index;
         }
 
-        private SnapshotFileEntry written(Path staging) throws IOException {
+        private SnapshotFileEntry writeRandomFile(Path staging) throws IOException {
             byte[] content = new byte[1 + random.nextInt(2_000)];
             random.nextBytes(content);
-            Path file = staging.resolve("00" + ++sharedFiles + ".sst");
+            Path file = staging.resolve("00" + ++fileCount + ".sst");
             try (DiskFile opened = disk.create(file)) {
                 opened.write(ByteBuffer.wrap(content), 0);
                 opened.sync();
@@ -126,7 +128,7 @@ class SnapshotPowerCutTest {
                     "test");
         }
 
-        private void requireWhole() throws IOException {
+        private void recoverAndVerify() throws IOException {
             store = new SnapshotStore(disk, DATA);
             store.removeLeftovers();
             List<SnapshotCandidate> found = store.candidates();
@@ -135,7 +137,7 @@ class SnapshotPowerCutTest {
                 assertThat(SnapshotVerificationLevel.FULL.problems(disk, snapshot.directory()))
                         .isEmpty();
                 assertThat(snapshot.broughtIn())
-                        .as("%s brought in", snapshot.directory())
+                        .as("%s is mistaken for a snapshot that an operator copied in", snapshot.directory())
                         .isFalse();
             }
             SnapshotSelection choice = store.choose();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What every key space promises. */
+/** Tests the behavior that every {@link KeySpace} implementation must provide. */
 public abstract class KeySpaceContract {
     private KeySpace keySpace;
 
@@ -103,41 +103,41 @@ public abstract class KeySpaceContract {
         }
         keySpace.commit(changeSet, StateHeader.EMPTY);
 
-        List<Integer> seen = new ArrayList<>();
-        keySpace.scan(KeyNamespace.DATA, KeyRange.ALL, false, (key, value) -> seen.add(key.unsafeArray()[0] & 0xff));
-        assertThat(seen).containsExactly(0x00, 0x7f, 0x80, 0xff);
+        List<Integer> visited = new ArrayList<>();
+        keySpace.scan(KeyNamespace.DATA, KeyRange.ALL, false, (key, value) -> visited.add(key.unsafeArray()[0] & 0xff));
+        assertThat(visited).containsExactly(0x00, 0x7f, 0x80, 0xff);
     }
 
     @Test
     void shouldStopScanningWhenVisitorReturnsFalse() {
         List.of("a", "b", "c").forEach(this::put);
-        List<String> seen = new ArrayList<>();
+        List<String> visited = new ArrayList<>();
 
         keySpace.scan(KeyNamespace.DATA, KeyRange.ALL, false, (key, value) -> {
-            seen.add(key.toUtf8());
-            return seen.size() < 2;
+            visited.add(key.toUtf8());
+            return visited.size() < 2;
         });
 
-        assertThat(seen).containsExactly("a", "b");
+        assertThat(visited).containsExactly("a", "b");
     }
 
     @Test
     void shouldSkipToTheKeyThatTheVisitorReturns() {
         List.of("a", "a1", "a2", "b", "c", "c1", "d").forEach(this::put);
-        List<String> seen = new ArrayList<>();
+        List<String> visited = new ArrayList<>();
 
         try (KeySpaceView view = keySpace.view()) {
             view.scanKeys(KeyNamespace.DATA, new KeyRange(bytes("a"), bytes("d")), key -> {
-                seen.add(key.toUtf8());
+                visited.add(key.toUtf8());
                 return Optional.of(key.endOfPrefix());
             });
             view.scanKeys(KeyNamespace.DATA, KeyRange.ALL, key -> {
-                seen.add("stopped at " + key.toUtf8());
+                visited.add("stopped at " + key.toUtf8());
                 return Optional.empty();
             });
         }
 
-        assertThat(seen).containsExactly("a", "b", "c", "stopped at a");
+        assertThat(visited).containsExactly("a", "b", "c", "stopped at a");
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A key space in maps: what the real one is compared with. For one thread. */
+/** An in-memory key space that serves as the reference for the RocksDB implementation. It is not thread-safe. */
 public final class MemoryKeySpace implements KeySpace {
     private final Map<KeyNamespace, NavigableMap<Bytes, StoredValue>> values = new EnumMap<>(KeyNamespace.class);
     private final Map<String, Bytes> locals = new TreeMap<>();
@@ -24,7 +24,6 @@ public final class MemoryKeySpace implements KeySpace {
         }
     }
 
-    /** How many commits there were. */
     public int commits() {
         return commits;
     }
@@ -33,7 +32,7 @@ public final class MemoryKeySpace implements KeySpace {
         return openViews.get();
     }
 
-    /** An independent copy of this instant, that can be written to: what a snapshot is to the real one. */
+    /** Returns an independent, writable copy of the current state, which is the equivalent of a snapshot. */
     public MemoryKeySpace copy() {
         MemoryKeySpace copy = new MemoryKeySpace();
         values.forEach((keyNamespace, map) -> copy.values.get(keyNamespace).putAll(map));
@@ -88,27 +87,27 @@ public final class MemoryKeySpace implements KeySpace {
 
     @Override
     public KeySpaceView view() {
-        MemoryKeySpace instant = copy();
+        MemoryKeySpace frozen = copy();
         openViews.incrementAndGet();
         return new KeySpaceView() {
             @Override
             public StoredValue get(KeyNamespace keyNamespace, Bytes key) {
-                return instant.get(keyNamespace, key);
+                return frozen.get(keyNamespace, key);
             }
 
             @Override
             public StateHeader header() {
-                return instant.header();
+                return frozen.header();
             }
 
             @Override
             public Bytes local(String name) {
-                return instant.local(name);
+                return frozen.local(name);
             }
 
             @Override
             public void scan(KeyNamespace keyNamespace, KeyRange range, boolean reverse, ScanVisitor visitor) {
-                instant.scan(keyNamespace, range, reverse, visitor);
+                frozen.scan(keyNamespace, range, reverse, visitor);
             }
 
             @Override

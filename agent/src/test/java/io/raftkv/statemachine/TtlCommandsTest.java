@@ -17,14 +17,17 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What the state machine makes of commands that were decided before their entry had its place in the log. */
+/**
+ * Tests how the state machine applies TTL and session commands. A leader creates these commands before their log
+ * position is known, so they can be outdated when they are applied.
+ */
 final class TtlCommandsTest {
     private static final long TERM = 5;
     private static final Bytes KEY = Bytes.utf8("a");
 
     private final MemoryKeySpace state = new MemoryKeySpace();
     private final KvStateMachine machine = new KvStateMachine(state);
-    private AppliedChanges trail;
+    private AppliedChanges lastChanges;
 
     @Test
     void shouldStartTtlFromHighestClockReadingOfEntryTerm() {
@@ -38,59 +41,60 @@ final class TtlCommandsTest {
 
     @Test
     void shouldExpireOnlyMatchingRevisionAndOnlyWhenDue() {
-        at(0, put(KEY, new ExpiryPolicy.Ttl(1000)));
+        applyAt(0, put(KEY, new ExpiryPolicy.Ttl(1000)));
         Command first = new Command.Expire(List.of(new RevisionIs(KEY, 1)));
 
-        assertThat(at(999, first)).isEqualTo(new CommandResult.Expired(0));
-        at(999, put(KEY, new ExpiryPolicy.Ttl(1)));
-        assertThat(at(1000, first)).isEqualTo(new CommandResult.Expired(0));
-        assertThat(at(1000, new Command.Expire(List.of(new RevisionIs(KEY, 2)))))
+        assertThat(applyAt(999, first)).isEqualTo(new CommandResult.Expired(0));
+        applyAt(999, put(KEY, new ExpiryPolicy.Ttl(1)));
+        assertThat(applyAt(1000, first)).isEqualTo(new CommandResult.Expired(0));
+        assertThat(applyAt(1000, new Command.Expire(List.of(new RevisionIs(KEY, 2)))))
                 .isEqualTo(new CommandResult.Expired(1));
 
-        assertThat(trail.steps()).containsExactly(new AppliedKeyChange(3, 2, true, KEY, null, ExpiryCause.EXPIRED));
+        assertThat(lastChanges.steps())
+                .containsExactly(new AppliedKeyChange(3, 2, true, KEY, null, ExpiryCause.EXPIRED));
     }
 
     @Test
     void shouldIgnoreSessionExpiryDecidedInAnotherTerm() {
-        long id = open();
+        long id = openSession();
 
-        assertThat(at(0, new Command.EndSession(id, TERM - 1))).isEqualTo(new CommandResult.SessionGone(id));
-        assertThat(at(0, new Command.EndSession(id, TERM))).isEqualTo(new CommandResult.SessionEnded(true));
+        assertThat(applyAt(0, new Command.EndSession(id, TERM - 1))).isEqualTo(new CommandResult.SessionGone(id));
+        assertThat(applyAt(0, new Command.EndSession(id, TERM))).isEqualTo(new CommandResult.SessionEnded(true));
     }
 
     @Test
     void shouldEndASessionWithAThousandKeysAtomically() {
-        long id = open();
-        IntStream.range(0, 1000).forEach(i -> at(0, put(Bytes.utf8("k" + i), new ExpiryPolicy.Session(id))));
+        long id = openSession();
+        IntStream.range(0, 1000).forEach(i -> applyAt(0, put(Bytes.utf8("k" + i), new ExpiryPolicy.Session(id))));
 
-        assertThat(at(0, new Command.EndSession(id, 0))).isEqualTo(new CommandResult.SessionEnded(true));
+        assertThat(applyAt(0, new Command.EndSession(id, 0))).isEqualTo(new CommandResult.SessionEnded(true));
         assertThat(state.header().keyCount()).isZero();
     }
 
     @Test
     void shouldDeleteAThousandSessionKeysPerCommandAndRejectNewKeys() {
-        long id = open();
-        IntStream.rangeClosed(0, 1000).forEach(i -> at(0, put(Bytes.utf8("k" + i), new ExpiryPolicy.Session(id))));
+        long id = openSession();
+        IntStream.rangeClosed(0, 1000).forEach(i -> applyAt(0, put(Bytes.utf8("k" + i), new ExpiryPolicy.Session(id))));
 
-        assertThat(at(0, new Command.EndSession(id, 0))).isEqualTo(new CommandResult.SessionEnded(false));
+        assertThat(applyAt(0, new Command.EndSession(id, 0))).isEqualTo(new CommandResult.SessionEnded(false));
 
-        assertThat(trail.steps())
+        assertThat(lastChanges.steps())
                 .hasSize(1000)
                 .filteredOn(AppliedKeyChange::first)
                 .hasSize(1);
-        assertThat(at(0, put(KEY, new ExpiryPolicy.Session(id)))).isEqualTo(new CommandResult.SessionGone(id));
-        assertThat(at(0, new Command.EndSession(id, 0))).isEqualTo(new CommandResult.SessionEnded(true));
+        assertThat(applyAt(0, put(KEY, new ExpiryPolicy.Session(id)))).isEqualTo(new CommandResult.SessionGone(id));
+        assertThat(applyAt(0, new Command.EndSession(id, 0))).isEqualTo(new CommandResult.SessionEnded(true));
         assertThat(state.header().keyCount()).isZero();
     }
 
     @Test
     void shouldKeepKeyReattachedToAnotherSession() {
-        long first = open();
-        long second = open();
-        at(0, put(KEY, new ExpiryPolicy.Session(first)));
-        at(0, put(KEY, new ExpiryPolicy.Session(second)));
+        long first = openSession();
+        long second = openSession();
+        applyAt(0, put(KEY, new ExpiryPolicy.Session(first)));
+        applyAt(0, put(KEY, new ExpiryPolicy.Session(second)));
 
-        at(0, new Command.EndSession(first, 0));
+        applyAt(0, new Command.EndSession(first, 0));
 
         assertThat(state.get(KeyNamespace.DATA, KEY).expiry()).isEqualTo(KeyExpiry.withSession(second));
     }
@@ -115,8 +119,8 @@ final class TtlCommandsTest {
         return HexFormat.of().formatHex(bytes);
     }
 
-    private long open() {
-        return ((CommandResult.SessionOpened) at(0, new Command.OpenSession(1000, Bytes.EMPTY, Bytes.EMPTY))).id();
+    private long openSession() {
+        return ((CommandResult.SessionOpened) applyAt(0, new Command.OpenSession(1000, Bytes.EMPTY, Bytes.EMPTY))).id();
     }
 
     private static Command put(Bytes key, ExpiryPolicy expiryPolicy) {
@@ -124,7 +128,7 @@ final class TtlCommandsTest {
                 KeyNamespace.DATA, List.of(), List.of(new Mutation.Put(key, Bytes.EMPTY, expiryPolicy)));
     }
 
-    private CommandResult at(long clockMillis, Command command) {
+    private CommandResult applyAt(long clockMillis, Command command) {
         return apply(new ClockReading(TERM, clockMillis), command);
     }
 
@@ -132,7 +136,7 @@ final class TtlCommandsTest {
         LogPosition next = new LogPosition(TERM, state.header().applied().index() + 1);
         ApplyResult run =
                 machine.apply(List.of(new CommittedEntry(next, new CommandGroup(0, clock, List.of(command)))));
-        trail = run.appliedChanges();
+        lastChanges = run.appliedChanges();
         return run.results().get(0).get(0);
     }
 }

@@ -27,7 +27,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** A data directory as a node leaves it, with a snapshot of random bytes and a log around it. */
+/** Builds a node's data directory with a WAL and snapshots of random bytes, and creates backups from it. */
 final class BackupFixture {
     static final UUID CLUSTER = UUID.fromString("7f3a0c1e-5b7d-4c58-9a53-2f6f4e1d0b11");
     static final Instant CREATED = Instant.parse("2025-01-09T12:30:45Z");
@@ -36,7 +36,7 @@ final class BackupFixture {
     private final Disk disk = new LocalDisk();
     private final Path dataDirectory;
 
-    /** Makes {@code raft/} and {@code state/} too: what a tar of a whole directory carries along. */
+    /** Also creates {@code raft/} and {@code state/}, which a tar archive of a whole data directory includes. */
     BackupFixture(Path dataDirectory) throws IOException {
         this.dataDirectory = dataDirectory;
         Files.createDirectories(dataDirectory.resolve("raft"));
@@ -49,7 +49,7 @@ final class BackupFixture {
         return dataDirectory;
     }
 
-    /** Small segments, so that there are several. */
+    /** Appends entries to the WAL. The segment size is small so that the WAL spans several segments. */
     void writeLog(long first, long last) throws IOException {
         writeLog(first, last, new byte[200]);
     }
@@ -64,7 +64,10 @@ final class BackupFixture {
         }
     }
 
-    /** As a node that founds or joins with a snapshot begins its log: without the term of the entry before it. */
+    /**
+     * Writes a WAL that starts after a snapshot and does not record the preceding entry's term, like the WAL of a node
+     * that bootstrapped or joined from a snapshot.
+     */
     void writeLogAfterSnapshot(long snapshotIndex, long last) throws IOException {
         WalOptions options = new WalOptions(4096, CLUSTER, 1);
         try (Wal wal =
@@ -112,12 +115,12 @@ final class BackupFixture {
                 "node1 test");
     }
 
-    /** As if the state were what its index says. */
+    /** Returns a fake state summary that is derived from the log index. */
     static ArchivedStateSummary stateAt(long index) {
         return new ArchivedStateSummary(index, index * 10, String.format("%032x", index));
     }
 
-    /** The log after another backup. */
+    /** Writes an incremental backup with the log entries that follow {@code parent}. */
     Written writeContinuation(BackupManifest parent, long upToIndex, Path archive) throws IOException {
         BackupStart start = new BackupStart.Continuation(
                 "b-20250109T123045Z", parent.clusterId(), parent.epoch(), parent.last(), 1000 + upToIndex);
@@ -134,7 +137,7 @@ final class BackupFixture {
         return new Written(writer.write(backup, archive, BackupProgressListener.NONE), backup.manifest());
     }
 
-    /** An archive, and the manifest that was put into it. */
+    /** A written archive and the manifest that it contains. */
     record Written(WrittenArchive file, BackupManifest manifest) {}
 
     static VerifiedBackup verify(Path archive) throws IOException {
@@ -146,7 +149,7 @@ final class BackupFixture {
                 .extract(RestorePoint.endOf(backup), target, Optional.empty(), BackupProgressListener.NONE);
     }
 
-    /** Verified and unpacked at once, as a restore does it. */
+    /** Verifies and extracts the archive in one pass, as a restore does. */
     static RestorePoint restore(Path archive, Path target) throws IOException {
         return new BackupExtractor(new LocalDisk())
                 .extract(List.of(archive), RestoreTarget.LATEST, target, Optional.empty(), BackupProgressListener.NONE);
@@ -156,7 +159,7 @@ final class BackupFixture {
         new BackupExtractor(new LocalDisk()).extract(point, target, newClusterId, BackupProgressListener.NONE);
     }
 
-    /** SHA-256 of every file below, by relative path. */
+    /** Returns the SHA-256 digest of every file under the directory, keyed by relative path. */
     static Map<String, String> tree(Path directory) throws IOException {
         Map<String, String> digests = new TreeMap<>();
         try (var paths = Files.walk(directory)) {

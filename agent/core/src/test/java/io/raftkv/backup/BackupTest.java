@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a backup brings back, and what plain tar makes of it and for it. */
+/** Tests writing, verifying and extracting backups, and their compatibility with {@code tar} in both directions. */
 class BackupTest {
     @TempDir
     Path directory;
@@ -44,7 +44,7 @@ class BackupTest {
     private Path archive;
 
     @BeforeEach
-    void makeNode() throws IOException {
+    void createDataDirectory() throws IOException {
         node = new BackupFixture(directory.resolve("data"));
         node.writeLog(1, 60);
         node.writeSnapshot(20);
@@ -69,10 +69,10 @@ class BackupTest {
         assertThat(BackupFixture.tree(restored.resolve("snapshots")))
                 .isEqualTo(BackupFixture.tree(node.dataDirectory().resolve("snapshots")));
         SnapshotVerificationLevel.FULL.verify(new LocalDisk(), restored.resolve("snapshots/snapshot-20"));
-        requireEntries(restored, 21, 50);
+        assertEntries(restored, 21, 50);
     }
 
-    /** As a plan does, before anybody has waited for the rest. */
+    /** A restore plan reads only the manifest, so that it does not have to wait for the whole archive. */
     @Test
     void shouldReadManifestFromStartOfTruncatedArchive() throws IOException {
         BackupFixture.Written created = node.write(20, 50, archive);
@@ -88,8 +88,8 @@ class BackupTest {
         assertThat(restored).isEmptyDirectory();
     }
 
-    /** The log of a backup is an ordinary log: a node opens it and goes on. */
-    private static void requireEntries(Path restored, long first, long last) throws IOException {
+    /** Asserts that the restored log opens as a regular WAL and contains the given range of entries. */
+    private static void assertEntries(Path restored, long first, long last) throws IOException {
         WalOptions options = new WalOptions(4096, BackupFixture.CLUSTER, 1);
         try (Wal wal = WalRecovery.open(new LocalDisk(), restored, options, WalListener.NONE)
                 .wal()) {
@@ -113,10 +113,10 @@ class BackupTest {
         node.write(20, 50, archive);
         Path unpacked = Files.createDirectory(directory.resolve("unpacked"));
         run("tar", "-xzf", archive.toString(), "-C", unpacked.toString());
-        Path top = unpacked.resolve("raftkv-20250109-123045");
-        assertThat(BackupFixture.tree(top.resolve("snapshots")))
+        Path topDirectory = unpacked.resolve("raftkv-20250109-123045");
+        assertThat(BackupFixture.tree(topDirectory.resolve("snapshots")))
                 .isEqualTo(BackupFixture.tree(node.dataDirectory().resolve("snapshots")));
-        WalReport log = new WalScanner(new LocalDisk(), top).run();
+        WalReport log = new WalScanner(new LocalDisk(), topDirectory).run();
         assertThat(log.verdict()).isEqualTo(new WalVerdict.Whole());
         assertThat(log.lastIndex()).isEqualTo(50);
     }
@@ -147,21 +147,21 @@ class BackupTest {
         assertThat(archive).hasContent("the only good copy");
     }
 
-    /** As when a command is given again while it still works. */
+    /** Simulates a backup command that is started again while its first run is still writing. */
     @Test
     void shouldPublishOwnFileWhenAnotherRunWritesTheSameArchive() throws Exception {
         PreparedBackup backup = PreparedBackup.of(new LocalDisk(), node.source(20, 50), BackupFixture.CREATED);
-        CountDownLatch earlierWrites = new CountDownLatch(1);
-        CountDownLatch laterWrites = new CountDownLatch(1);
+        CountDownLatch earlierStarted = new CountDownLatch(1);
+        CountDownLatch laterStarted = new CountDownLatch(1);
         ExecutorService thread = Executors.newSingleThreadExecutor();
         try {
-            Future<WrittenArchive> earlier = thread.submit(() -> writeMeeting(backup, () -> {
-                earlierWrites.countDown();
-                laterWrites.await();
+            Future<WrittenArchive> earlier = thread.submit(() -> writeWithHook(backup, () -> {
+                earlierStarted.countDown();
+                laterStarted.await();
             }));
-            earlierWrites.await();
-            WrittenArchive later = writeMeeting(backup, () -> {
-                laterWrites.countDown();
+            earlierStarted.await();
+            WrittenArchive later = writeWithHook(backup, () -> {
+                laterStarted.countDown();
                 assertThatThrownBy(earlier::get).hasMessageContaining("another run");
                 assertThat(archive).doesNotExist();
             });
@@ -173,8 +173,10 @@ class BackupTest {
         assertThat(new LocalDisk().list(directory)).containsExactly(node.dataDirectory(), archive);
     }
 
-    /** @param meeting happens once the file is there and nothing is in it */
-    private WrittenArchive writeMeeting(PreparedBackup backup, ThrowingRunnable meeting) throws IOException {
+    /**
+     * Writes the archive, and runs {@code beforeContent} after the file is created but before any content is written.
+     */
+    private WrittenArchive writeWithHook(PreparedBackup backup, ThrowingRunnable beforeContent) throws IOException {
         BackupContent content = new BackupContent() {
             @Override
             public long sizeBytes() {
@@ -184,7 +186,7 @@ class BackupTest {
             @Override
             public void writeTo(OutputStream target, BackupProgressListener progress) throws IOException {
                 try {
-                    meeting.run();
+                    beforeContent.run();
                 } catch (Exception e) {
                     throw new IOException(e);
                 }
@@ -263,7 +265,7 @@ class BackupTest {
         assertThat(verified.warnings()).isEmpty();
         Path restored = directory.resolve("restored");
         BackupFixture.extract(verified, restored);
-        requireEntries(restored, 1, 60);
+        assertEntries(restored, 1, 60);
     }
 
     @Test
@@ -283,7 +285,7 @@ class BackupTest {
         assertThat(tree.keySet()).noneMatch(path -> path.contains("raft") || path.contains("snapshot-20"));
     }
 
-    /** A node keeps one copy of a file that is part of its state and of several snapshots. */
+    /** A node uses hard links for files that its state shares with its snapshots. */
     @Test
     void shouldAcceptATarOfADataDirectoryWithHardLinks() throws Exception {
         Path state = Files.createDirectory(node.dataDirectory().resolve("a-state"));
@@ -291,9 +293,9 @@ class BackupTest {
         for (Path file : new LocalDisk().list(snapshot)) {
             Files.createLink(state.resolve(file.getFileName()), file);
         }
-        String top = node.dataDirectory().getFileName().toString();
+        String topDirectory = node.dataDirectory().getFileName().toString();
         String parent = node.dataDirectory().getParent().toString();
-        run("tar", "--sort=name", "-czf", archive.toString(), "-C", parent, top);
+        run("tar", "--sort=name", "-czf", archive.toString(), "-C", parent, topDirectory);
 
         VerifiedBackup verified = BackupFixture.verify(archive);
 
@@ -306,16 +308,16 @@ class BackupTest {
 
     @Test
     void shouldAcceptLogOfNodeThatStartedFromSnapshot() throws Exception {
-        BackupFixture restoredOnce = new BackupFixture(directory.resolve("restored-once"));
-        restoredOnce.writeSnapshot(20);
-        restoredOnce.writeLogAfterSnapshot(20, 60);
-        run("tar", "-czf", archive.toString(), restoredOnce.dataDirectory().toString());
+        BackupFixture restoredNode = new BackupFixture(directory.resolve("restored-once"));
+        restoredNode.writeSnapshot(20);
+        restoredNode.writeLogAfterSnapshot(20, 60);
+        run("tar", "-czf", archive.toString(), restoredNode.dataDirectory().toString());
         VerifiedBackup verified = BackupFixture.verify(archive);
         assertThat(verified.warnings()).isEmpty();
         assertThat(verified.last()).isEqualTo(new LogPosition(BackupFixture.TERM, 60));
         Path restored = directory.resolve("restored");
         BackupFixture.extract(verified, restored);
-        requireEntries(restored, 21, 60);
+        assertEntries(restored, 21, 60);
     }
 
     @Test

@@ -13,7 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.zip.ZipException;
 import org.junit.jupiter.api.Test;
 
-/** A source read ahead of its reader gives the same bytes, and fails at the same place. */
+/** Tests that {@link ReadAheadInputStream} returns the same bytes as its source and fails at the same offset. */
 class ReadAheadTest {
     private static final int BYTES = 3_000_001;
 
@@ -45,13 +45,13 @@ class ReadAheadTest {
         InputStream source = new SequenceInputStream(new ByteArrayInputStream(content), failing);
         try (InputStream input = new ReadAheadInputStream(source)) {
             assertThat(input.readNBytes(BYTES)).isEqualTo(content);
-            for (int again = 0; again < 2; again++) {
+            for (int attempt = 0; attempt < 2; attempt++) {
                 assertThatThrownBy(input::read).isInstanceOf(ZipException.class).hasMessage("damaged");
             }
         }
     }
 
-    /** Who has seen enough does not wait for the rest, and leaves no thread behind. */
+    /** Closing the stream early stops the read-ahead thread without reading the rest of the source. */
     @Test
     void shouldStopReadingOnceItIsClosed() throws Exception {
         CountDownLatch closed = new CountDownLatch(1);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What holds for every data directory, whether it can be renamed or not. */
+/** Tests the data moves that every data directory must support, whether or not the directory can be renamed. */
 abstract class DataMovesContract {
     static final Instant NOW = Instant.parse("2026-01-09T12:30:45Z");
 
@@ -34,27 +34,27 @@ abstract class DataMovesContract {
     Path data;
     Path aside;
     DataLocation place;
-    private Closeable kind;
+    private Closeable directorySetup;
 
-    /** Makes the data directory one of the kind that this is about, until that is closed. */
+    /** Turns the data directory into the kind under test. Closing the result reverts the change. */
     abstract Closeable make(Path dataDirectory) throws IOException;
 
     @BeforeEach
-    void makeData() throws IOException {
+    void createDataDirectory() throws IOException {
         data = directory.resolve("node/data");
         Files.createDirectories(data.resolve("deep"));
         Files.writeString(data.resolve("before"), "x");
         Files.writeString(data.resolve("deep/.er"), "y");
         Files.writeString(data.resolve("LOCK"), "");
-        kind = make(data);
+        directorySetup = make(data);
         aside = MovableDataDirectory.setAsidePath(LocalDataMover.FILES, data, NOW)
                 .orElseThrow();
         place = new DataLocation(data, Optional.of(aside), "9f2c");
     }
 
     @AfterEach
-    void unmake() throws IOException {
-        kind.close();
+    void revertDirectorySetup() throws IOException {
+        directorySetup.close();
     }
 
     final MovableDataDirectory moved(Disk disk) {
@@ -78,12 +78,12 @@ abstract class DataMovesContract {
         moved.move(DataMove.PUT_IN_PLACE);
     }
 
-    private static void takeBack(MovableDataDirectory moved) throws IOException {
+    private static void rollBack(MovableDataDirectory moved) throws IOException {
         moved.move(DataMove.TAKE_OUT);
         moved.move(DataMove.DISCARD);
     }
 
-    /** All that an operation has made where it does not show. */
+    /** Returns the sorted names of all entries in the work directory, except for the data directory. */
     final List<String> besideTheData() throws IOException {
         if (!Files.exists(place.workDirectory())) {
             return List.of();
@@ -120,16 +120,16 @@ abstract class DataMovesContract {
         moved().move(DataMove.TIDY);
         assertThat(besideTheData()).containsExactly("data.backup.20260109-123045");
         assertThat(MovableDataDirectory.setAsidePath(LocalDataMover.FILES, data, NOW))
-                .as("in the same second")
+                .as("a second path within the same second gets a suffix")
                 .contains(aside.resolveSibling("data.backup.20260109-123045-2"));
     }
 
     @Test
     void shouldRollBackIdempotently() throws IOException {
         restore(moved());
-        for (int time = 0; time < 2; time++) {
-            takeBack(moved());
-            assertAsBefore("time " + time);
+        for (int attempt = 0; attempt < 2; attempt++) {
+            rollBack(moved());
+            assertAsBefore("attempt " + attempt);
         }
     }
 
@@ -140,7 +140,9 @@ abstract class DataMovesContract {
         Files.writeString(data.resolve("written-since"), "y");
 
         assertThat(moved().move(DataMove.TAKE_OUT)).contains(place.aborted());
-        assertThat(moved().move(DataMove.TAKE_OUT)).as("again").isEmpty();
+        assertThat(moved().move(DataMove.TAKE_OUT))
+                .as("a repeated move has no effect")
+                .isEmpty();
         moved().move(DataMove.DISCARD);
 
         assertThat(place.aborted().resolve("written-since")).hasContent("y");
@@ -187,10 +189,10 @@ abstract class DataMovesContract {
         }
     }
 
-    /** Before each of its renames; then somebody else goes on, or takes it back. */
+    /** Simulates a kill before each rename of a restore. A second run then resumes or rolls back the restore. */
     @Test
     void shouldResumeOrRollBackAfterKillAtAnyRename() throws IOException {
-        for (boolean goesOn : List.of(true, false)) {
+        for (boolean resumes : List.of(true, false)) {
             FailingRenames disk;
             int rename = 1;
             do {
@@ -198,7 +200,7 @@ abstract class DataMovesContract {
                 disk = FailingRenames.killedBefore(rename);
                 rename++;
                 fails(moved(disk), this::restore);
-                if (goesOn) {
+                if (resumes) {
                     if (!moved().isUnpacked()) {
                         unpack(moved());
                     }
@@ -208,7 +210,7 @@ abstract class DataMovesContract {
                     assertThat(moved().isInstalled()).as(when).isTrue();
                     assertRestored(when);
                 }
-                takeBack(moved());
+                rollBack(moved());
                 assertAsBefore(when);
             } while (disk.isReached());
             assertThat(rename).isGreaterThan(2);
@@ -224,14 +226,17 @@ abstract class DataMovesContract {
             String when = "killed before rename " + rename;
             disk = FailingRenames.killedBefore(rename);
             rename++;
-            fails(moved(disk), DataMovesContract::takeBack);
-            takeBack(moved());
+            fails(moved(disk), DataMovesContract::rollBack);
+            rollBack(moved());
             assertAsBefore(when);
         } while (disk.isReached());
         assertThat(rename).isGreaterThan(2);
     }
 
-    /** Its agent may not be allowed to create a directory there; and one that it never used is in nobody's way. */
+    /**
+     * The agent may lack permission to create its data directory, so the move creates it. A directory that the agent
+     * never used does not block a rollback.
+     */
     @Test
     void shouldProvideEmptyDirectoryForRejoiningNode() throws IOException {
         moved().move(DataMove.SET_ASIDE);
@@ -242,13 +247,15 @@ abstract class DataMovesContract {
 
         assertThat(moved().move(DataMove.KEEP)).isEmpty();
         moved().move(DataMove.PUT_BACK);
-        assertAsBefore("taken back");
+        assertAsBefore("after the rollback");
     }
 
     @Test
     void shouldDetectThatNodeAlreadyRejoined() throws IOException {
         Files.createDirectory(data.resolve("raft"));
-        assertThat(moved().wasOpenedAfterSetAside()).as("with its old data").isFalse();
+        assertThat(moved().wasOpenedAfterSetAside())
+                .as("before the old data is set aside")
+                .isFalse();
         moved().move(DataMove.SET_ASIDE);
         moved().move(DataMove.PROVIDE);
         Files.createDirectory(data.resolve("raft"));
@@ -260,7 +267,7 @@ abstract class DataMovesContract {
         Path removed = MovableDataDirectory.setAsidePathForRemoved(LocalDataMover.FILES, data, NOW)
                 .orElseThrow();
         place = new DataLocation(data, Optional.of(removed), "9f2c");
-        for (int time = 0; time < 2; time++) {
+        for (int attempt = 0; attempt < 2; attempt++) {
             moved().move(DataMove.DELETE);
             assertThat(moved().isOccupied()).isFalse();
             assertThat(removed).doesNotExist();

@@ -15,12 +15,14 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * The tree of names of a {@link SimulatedDisk}: as a process sees it, and as a power cut leaves it. A directory is a
- * file of entries: to rename one moves everything below it in one step, and to lose the entry of one loses all of it,
- * however well its content was forced.
+ * The directory tree of a {@link SimulatedDisk}, which tracks both the entries that a process sees and the entries that
+ * survive a power cut.
+ *
+ * <p>A directory is modeled as a file of entries. Renaming a directory moves its whole subtree atomically. Losing a
+ * directory's entry loses the subtree, even if the subtree's contents were synced to disk.
  */
 final class SimulatedDirectoryTree {
-    /** What a name leads to. */
+    /** The file or directory that a directory entry refers to. */
     sealed interface Node permits SimulatedInode, Directory {
         FileTime modified();
     }
@@ -42,7 +44,7 @@ final class SimulatedDirectoryTree {
         }
     }
 
-    /** One change of entries, atomic by itself; either side may be missing. */
+    /** An atomic change that removes an entry, adds an entry, or does both. The unused fields are {@code null}. */
     private record Change(Directory removedFrom, String removed, Directory addedTo, String added, Node node) {
         boolean touches(Directory directory) {
             return directory == removedFrom || directory == addedTo;
@@ -57,7 +59,7 @@ final class SimulatedDirectoryTree {
             }
         }
 
-        void applyToPresent(FileTime now) {
+        void applyToVisible(FileTime now) {
             if (removedFrom != null) {
                 removedFrom.entries.remove(removed);
                 removedFrom.modified = now;
@@ -70,9 +72,9 @@ final class SimulatedDirectoryTree {
     }
 
     private final Directory root = new Directory(FileTime.fromMillis(0));
-    private final List<Change> unforced = new ArrayList<>();
+    private final List<Change> unsynced = new ArrayList<>();
 
-    /** @return {@code null} when there is nothing of that name */
+    /** Returns the node at the path, or {@code null} if the path does not exist. */
     Node find(Path path) {
         Node found = root;
         for (Path name : path.toAbsolutePath()) {
@@ -103,7 +105,7 @@ final class SimulatedDirectoryTree {
         throw new NoSuchFileException(path.toString());
     }
 
-    /** The direct children, sorted by name; empty when there is no such directory. */
+    /** Returns the directory's children sorted by name, or an empty list if the directory does not exist. */
     List<Path> list(Path path) {
         return find(path) instanceof Directory directory
                 ? directory.entries.keySet().stream().map(path::resolve).toList()
@@ -137,45 +139,45 @@ final class SimulatedDirectoryTree {
     }
 
     void force(Path path) throws NoSuchFileException {
-        Directory forced = directory(path);
-        for (Iterator<Change> changes = unforced.iterator(); changes.hasNext(); ) {
+        Directory synced = directory(path);
+        for (Iterator<Change> changes = unsynced.iterator(); changes.hasNext(); ) {
             Change change = changes.next();
-            if (change.touches(forced)) {
+            if (change.touches(synced)) {
                 change.applyToDurable();
                 changes.remove();
             }
         }
-        forced.durableModified = forced.modified;
+        synced.durableModified = synced.modified;
     }
 
-    /** What a kernel does after a failed write-back: the entries count as written, the disk never saw them. */
-    void forgetUnforced(Path path) throws NoSuchFileException {
+    /** Simulates a failed writeback: the directory's unsynced changes stay visible but never reach the disk. */
+    void forgetUnsynced(Path path) throws NoSuchFileException {
         Directory directory = directory(path);
-        unforced.removeIf(change -> change.touches(directory));
+        unsynced.removeIf(change -> change.touches(directory));
     }
 
-    /** A file that is there, forced, with the directories above it. */
+    /** Adds a file and its missing parent directories, and makes their entries durable immediately. */
     void place(Path path, SimulatedInode inode, FileTime now) {
-        Directory at = root;
+        Directory current = root;
         for (Path parent : path.toAbsolutePath().getParent()) {
-            Directory above = at;
-            at = (Directory) above.entries.computeIfAbsent(parent.toString(), name -> new Directory(now));
-            above.durable.put(parent.toString(), at);
+            Directory enclosing = current;
+            current = (Directory) enclosing.entries.computeIfAbsent(parent.toString(), name -> new Directory(now));
+            enclosing.durable.put(parent.toString(), current);
         }
-        at.entries.put(name(path), inode);
-        at.durable.put(name(path), inode);
+        current.entries.put(name(path), inode);
+        current.durable.put(name(path), inode);
     }
 
     /**
-     * Every change that was not forced has happened or not, as {@code survives} says; so have those of the contents.
+     * Simulates a power cut. {@code survives} decides whether each unsynced directory change and file block is kept.
      */
     void crash(BooleanSupplier survives) {
-        for (Change change : unforced) {
+        for (Change change : unsynced) {
             if (survives.getAsBoolean()) {
                 change.applyToDurable();
             }
         }
-        unforced.clear();
+        unsynced.clear();
         crash(root, survives, Collections.newSetFromMap(new IdentityHashMap<>()));
     }
 
@@ -189,8 +191,8 @@ final class SimulatedDirectoryTree {
             if (!seen.add(node)) {
                 continue;
             }
-            if (node instanceof Directory below) {
-                crash(below, survives, seen);
+            if (node instanceof Directory subdirectory) {
+                crash(subdirectory, survives, seen);
             } else if (node instanceof SimulatedInode inode) {
                 inode.crash(survives);
             }
@@ -198,8 +200,8 @@ final class SimulatedDirectoryTree {
     }
 
     private void change(Change change, FileTime now) {
-        change.applyToPresent(now);
-        unforced.add(change);
+        change.applyToVisible(now);
+        unsynced.add(change);
     }
 
     private static String name(Path path) {

@@ -9,30 +9,30 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A file system in memory that forgets what was not forced, as POSIX allows: contents block by block, directory entries
- * one by one. Everything follows from the seed and the order of the calls.
+ * An in-memory file system that can lose unsynced data, as POSIX allows. File contents are lost per block, and
+ * directory changes per entry. The seed and the order of the calls determine the outcome.
  *
- * <p>{@link #crash} is the power cut: unforced blocks and directory changes survive or not as the {@link Survival}
- * says, open files are dead, and the disk serves the next life. {@link #cutPowerAt} makes the power fail inside a
- * chosen operation: it and all later ones throw until {@link #crash}.
+ * <p>{@link #crash} simulates a power cut and reboot: unsynced blocks and directory changes are kept or lost according
+ * to the {@link Survival}, and open files become invalid. {@link #cutPowerAt} cuts the power during a chosen operation.
+ * That operation and all later modifying operations throw until {@link #crash} is called.
  */
 public final class SimulatedDisk implements Disk {
-    /** What becomes of writes and directory changes that were not forced. */
+    /** Selects which unsynced writes and directory changes survive a crash. */
     public enum Survival {
         NOTHING,
         EVERYTHING,
-        /** Each block and each directory change by the toss of a coin. */
+        /** Each block and each directory change survives with a probability of 50%. */
         RANDOM
     }
 
-    /** When the first life begins; every change takes a millisecond. */
-    private static final long BEGINNING_MILLIS = 1_700_000_000_000L;
+    /** The simulated clock's start time. Each modifying operation advances the clock by one millisecond. */
+    private static final long START_MILLIS = 1_700_000_000_000L;
 
     private final Random random;
-    private final SimulatedDirectoryTree names = new SimulatedDirectoryTree();
+    private final SimulatedDirectoryTree tree = new SimulatedDirectoryTree();
     private long operations;
     private long powerCutAt = Long.MAX_VALUE;
-    private long forceFailureIn = -1;
+    private long fsyncsBeforeFailure = -1;
     private long usableBytes = Long.MAX_VALUE;
     private int life;
 
@@ -40,37 +40,40 @@ public final class SimulatedDisk implements Disk {
         this.random = new Random(seed);
     }
 
-    /** Changing operations so far: writes, forces, truncations, names created, renamed, removed or forced. */
+    /** Returns the number of modifying operations so far: writes, fsyncs, truncations and directory changes. */
     public synchronized long operations() {
         return operations;
     }
 
-    /** Lets the power fail inside the given operation, counted as {@link #operations} does, from 1. */
+    /** Cuts the power during the given operation. Operations are numbered from 1, as in {@link #operations}. */
     public synchronized void cutPowerAt(long operation) {
         powerCutAt = operation;
     }
 
-    /** Makes a force fail once: the next one for 0, the one after it for 1. What it covered is lost, silently. */
+    /**
+     * Makes one fsync fail after the given number of successful fsyncs. The data that the failed fsync covered stays
+     * readable, but a later fsync does not persist it.
+     */
     public synchronized void failForceAfter(int successes) {
-        forceFailureIn = successes;
+        fsyncsBeforeFailure = successes;
     }
 
-    /** Space left; a write that needs more writes what fits and fails. */
+    /** Sets the free disk space. A write that needs more space writes the bytes that fit and then fails. */
     public synchronized void setUsableBytes(long bytes) {
         usableBytes = bytes;
     }
 
     public synchronized void crash(Survival survival) {
-        names.crash(() -> survives(survival));
+        tree.crash(() -> survives(survival));
         powerCutAt = Long.MAX_VALUE;
-        forceFailureIn = -1;
+        fsyncsBeforeFailure = -1;
         life++;
     }
 
-    /** The process dies, the machine lives on: open files are dead, readers see what was written, forced or not. */
+    /** Simulates a process kill without a power cut. Open files become invalid, but unsynced writes stay readable. */
     public synchronized void kill() {
         powerCutAt = Long.MAX_VALUE;
-        forceFailureIn = -1;
+        fsyncsBeforeFailure = -1;
         life++;
     }
 
@@ -82,39 +85,39 @@ public final class SimulatedDisk implements Disk {
         };
     }
 
-    /** The content of a file as a reader sees it now. */
+    /** Returns the file's current content, including unsynced writes. */
     public synchronized byte[] content(Path file) throws IOException {
-        return names.file(file).content();
+        return tree.file(file).content();
     }
 
-    /** Puts a file in place, forced, as an operator or a defect might. */
+    /** Creates or replaces a file durably, to simulate an operator's change or corruption. */
     public synchronized void place(Path file, byte[] content) {
         SimulatedInode inode = new SimulatedInode(now());
         inode.write(content, content.length, 0, now());
         inode.force();
-        names.place(file, inode, now());
+        tree.place(file, inode, now());
     }
 
     @Override
     public synchronized DiskFile create(Path file) throws IOException {
         SimulatedInode inode = new SimulatedInode(now());
-        change(() -> names.add(file, inode, now()));
+        change(() -> tree.add(file, inode, now()));
         return new SimulatedFile(this, inode, life, true);
     }
 
     @Override
     public synchronized DiskFile openForWriting(Path file) throws IOException {
-        return new SimulatedFile(this, names.file(file), life, true);
+        return new SimulatedFile(this, tree.file(file), life, true);
     }
 
     @Override
     public synchronized DiskFile openForReading(Path file) throws IOException {
-        return new SimulatedFile(this, names.file(file), life, false);
+        return new SimulatedFile(this, tree.file(file), life, false);
     }
 
     @Override
     public synchronized boolean exists(Path path) {
-        return names.find(path) != null;
+        return tree.find(path) != null;
     }
 
     @Override
@@ -128,44 +131,44 @@ public final class SimulatedDisk implements Disk {
             syncDirectory(present.getParent());
         }
         for (Path path : missing) {
-            change(() -> names.makeDirectory(path, now()));
+            change(() -> tree.makeDirectory(path, now()));
             syncDirectory(path.getParent());
         }
     }
 
     @Override
     public synchronized List<Path> list(Path directory) {
-        return names.list(directory);
+        return tree.list(directory);
     }
 
     @Override
     public synchronized boolean isDirectory(Path path) {
-        return names.find(path) instanceof SimulatedDirectoryTree.Directory;
+        return tree.find(path) instanceof SimulatedDirectoryTree.Directory;
     }
 
     @Override
     public synchronized FileTime lastModified(Path path) throws IOException {
-        return names.require(path).modified();
+        return tree.require(path).modified();
     }
 
     @Override
     public synchronized boolean isSameFile(Path one, Path other) throws IOException {
-        return names.require(one) == names.require(other);
+        return tree.require(one) == tree.require(other);
     }
 
     @Override
     public synchronized void rename(Path from, Path to) throws IOException {
-        change(() -> names.rename(from, to, now()));
+        change(() -> tree.rename(from, to, now()));
     }
 
     @Override
     public synchronized void link(Path existing, Path link) throws IOException {
-        change(() -> names.add(link, names.file(existing), now()));
+        change(() -> tree.add(link, tree.file(existing), now()));
     }
 
     @Override
     public synchronized void delete(Path path) throws IOException {
-        change(() -> names.remove(path, now()));
+        change(() -> tree.remove(path, now()));
     }
 
     @Override
@@ -173,22 +176,22 @@ public final class SimulatedDisk implements Disk {
         if (!exists(directory)) {
             return;
         }
-        for (Path below : list(directory)) {
-            deleteTree(below);
+        for (Path child : list(directory)) {
+            deleteTree(child);
         }
         delete(directory);
     }
 
     @Override
     public synchronized void syncDirectory(Path directory) throws IOException {
-        names.directory(directory);
+        tree.directory(directory);
         try {
-            beforeForce();
+            beforeFsync();
         } catch (ForceFailed e) {
-            names.forgetUnforced(directory);
+            tree.forgetUnsynced(directory);
             throw e;
         }
-        names.force(directory);
+        tree.force(directory);
     }
 
     @Override
@@ -197,13 +200,13 @@ public final class SimulatedDisk implements Disk {
     }
 
     synchronized int read(SimulatedFile file, byte[] target, long position) throws IOException {
-        requireAlive(file);
+        requireOpen(file);
         return file.inode().read(target, position);
     }
 
     synchronized void write(SimulatedFile file, byte[] source, long position) throws IOException {
-        requireAlive(file);
-        countOrCut(() -> file.inode().write(source, random.nextInt(source.length + 1), position, now()));
+        requireOpen(file);
+        countOperationOrCutPower(() -> file.inode().write(source, random.nextInt(source.length + 1), position, now()));
         long growth = Math.max(0, position + source.length - file.inode().size());
         if (growth > usableBytes) {
             file.inode().write(source, (int) Math.max(0, source.length - growth + usableBytes), position, now());
@@ -215,64 +218,64 @@ public final class SimulatedDisk implements Disk {
     }
 
     synchronized void force(SimulatedFile file) throws IOException {
-        requireAlive(file);
+        requireOpen(file);
         try {
-            beforeForce();
+            beforeFsync();
         } catch (ForceFailed e) {
-            file.inode().forgetUnforced();
+            file.inode().forgetUnsynced();
             throw e;
         }
         file.inode().force();
     }
 
     synchronized void truncate(SimulatedFile file, long sizeBytes) throws IOException {
-        requireAlive(file);
-        countOrCut(() -> {});
+        requireOpen(file);
+        countOperationOrCutPower(() -> {});
         file.inode().truncate(sizeBytes, now());
     }
 
     synchronized long size(SimulatedFile file) throws IOException {
-        requireAlive(file);
+        requireOpen(file);
         return file.inode().size();
     }
 
-    private interface NameChange {
+    private interface DirectoryChange {
         void make() throws IOException;
     }
 
-    private void change(NameChange change) throws IOException {
-        countOrCut(() -> {});
+    private void change(DirectoryChange change) throws IOException {
+        countOperationOrCutPower(() -> {});
         change.make();
     }
 
     private FileTime now() {
-        return FileTime.fromMillis(BEGINNING_MILLIS + operations);
+        return FileTime.fromMillis(START_MILLIS + operations);
     }
 
-    private void beforeForce() throws IOException {
-        countOrCut(() -> {});
-        if (forceFailureIn >= 0 && forceFailureIn-- == 0) {
+    private void beforeFsync() throws IOException {
+        countOperationOrCutPower(() -> {});
+        if (fsyncsBeforeFailure >= 0 && fsyncsBeforeFailure-- == 0) {
             throw new ForceFailed();
         }
     }
 
-    private void countOrCut(Runnable halfDone) throws IOException {
+    private void countOperationOrCutPower(Runnable partialEffect) throws IOException {
         operations++;
         if (operations == powerCutAt) {
-            halfDone.run();
+            partialEffect.run();
         }
         if (operations >= powerCutAt) {
             throw new PowerCut();
         }
     }
 
-    private void requireAlive(SimulatedFile file) throws IOException {
+    private void requireOpen(SimulatedFile file) throws IOException {
         if (file.life() != life || file.closed()) {
             throw new IOException("this file was open before the power cut, or is closed");
         }
     }
 
-    /** The power failed; nothing works before {@link #crash}. */
+    /** Thrown by every modifying operation from a power cut until {@link #crash} is called. */
     public static final class PowerCut extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -281,7 +284,7 @@ public final class SimulatedDisk implements Disk {
         }
     }
 
-    /** An injected failure of a force. */
+    /** An injected fsync failure. */
     public static final class ForceFailed extends IOException {
         private static final long serialVersionUID = 1L;
 

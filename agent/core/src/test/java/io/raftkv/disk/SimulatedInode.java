@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.BooleanSupplier;
 
-/** One file's content twice: as readers see it, and as a power cut would leave it. */
+/** Holds two versions of a file's content: the version that readers see, and the version that is synced to disk. */
 final class SimulatedInode implements SimulatedDirectoryTree.Node {
     private static final int BLOCK_BYTES = 512;
 
@@ -13,7 +13,7 @@ final class SimulatedInode implements SimulatedDirectoryTree.Node {
     private int currentSize;
     private byte[] durable = new byte[0];
     private int durableSize;
-    private final BitSet unforced = new BitSet();
+    private final BitSet dirtyBlocks = new BitSet();
     private FileTime modified;
     private FileTime durableModified;
 
@@ -50,10 +50,10 @@ final class SimulatedInode implements SimulatedDirectoryTree.Node {
         }
         modified = now;
         int end = Math.toIntExact(position + count);
-        current = grown(current, end);
+        current = ensureCapacity(current, end);
         System.arraycopy(source, 0, current, (int) position, count);
         currentSize = Math.max(currentSize, end);
-        unforced.set((int) position / BLOCK_BYTES, (end - 1) / BLOCK_BYTES + 1);
+        dirtyBlocks.set((int) position / BLOCK_BYTES, (end - 1) / BLOCK_BYTES + 1);
     }
 
     void truncate(long sizeBytes, FileTime now) {
@@ -62,7 +62,7 @@ final class SimulatedInode implements SimulatedDirectoryTree.Node {
         }
         modified = now;
         Arrays.fill(current, (int) sizeBytes, currentSize, (byte) 0);
-        unforced.set((int) sizeBytes / BLOCK_BYTES, (currentSize - 1) / BLOCK_BYTES + 1);
+        dirtyBlocks.set((int) sizeBytes / BLOCK_BYTES, (currentSize - 1) / BLOCK_BYTES + 1);
         currentSize = (int) sizeBytes;
     }
 
@@ -70,30 +70,30 @@ final class SimulatedInode implements SimulatedDirectoryTree.Node {
         copyBlocks(current, () -> true);
         durableSize = currentSize;
         durableModified = modified;
-        unforced.clear();
+        dirtyBlocks.clear();
     }
 
-    /** What a kernel does after a failed write-back: the pages count as clean, the disk never saw them. */
-    void forgetUnforced() {
-        unforced.clear();
+    /** Simulates a failed writeback: the kernel marks the dirty pages as clean although they never reached the disk. */
+    void forgetUnsynced() {
+        dirtyBlocks.clear();
     }
 
     void crash(BooleanSupplier survives) {
         if (currentSize < durableSize) {
-            // A cut of the size is one change of the inode: it happened with all it removed, or not at all.
+            // A truncation is an atomic inode update: either the new size and all removals persist, or none of them do.
             if (survives.getAsBoolean()) {
                 Arrays.fill(durable, currentSize, durableSize, (byte) 0);
                 durableSize = currentSize;
-                unforced.clear((currentSize + BLOCK_BYTES - 1) / BLOCK_BYTES, Integer.MAX_VALUE);
+                dirtyBlocks.clear((currentSize + BLOCK_BYTES - 1) / BLOCK_BYTES, Integer.MAX_VALUE);
             } else {
-                unforced.clear(currentSize / BLOCK_BYTES, Integer.MAX_VALUE);
+                dirtyBlocks.clear(currentSize / BLOCK_BYTES, Integer.MAX_VALUE);
             }
             copyBlocks(current, survives);
         } else {
             boolean grew = survives.getAsBoolean();
             copyBlocks(current, survives);
             if (grew) {
-                durable = grown(durable, currentSize);
+                durable = ensureCapacity(durable, currentSize);
                 durableSize = currentSize;
             } else {
                 Arrays.fill(durable, Math.min(durableSize, durable.length), durable.length, (byte) 0);
@@ -102,14 +102,14 @@ final class SimulatedInode implements SimulatedDirectoryTree.Node {
         if (!survives.getAsBoolean()) {
             modified = durableModified;
         }
-        unforced.clear();
+        dirtyBlocks.clear();
         current = durable.clone();
         currentSize = durableSize;
     }
 
     private void copyBlocks(byte[] from, BooleanSupplier survives) {
-        durable = grown(durable, currentSize);
-        for (int block = unforced.nextSetBit(0); block >= 0; block = unforced.nextSetBit(block + 1)) {
+        durable = ensureCapacity(durable, currentSize);
+        for (int block = dirtyBlocks.nextSetBit(0); block >= 0; block = dirtyBlocks.nextSetBit(block + 1)) {
             if (survives.getAsBoolean()) {
                 int start = block * BLOCK_BYTES;
                 int end = Math.min(Math.min(start + BLOCK_BYTES, from.length), durable.length);
@@ -120,7 +120,7 @@ final class SimulatedInode implements SimulatedDirectoryTree.Node {
         }
     }
 
-    private static byte[] grown(byte[] bytes, int size) {
+    private static byte[] ensureCapacity(byte[] bytes, int size) {
         return bytes.length >= size ? bytes : Arrays.copyOf(bytes, Math.max(size, bytes.length * 2));
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What we write is read by the JDK, and by OpenSSL in its strict mode. */
+/** Tests that the JDK and OpenSSL in strict mode accept the generated certificates. */
 final class CertificateGeneratorTest {
     private final TestAuthority authority = TestAuthority.named("CA of prod, \"east\"");
 
@@ -30,14 +30,15 @@ final class CertificateGeneratorTest {
                 authority.server("node1", "10.0.0.1", "[fd00::1]").pem());
         Files.writeString(directory.resolve("app.pem"), authority.client("app").pem());
 
-        assertThat(verifies("-check_ss_sig ca.pem")).isTrue();
-        assertThat(verifies("-purpose sslserver -verify_hostname node1 node.pem"))
+        assertThat(opensslVerifies("-check_ss_sig ca.pem")).isTrue();
+        assertThat(opensslVerifies("-purpose sslserver -verify_hostname node1 node.pem"))
                 .isTrue();
-        assertThat(verifies("-purpose sslclient -verify_ip 10.0.0.1 node.pem")).isTrue();
-        assertThat(verifies("-verify_ip fd00::1 node.pem")).isTrue();
-        assertThat(verifies("-verify_hostname node2 node.pem")).isFalse();
-        assertThat(verifies("-purpose sslclient app.pem")).isTrue();
-        assertThat(verifies("-purpose sslserver app.pem")).isFalse();
+        assertThat(opensslVerifies("-purpose sslclient -verify_ip 10.0.0.1 node.pem"))
+                .isTrue();
+        assertThat(opensslVerifies("-verify_ip fd00::1 node.pem")).isTrue();
+        assertThat(opensslVerifies("-verify_hostname node2 node.pem")).isFalse();
+        assertThat(opensslVerifies("-purpose sslclient app.pem")).isTrue();
+        assertThat(opensslVerifies("-purpose sslserver app.pem")).isFalse();
     }
 
     @Test
@@ -54,7 +55,9 @@ final class CertificateGeneratorTest {
             assertThat(PemFiles.isPair(read, PemFiles.privateKey(file))).isTrue();
             assertThat(PemFiles.isSignedByAny(read, List.of(authority.own().certificate())))
                     .isTrue();
-            assertThat(read.getBasicConstraints()).as("it signs nothing").isEqualTo(-1);
+            assertThat(read.getBasicConstraints())
+                    .as("a node certificate is not a CA certificate")
+                    .isEqualTo(-1);
         }
     }
 
@@ -62,12 +65,12 @@ final class CertificateGeneratorTest {
     void shouldWriteDatesOnBothSidesOfTheYear2050() {
         Instant from = Instant.parse("2049-12-31T23:59:59Z");
 
-        X509Certificate made = new CertificateGenerator(from, from.plusSeconds(1))
+        X509Certificate certificate = new CertificateGenerator(from, from.plusSeconds(1))
                 .authority("ca")
                 .certificate();
 
-        assertThat(made.getNotBefore().toInstant()).isEqualTo(from);
-        assertThat(made.getNotAfter().toInstant()).isEqualTo(from.plusSeconds(1));
+        assertThat(certificate.getNotBefore().toInstant()).isEqualTo(from);
+        assertThat(certificate.getNotAfter().toInstant()).isEqualTo(from.plusSeconds(1));
     }
 
     @ParameterizedTest
@@ -87,7 +90,7 @@ final class CertificateGeneratorTest {
         assertThat(CertificateNames.isHost(text)).isEqualTo(isHost);
     }
 
-    private boolean verifies(String arguments) throws Exception {
+    private boolean opensslVerifies(String arguments) throws Exception {
         Process process = new ProcessBuilder(("openssl verify -x509_strict -CAfile ca.pem " + arguments).split(" "))
                 .directory(directory.toFile())
                 .redirectErrorStream(true)

@@ -7,15 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a log must hold after a crash: everything acknowledged, and of the call that the crash interrupted any state
- * between before and after that the call allows.
+ * A reference model of the WAL's contents after a crash. The WAL must reflect every acknowledged call. An interrupted
+ * call may have taken effect fully, not at all, or partially where that call allows it.
  */
 final class LogModel {
     private long firstIndex = 1;
     private List<WalEntry> entries = new ArrayList<>();
     private Pending pending = new Pending.Nothing();
 
-    /** The call that was running when the power failed. */
+    /** The call that is in progress, and that a power cut would interrupt. */
     sealed interface Pending {
         record Nothing() implements Pending {}
 
@@ -40,7 +40,7 @@ final class LogModel {
         pending = call;
     }
 
-    /** The call returned: its effect is acknowledged. */
+    /** Applies the pending call to the model after the call has returned. */
     void acknowledged(Wal wal) {
         if (pending instanceof Pending.Append append) {
             entries.addAll(append.batch());
@@ -57,7 +57,7 @@ final class LogModel {
         pending = new Pending.Nothing();
     }
 
-    /** Compares a log that was opened after a crash, and goes on from it. */
+    /** Asserts that a recovered WAL matches the model, and then resets the model to the WAL's contents. */
     void requireRecovered(Wal wal) throws IOException {
         List<WalEntry> found = WalFixture.readAll(wal);
         if (pending instanceof Pending.Reset reset && wal.firstIndex() == reset.nextIndex() && found.isEmpty()) {

@@ -17,8 +17,9 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
- * Damage of every kind, each with exactly one right answer: the same entries; those before the damage, when nothing
- * that was forced later is there; or a refusal that names file and offset and leaves every byte as it was.
+ * Tests recovery from a corrupted WAL. Each corruption has exactly one correct outcome. Recovery returns all entries if
+ * no entry is affected. It returns the entries before the corruption if no later synced batch exists. Otherwise it
+ * fails with the file name and offset, and leaves all files unchanged.
  */
 class WalCorruptionTest {
     private static final long SEED = Long.getLong("wal.corruption.seed", 20_250_109);
@@ -36,15 +37,15 @@ class WalCorruptionTest {
         }
     }
 
-    /** Bytes {@code from} to {@code to} of a segment, changed, or cut off together with all that follows. */
-    private record Damage(Path file, long from, long to, boolean cutOff, byte[] damaged) {}
+    /** A corruption of a segment's bytes {@code from} to {@code to}, which are either modified or truncated. */
+    private record Damage(Path file, long from, long to, boolean truncated, byte[] damaged) {}
 
     @Test
     void shouldHandleTruncationAtAnyOffset() throws IOException {
         for (Path segment : log.segments()) {
             byte[] content = log.content(segment);
             for (int length = 0; length < content.length; length += step(segment, length)) {
-                require(new Damage(segment, length, content.length, true, Arrays.copyOf(content, length)));
+                assertOutcome(new Damage(segment, length, content.length, true, Arrays.copyOf(content, length)));
             }
         }
     }
@@ -55,12 +56,15 @@ class WalCorruptionTest {
             for (int at = 0; at < log.content(segment).length; at += step(segment, at)) {
                 byte[] content = log.content(segment);
                 content[at] ^= (byte) (1 << at % 8);
-                require(new Damage(segment, at, at + 1, false, content));
+                assertOutcome(new Damage(segment, at, at + 1, false, content));
             }
         }
     }
 
-    /** What was written, by 3 so that every place in a record's header is met; a sample of the zeros behind. */
+    /**
+     * Returns the distance to the next offset to corrupt. The default step of 3 reaches every position in a record
+     * header across the written records. The zeros after the records are sampled more sparsely.
+     */
     private int step(Path segment, int at) {
         return at < log.endOffset(segment) + RecordHeader.SIZE_BYTES + 8 ? STEP : 37;
     }
@@ -84,7 +88,7 @@ class WalCorruptionTest {
             }
             int first = Arrays.mismatch(original, content);
             if (first >= 0) {
-                require(new Damage(segment, first, lastMismatch(original, content) + 1, false, content));
+                assertOutcome(new Damage(segment, first, lastMismatch(original, content) + 1, false, content));
             }
         }
     }
@@ -102,12 +106,13 @@ class WalCorruptionTest {
         for (Path missing : log.segments().subList(1, 3)) {
             Map<Path, byte[]> files = log.files();
             files.remove(missing);
-            requireRefused(files, "missing " + missing);
+            assertRejected(files, "missing " + missing);
         }
     }
 
     /**
-     * What stands before the log is the snapshot's business: the start rules compare its index with the first entry.
+     * The scanner only reports the first index. The start rules detect a gap by comparing that index with the
+     * snapshot's index.
      */
     @Test
     void shouldReportFirstIndexWhenFirstSegmentIsMissing() throws IOException {
@@ -126,19 +131,20 @@ class WalCorruptionTest {
                 Map<Path, byte[]> files = log.files();
                 files.put(segments.get(one), log.content(segments.get(other)));
                 files.put(segments.get(other), log.content(segments.get(one)));
-                requireRefused(files, "swapped " + one + " and " + other);
+                assertRejected(files, "swapped " + one + " and " + other);
             }
         }
     }
 
     @Test
     void shouldRejectDuplicateOrMisnamedSegment() throws IOException {
-        Map<Path, byte[]> twice = log.files();
-        twice.put(SmallLog.DIRECTORY.resolve("0000000004-0000000000000000025.wal"), log.content(log.lastSegment()));
-        requireRefused(twice, "twice");
-        Map<Path, byte[]> strange = log.files();
-        strange.put(SmallLog.DIRECTORY.resolve("old.wal"), log.content(log.lastSegment()));
-        requireRefused(strange, "strange name");
+        Map<Path, byte[]> duplicated = log.files();
+        duplicated.put(
+                SmallLog.DIRECTORY.resolve("0000000004-0000000000000000025.wal"), log.content(log.lastSegment()));
+        assertRejected(duplicated, "duplicate segment");
+        Map<Path, byte[]> misnamed = log.files();
+        misnamed.put(SmallLog.DIRECTORY.resolve("old.wal"), log.content(log.lastSegment()));
+        assertRejected(misnamed, "invalid segment name");
     }
 
     @Test
@@ -148,7 +154,7 @@ class WalCorruptionTest {
         files.put(
                 SmallLog.DIRECTORY.resolve(SegmentName.of(foreign).toString()),
                 foreign.encode().array());
-        requireRefused(files, "foreign");
+        assertRejected(files, "segment of another cluster");
     }
 
     @Test
@@ -158,21 +164,21 @@ class WalCorruptionTest {
         byte[] record = Arrays.copyOfRange(content, (int) last.offset(), (int) (last.offset() + last.length()));
         int end = (int) log.endOffset(log.lastSegment());
         System.arraycopy(record, 0, content, end, record.length);
-        require(new Damage(log.lastSegment(), end, end + record.length, false, content));
+        assertOutcome(new Damage(log.lastSegment(), end, end + record.length, false, content));
         byte[] other = log.content(log.segments().get(1));
         byte[] second = log.content(log.lastSegment());
         System.arraycopy(other, end, second, end, 600);
-        require(new Damage(log.lastSegment(), end, end + 600, false, second));
+        assertOutcome(new Damage(log.lastSegment(), end, end + 600, false, second));
     }
 
-    /** Compares what opening does with the only right answer. */
-    private void require(Damage damage) throws IOException {
+    /** Applies the corruption and asserts that opening the WAL has the one correct outcome. */
+    private void assertOutcome(Damage damage) throws IOException {
         Map<Path, byte[]> files = log.files();
         files.put(damage.file(), damage.damaged());
         String description = damage.file().getFileName() + " bytes " + damage.from() + " to " + damage.to()
-                + (damage.cutOff() ? " cut off" : " changed");
+                + (damage.truncated() ? " truncated" : " changed");
         if (damage.from() < SegmentHeader.SIZE_BYTES) {
-            requireRefused(files, description);
+            assertRejected(files, description);
             return;
         }
         Optional<SmallLog.Record> first = log.records().stream()
@@ -182,28 +188,28 @@ class WalCorruptionTest {
                 .findFirst();
         boolean lastSegment = damage.file().equals(log.lastSegment());
         if (first.isPresent()) {
-            boolean forcedLater = !lastSegment
+            boolean hasLaterSyncedBatch = !lastSegment
                     || log.records().stream()
                             .anyMatch(record -> record.batch() > first.get().batch()
                                     && record.file().equals(damage.file())
                                     && record.offset() >= damage.to());
-            if (forcedLater) {
-                requireRefused(files, description);
+            if (hasLaterSyncedBatch) {
+                assertRejected(files, description);
             } else {
-                requireEntries(files, log.records().indexOf(first.get()), description);
+                assertEntries(files, log.records().indexOf(first.get()), description);
             }
             return;
         }
         boolean beyondTheSeal = damage.to() > log.endOffset(damage.file()) + RecordHeader.SIZE_BYTES;
         boolean hitsTheSeal = damage.from() < log.endOffset(damage.file()) + RecordHeader.SIZE_BYTES;
-        if (!lastSegment && hitsTheSeal && beyondTheSeal && !damage.cutOff() && !zeros(damage)) {
-            requireRefused(files, description);
+        if (!lastSegment && hitsTheSeal && beyondTheSeal && !damage.truncated() && !isZeroAfterSeal(damage)) {
+            assertRejected(files, description);
         } else {
-            requireEntries(files, log.records().size(), description);
+            assertEntries(files, log.records().size(), description);
         }
     }
 
-    private boolean zeros(Damage damage) {
+    private boolean isZeroAfterSeal(Damage damage) {
         byte[] content = damage.damaged();
         long sealEnd = log.endOffset(damage.file()) + RecordHeader.SIZE_BYTES;
         for (long at = sealEnd; at < damage.to(); at++) {
@@ -214,7 +220,7 @@ class WalCorruptionTest {
         return true;
     }
 
-    private void requireEntries(Map<Path, byte[]> files, int count, String description) throws IOException {
+    private void assertEntries(Map<Path, byte[]> files, int count, String description) throws IOException {
         SimulatedDisk disk = SmallLog.diskOf(files);
         List<WalEntry> expected = log.entries().subList(0, count);
         WalEntry next = WalFixture.entry(9, count + 1, 100);
@@ -224,15 +230,17 @@ class WalCorruptionTest {
         } catch (WalCorruptException e) {
             fail(description + ": refused, expected " + count + " entries", e);
         }
-        RecoveredWal again = SmallLog.open(disk);
-        try (Wal wal = again.wal()) {
-            assertThat(again.tornBytes()).as(description + ", cut before").isZero();
+        RecoveredWal reopened = SmallLog.open(disk);
+        try (Wal wal = reopened.wal()) {
+            assertThat(reopened.tornBytes())
+                    .as(description + ", torn bytes were removed by the first recovery")
+                    .isZero();
             assertThat(wal.lastIndex()).as(description + ", after a new append").isEqualTo(count + 1);
             requireSame(description, List.of(wal.read(count + 1)), List.of(next));
         }
     }
 
-    private static void requireRefused(Map<Path, byte[]> files, String description) throws IOException {
+    private static void assertRejected(Map<Path, byte[]> files, String description) throws IOException {
         SimulatedDisk disk = SmallLog.diskOf(files);
         try (Wal wal = SmallLog.open(disk).wal()) {
             fail(description + ": opened with entries up to " + wal.lastIndex());

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On the real disk; after each change the log is opened again before anything is believed. */
+/** Tests the WAL on a real disk. Most tests reopen the WAL to verify that a change was persisted. */
 class WalTest {
     @TempDir
     Path directory;
@@ -66,9 +66,9 @@ class WalTest {
 
     @Test
     void shouldContinueAppendingAfterReopening() throws IOException {
-        for (int life = 0; life < 5; life++) {
+        for (int run = 0; run < 5; run++) {
             try (Wal wal = fixture().open().wal()) {
-                wal.append(entries(1, life * 10 + 1, life * 10 + 10, 50));
+                wal.append(entries(1, run * 10 + 1, run * 10 + 10, 50));
             }
         }
         try (Wal wal = fixture().open().wal()) {
@@ -130,8 +130,8 @@ class WalTest {
     @Test
     void shouldTruncateSuffixAcrossSegmentsAndContinueAppending() throws IOException {
         for (int kept = 0; kept <= 30; kept++) {
-            Path own = directory.resolve("kept-" + kept);
-            WalFixture fixture = new WalFixture(disk, own);
+            Path caseDirectory = directory.resolve("kept-" + kept);
+            WalFixture fixture = new WalFixture(disk, caseDirectory);
             try (Wal wal = fixture.open().wal()) {
                 appendOneByOne(wal, entries(1, 1, 30, 500));
                 wal.truncateSuffix(kept);
@@ -313,7 +313,10 @@ class WalTest {
         wal.close();
     }
 
-    /** What it has open may be the last copy. A new leader cuts its end, writes go on, and a snapshot makes its start superfluous. */
+    /**
+     * The WAL keeps working after its files are deleted, because the open files may be the last copy. The test
+     * truncates the suffix as a new leader would, appends entries, and truncates the prefix as a snapshot would.
+     */
     @ParameterizedTest
     @ValueSource(longs = {34, 33, 15})
     void shouldKeepWorkingAndDetectDeletedFiles(long kept) throws IOException {
@@ -332,7 +335,9 @@ class WalTest {
             List<WalEntry> expected = new ArrayList<>(entries(1, 1, kept, 500));
             expected.addAll(entries(2, kept + 1, 50, 500));
             assertThat(described(readAll(wal))).isEqualTo(described(expected));
-            assertThat(wal.isPresentOnDisk()).as("new segments do not hide it").isFalse();
+            assertThat(wal.isPresentOnDisk())
+                    .as("the deletion is still detected after new segments are created")
+                    .isFalse();
             wal.truncatePrefix(20);
             assertThat(wal.firstIndex()).isGreaterThan(1);
         }
