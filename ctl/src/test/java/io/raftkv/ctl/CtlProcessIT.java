@@ -15,9 +15,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What only a process of its own can show: signals, pipes, its command line. */
+/** Tests behavior that requires a separate raftkvctl process, such as signals, pipes and the process's command line. */
 final class CtlProcessIT {
-    private static final String PROGRAM =
+    private static final String LAUNCHER =
             Path.of("target/dist/bin/raftkvctl").toAbsolutePath().toString();
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -39,7 +39,7 @@ final class CtlProcessIT {
     @Test
     void shouldExit130OnSigint() throws Exception {
         cluster.node(1).degrade("for ever");
-        Process process = start(PROGRAM + " wait --for=healthy --timeout 10m");
+        Process process = start(LAUNCHER + " wait --for=healthy --timeout 10m");
         awaitRequests(3);
 
         kill("INT", process);
@@ -50,8 +50,8 @@ final class CtlProcessIT {
 
     @Test
     void shouldLeaveNoPartialFileWhenExportIsInterrupted() throws Exception {
-        fill(20_000);
-        Process process = start(PROGRAM + " kv export out.ndjson --prefix k");
+        putKeys(20_000);
+        Process process = start(LAUNCHER + " kv export out.ndjson --prefix k");
         awaitRequests(3);
 
         kill("INT", process);
@@ -64,12 +64,12 @@ final class CtlProcessIT {
 
     @Test
     void shouldAppendOnlyDataToDescriptorsAndReadATokenFromAPipe() throws Exception {
-        fill(1);
+        putKeys(1);
 
-        Process process = start("set -e; ln -s /proc/self/fd/1 stdout; echo first >log; " + PROGRAM
-                + " kv export stdout --token-file <(echo secret) >>log; " + PROGRAM
+        Process process = start("set -e; ln -s /proc/self/fd/1 stdout; echo first >log; " + LAUNCHER
+                + " kv export stdout --token-file <(echo secret) >>log; " + LAUNCHER
                 + " kv export /dev/fd/3 3>>log; echo other | "
-                + PROGRAM + " kv list --token-file -");
+                + LAUNCHER + " kv list --token-file -");
 
         assertThat(process.waitFor()).as(text(home.resolve("err"))).isZero();
         assertThat(home.resolve("stdout")).isSymbolicLink();
@@ -83,9 +83,9 @@ final class CtlProcessIT {
 
     @Test
     void shouldExitSilentlyOnBrokenPipe() throws Exception {
-        fill(20_000);
+        putKeys(20_000);
         for (String command : new String[] {"kv list", "kv export", "kv list -o json"}) {
-            Process process = start("set -o pipefail; " + PROGRAM + " " + command + " | head -1");
+            Process process = start("set -o pipefail; " + LAUNCHER + " " + command + " | head -1");
 
             assertThat(process.waitFor()).as(command).isEqualTo(1);
             assertThat(text(home.resolve("out"))).as(command).isNotEmpty();
@@ -95,13 +95,13 @@ final class CtlProcessIT {
 
     @Test
     void shouldFailWhenItsResultCannotBeWritten() throws Exception {
-        fill(1);
-        Process process = start(PROGRAM + " kv list >/dev/full");
+        putKeys(1);
+        Process process = start(LAUNCHER + " kv list >/dev/full");
 
         assertThat(process.waitFor()).isEqualTo(1);
         assertThat(text(home.resolve("err"))).startsWith("error: cannot write to standard output: ");
 
-        assertThat(start(PROGRAM + " context list -o json >/dev/full").waitFor())
+        assertThat(start(LAUNCHER + " context list -o json >/dev/full").waitFor())
                 .isEqualTo(1);
         assertThat(text(home.resolve("err"))).containsOnlyOnce("cannot write to standard output");
     }
@@ -110,8 +110,8 @@ final class CtlProcessIT {
     void shouldKeepValueAndTokenOutOfItsCommandLine() throws Exception {
         cluster.node(1).degrade("for ever");
         Files.writeString(home.resolve("token"), "secret-token");
-        Process process = start("export RAFTKVCTL_TOKEN=secret-too; printf secret-value | " + PROGRAM
-                + " kv put k - --token-file token && exec " + PROGRAM + " wait --for=healthy --token-file token");
+        Process process = start("export RAFTKVCTL_TOKEN=secret-too; printf secret-value | " + LAUNCHER
+                + " kv put k - --token-file token && exec " + LAUNCHER + " wait --for=healthy --token-file token");
         awaitRequests(3);
 
         String commandLine = text(Path.of("/proc", Long.toString(process.pid()), "cmdline"));
@@ -123,26 +123,26 @@ final class CtlProcessIT {
         assertThat(cluster.node(1).lastAuthorization()).isEqualTo("Bearer secret-token");
     }
 
-    /** ssh forwards the name of the caller's locale to machines that do not have it. */
+    /** SSH forwards the client's locale name even to hosts on which that locale is not installed. */
     @Test
     void shouldPreserveUtf8KeysInEveryLocale() throws Exception {
-        Process process = start("export LC_ALL=xx_XX.UTF-8; " + PROGRAM + " kv put $'\\303\\244' $'\\303\\266'; "
-                + PROGRAM + " kv put $'\\344' 1");
+        Process process = start("export LC_ALL=xx_XX.UTF-8; " + LAUNCHER + " kv put $'\\303\\244' $'\\303\\266'; "
+                + LAUNCHER + " kv put $'\\344' 1");
 
         assertThat(process.waitFor()).as("the second key is not UTF-8").isEqualTo(2);
         assertThat(cluster.value("ä")).isEqualTo("ö");
     }
 
-    private void fill(int keys) {
+    private void putKeys(int keys) {
         for (int i = 0; i < keys; i++) {
             cluster.put(Bytes.utf8(String.format("k%08d", i)), new byte[100]);
         }
     }
 
-    /** In a bash, where Ctrl-C means what it means at a prompt, whoever started the tests. */
+    /** Runs the script in bash with the default SIGINT handling, even if the test runner ignores that signal. */
     private Process start(String script) throws IOException {
-        String last = script.contains("|") || script.contains(";") ? script : "exec " + script;
-        ProcessBuilder builder = new ProcessBuilder("env", "--default-signal=INT", "bash", "-c", last)
+        String shellCommand = script.contains("|") || script.contains(";") ? script : "exec " + script;
+        ProcessBuilder builder = new ProcessBuilder("env", "--default-signal=INT", "bash", "-c", shellCommand)
                 .directory(home.toFile())
                 .redirectOutput(home.resolve("out").toFile())
                 .redirectError(home.resolve("err").toFile());
@@ -154,7 +154,7 @@ final class CtlProcessIT {
 
     private void awaitRequests(int count) throws InterruptedException {
         Await.closely(
-                () -> "requests come: " + cluster.node(1).requests() + text(home.resolve("err")),
+                () -> "the node to receive requests: " + cluster.node(1).requests() + text(home.resolve("err")),
                 TIMEOUT,
                 () -> cluster.node(1).requests().size() >= count);
     }

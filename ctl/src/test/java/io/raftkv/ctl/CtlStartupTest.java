@@ -25,12 +25,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** What happens to arguments before any command sees them. */
+/** Tests raftkvctl's startup: the launcher, the command model, the training run and argument decoding. */
 final class CtlStartupTest {
     @TempDir
     private Path home;
 
-    /** ssh forwards the name of the caller's locale, whether or not it exists on this machine. */
+    /** SSH forwards the client's locale name even to hosts on which that locale is not installed. */
     @ParameterizedTest
     @ValueSource(strings = {"src/main/dist/bin/raftkvctl", "../agent/src/main/dist/bin/raftkv-agent"})
     void shouldStartJavaInUtf8WhateverTheLocaleOfTheCaller(String launcher) throws Exception {
@@ -47,13 +47,13 @@ final class CtlStartupTest {
         builder.environment().put("LANGUAGE", "de");
 
         Process process = builder.start();
-        String seen = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertThat(process.waitFor()).isZero();
-        assertThat(seen).endsWith("C.UTF-8 C\n");
+        assertThat(output).endsWith("C.UTF-8 C\n");
     }
 
-    /** Annotations alone have the texts for help. */
+    /** Help texts exist only in the annotations, so an empty description shows that the annotations were not read. */
     @Test
     void shouldRunACommandWithoutReadingItsAnnotations() {
         CommandLine line = CommandTree.forExecution(List.of("-q", "kv", "get", "key"), Map.of(), Console.system());
@@ -74,7 +74,7 @@ final class CtlStartupTest {
         boolean fast;
     }
 
-    /** A command that fails early would leave its classes out of the archive, and nobody would notice. */
+    /** If a command failed early in the training run, its classes would silently be missing from the CDS archive. */
     @Test
     void shouldCompleteTrainingRunOfEveryCommand() {
         CtlRun run = CtlRun.with(home).run(CliTrainingRun.COMMAND_NAME, home.toString());
@@ -82,7 +82,7 @@ final class CtlStartupTest {
         assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
     }
 
-    /** Java reads each such character as U+FFFD, so several keys would become one. */
+    /** Java decodes every invalid byte sequence as U+FFFD, so different keys would collide. */
     @Test
     void shouldRejectInvalidUtf8ButKeepExistingKeysAccessible() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(1)) {

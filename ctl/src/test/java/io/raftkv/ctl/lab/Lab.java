@@ -18,7 +18,7 @@ public final class Lab implements AutoCloseable {
     public static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
 
     private static final Path STATE = Path.of("/tmp/raftkv-lab-it");
-    /** As the configuration for ssh names them. */
+    /** The private key that the lab's SSH configuration refers to. */
     static final String KEY = STATE.resolve("id_ed25519").toString();
 
     static final String KNOWN_HOSTS = STATE.resolve("known_hosts").toString();
@@ -26,7 +26,7 @@ public final class Lab implements AutoCloseable {
     private static final Map<String, String> SETTINGS =
             Map.of("LAB_STATE", STATE.toString(), "LAB_NAME", "rkvit", "LAB_NET", "198.18.79");
 
-    /** How a command ended. */
+    /** The exit status and combined output of a command. */
     public record Ended(int status, String output) {}
 
     private final Map<String, String> settings;
@@ -71,7 +71,7 @@ public final class Lab implements AutoCloseable {
         throw new AssertionError("there is no " + packages.resolve(pattern) + ": mvn -DskipTests package");
     }
 
-    /** The package of this build as a later one would be: with another version and another unit, but the same code. */
+    /** Builds a simulated later release of the agent package, with a different version and unit but the same code. */
     public static Path nextAgentPackage(Path directory) throws Exception {
         Path next = directory.resolve("next.deb");
         Process build = new ProcessBuilder(
@@ -94,44 +94,44 @@ public final class Lab implements AutoCloseable {
         return next;
     }
 
-    /** A command of the lab that must succeed. */
+    /** Runs a lab command and returns its output. Fails the test if the exit status is nonzero. */
     public String require(String... command) throws Exception {
-        Ended ended = run(command);
-        if (ended.status() != 0) {
-            throw new AssertionError(List.of(command) + " ended with " + ended.status() + ": " + ended.output());
+        Ended result = run(command);
+        if (result.status() != 0) {
+            throw new AssertionError(List.of(command) + " exited with " + result.status() + ": " + result.output());
         }
-        return ended.output();
+        return result.output();
     }
 
-    /** A command of the lab, however it ends. */
+    /** Runs a lab command and returns its result, regardless of the exit status. */
     public Ended run(String... command) throws IOException, InterruptedException {
         Path output = Files.createTempFile("lab", ".out");
         try {
-            // A file: what "up" leaves running would hold a pipe open.
+            // Redirect to a file, because the background processes that "up" starts would keep a pipe open.
             Process process = start(output, command);
             try {
                 return new Ended(process.waitFor(), Files.readString(output, StandardCharsets.UTF_8));
-            } catch (InterruptedException outOfTime) {
+            } catch (InterruptedException interrupted) {
                 kill(process);
-                throw new AssertionError(List.of(command) + " did not end: " + Files.readString(output), outOfTime);
+                throw new AssertionError(List.of(command) + " did not exit: " + Files.readString(output), interrupted);
             }
         } finally {
             Files.delete(output);
         }
     }
 
-    /** @param output file for what it prints */
+    /** Starts a lab command, and redirects its standard output and standard error to the file {@code output}. */
     public Process start(Path output, String... command) throws IOException {
-        List<String> line = new ArrayList<>();
-        line.add(PROJECT.resolve("packaging/lab").resolve(command[0]).toString());
-        line.addAll(List.of(command).subList(1, command.length));
+        List<String> commandLine = new ArrayList<>();
+        commandLine.add(PROJECT.resolve("packaging/lab").resolve(command[0]).toString());
+        commandLine.addAll(List.of(command).subList(1, command.length));
         ProcessBuilder builder =
-                new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(output.toFile());
+                new ProcessBuilder(commandLine).redirectErrorStream(true).redirectOutput(output.toFile());
         builder.environment().putAll(settings);
         return builder.start();
     }
 
-    /** With all that it has started. */
+    /** Kills the command and all its descendants. */
     public static void kill(Process command) {
         Stream.concat(command.descendants(), Stream.of(command.toHandle()))
                 .toList()
@@ -143,12 +143,12 @@ public final class Lab implements AutoCloseable {
         return STATE.resolve("hosts.d/" + host + "/root" + absolutePath);
     }
 
-    /** For the user {@code deploy}. */
+    /** Returns the SSH configuration for the user {@code deploy}. */
     Path sshConfiguration() {
         return STATE.resolve("ssh_config");
     }
 
-    /** For another user, changed as the test likes. */
+    /** Writes an SSH configuration for the given user, with {@code find} replaced by {@code replacement}. */
     Path sshConfiguration(Path directory, String user, String find, String replacement) throws Exception {
         String text = require("ssh-config", user).replace(find, replacement);
         return Files.writeString(Files.createTempFile(directory, "ssh_config", ""), text);

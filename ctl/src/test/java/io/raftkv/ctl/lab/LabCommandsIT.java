@@ -15,11 +15,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an operator types, against real services over real OpenSSH: results, and each trouble's own exit code. */
+/**
+ * Runs raftkvctl commands against real systemd services over OpenSSH, and checks their results and the exit code of
+ * each kind of failure.
+ */
 @Tag("weekly-hosts")
 final class LabCommandsIT {
-    /** Without limits each trouble would wait for ever; a machine with much else to do is slow. */
-    private static final Duration BOUND = Duration.ofSeconds(60);
+    /** The time within which a failure must be reported. The limit is generous because the machine may be busy. */
+    private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(60);
 
     private static Lab lab;
 
@@ -46,13 +49,13 @@ final class LabCommandsIT {
     @Test
     void shouldRestartAllNodesOnceAndLoseNothing() throws Exception {
         operator.succeed("kv", "put", "before", "1");
-        List<String> boots = boots();
+        List<String> bootIds = bootIds();
 
         assertThat(operator.succeed("node", "restart", "--all", "--dry-run")).contains("DRY RUN: nothing changed");
-        assertThat(boots()).isEqualTo(boots);
+        assertThat(bootIds()).isEqualTo(bootIds);
         operator.succeed("node", "restart", "--all", "--yes");
 
-        assertThat(boots()).doesNotContainAnyElementsOf(boots).doesNotHaveDuplicates();
+        assertThat(bootIds()).doesNotContainAnyElementsOf(bootIds).doesNotHaveDuplicates();
         assertThat(operator.succeed("health")).doesNotContain("drained");
         assertThat(operator.succeed("kv", "get", "before")).startsWith("1");
         assertThat(operator.succeed("audit", "list", "--local", "--since", "10m"))
@@ -64,13 +67,13 @@ final class LabCommandsIT {
 
     @Test
     void shouldResumeKilledRestart() throws Exception {
-        List<String> boots = boots();
+        List<String> bootIds = bootIds();
 
         killRestartAfterFirstNode();
         String id = operator.unfinished();
         operator.succeed("op", "resume", id, "--yes", "--timeout", "2m");
 
-        assertThat(boots()).doesNotContainAnyElementsOf(boots);
+        assertThat(bootIds()).doesNotContainAnyElementsOf(bootIds);
         assertThat(operator.succeed("op", "list", "--unfinished", "-o", "name")).isEmpty();
         operator.awaitHealthy();
     }
@@ -85,7 +88,7 @@ final class LabCommandsIT {
         assertThat(operator.succeed("node", "list")).doesNotContain("drained").doesNotContain("down");
     }
 
-    /** systemd starts it again and again, so it never counts as down. */
+    /** systemd keeps restarting the failing agent, so the service is never reported as stopped. */
     @Test
     void shouldReportWhyNodeFailsToRestart() throws Exception {
         String file = "/etc/raftkv/config.yaml";
@@ -159,47 +162,49 @@ final class LabCommandsIT {
     void shouldUseDistinctExitCodeForEachFailure() throws Exception {
         lab.require("crash", "node3");
         try {
-            ends(ExitCode.UNREACHABLE, operator, "node", "start", "node3");
+            assertFails(ExitCode.UNREACHABLE, operator, "node", "start", "node3");
         } finally {
             lab.require("boot", "node3");
         }
         LabOperator guest = operator.through(lab.sshConfiguration(directory, "guest", "", ""));
-        ends(ExitCode.SUDO_REFUSED, guest, "node", "stop", "node1", "--yes");
-        Path stranger = directory.resolve("stranger");
-        new ProcessBuilder("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", stranger.toString())
+        assertFails(ExitCode.SUDO_REFUSED, guest, "node", "stop", "node1", "--yes");
+        Path unauthorizedKey = directory.resolve("stranger");
+        new ProcessBuilder("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", unauthorizedKey.toString())
                 .start()
                 .waitFor();
-        Path wrongKey = lab.sshConfiguration(directory, "deploy", Lab.KEY, stranger.toString());
-        ends(ExitCode.ACCESS_DENIED, operator.through(wrongKey), "node", "start", "node1");
-        Path known = Files.writeString(
+        Path wrongKey = lab.sshConfiguration(directory, "deploy", Lab.KEY, unauthorizedKey.toString());
+        assertFails(ExitCode.ACCESS_DENIED, operator.through(wrongKey), "node", "start", "node1");
+        Path knownHosts = Files.writeString(
                 directory.resolve("known_hosts"), "* " + Files.readString(directory.resolve("stranger.pub")));
-        Path wrongHostKey = lab.sshConfiguration(directory, "deploy", Lab.KNOWN_HOSTS, known.toString());
-        ends(ExitCode.HOST_NOT_TRUSTED, operator.through(wrongHostKey), "node", "start", "node1");
+        Path wrongHostKey = lab.sshConfiguration(directory, "deploy", Lab.KNOWN_HOSTS, knownHosts.toString());
+        assertFails(ExitCode.HOST_NOT_TRUSTED, operator.through(wrongHostKey), "node", "start", "node1");
     }
 
     @Test
     void shouldNotWaitForAHostThatHangs() throws Exception {
         lab.require("freeze", "node2");
         try {
-            ends(ExitCode.UNREACHABLE, operator, "node", "start", "node2");
+            assertFails(ExitCode.UNREACHABLE, operator, "node", "start", "node2");
         } finally {
             lab.require("freeze", "node2", "off");
         }
     }
 
-    /** With one clear line, in bounded time. */
-    private static void ends(ExitCode code, LabOperator operator, String... arguments) throws Exception {
+    /**
+     * Asserts that the command exits with the code within {@link #FAILURE_TIMEOUT}, and that its error names the node.
+     */
+    private static void assertFails(ExitCode code, LabOperator operator, String... arguments) throws Exception {
         long start = System.nanoTime();
         assertThat(operator.end(code, arguments)).contains(arguments[2] + ": ");
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(BOUND);
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(FAILURE_TIMEOUT);
     }
 
-    private List<String> boots() throws Exception {
-        List<String> boots = new ArrayList<>();
+    private List<String> bootIds() throws Exception {
+        List<String> bootIds = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
-            boots.add(lab.require("exec", "lan", "curl -sf http://node" + i + ":8080/stats | jq -r .node.boot_id")
+            bootIds.add(lab.require("exec", "lan", "curl -sf http://node" + i + ":8080/stats | jq -r .node.boot_id")
                     .strip());
         }
-        return boots;
+        return bootIds;
     }
 }

@@ -14,19 +14,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens to the data directories of real hosts: deleted, full, or somewhere else. Each remedy is followed. */
+/** Tests deleted, full and relocated data directories on real hosts, and follows the remedies that are suggested. */
 @Tag("weekly-hosts")
 final class LabDisksIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
-    private static final String PROCESS = "systemctl show --property=MainPID --value raftkv";
+    private static final String MAIN_PID_COMMAND = "systemctl show --property=MainPID --value raftkv";
 
     @TempDir
     private Path directory;
 
-    /** Writes one key after the other to the nodes in turn, and prints those that were acknowledged. */
+    /** Writes keys sequentially to the nodes in round-robin order, and records the acknowledged keys in a file. */
     private final class Writer implements AutoCloseable {
         private final Path acknowledged = directory.resolve("acknowledged");
-        private final Path end = directory.resolve("end");
+        private final Path stopFile = directory.resolve("end");
         private final Process process;
 
         Writer(Lab lab) throws Exception {
@@ -34,7 +34,7 @@ final class LabDisksIT {
                     for ((i = 0; i < 100000; i++)); do
                         [[ ! -e $0 ]] || exit 0
                         curl -sfo /dev/null -m 5 -X PUT -d 1 "http://node$((i % 3 + 1)):8080/keys/w$i" && echo "w$i"
-                    done""", end.toString());
+                    done""", stopFile.toString());
         }
 
         void awaitMore() throws Exception {
@@ -50,7 +50,7 @@ final class LabDisksIT {
 
         @Override
         public void close() throws IOException {
-            Files.writeString(end, "");
+            Files.writeString(stopFile, "");
             process.onExit().join();
         }
     }
@@ -59,16 +59,16 @@ final class LabDisksIT {
         return lab.require("exec", "node1", "curl -s localhost:8080/cluster/leader | jq -j .leader");
     }
 
-    private static boolean says(Lab lab, String node, String words) throws Exception {
-        return lab.run("exec", node, "curl -s localhost:8080/health").output().contains(words);
+    private static boolean healthContains(Lab lab, String node, String text) throws Exception {
+        return lab.run("exec", node, "curl -s localhost:8080/health").output().contains(text);
     }
 
-    /** How long it took is printed, and judged by nobody: the machine may be busy. */
-    private static void timed(String description, Callable<Boolean> done) throws Exception {
-        long begun = System.nanoTime();
+    /** Waits for the condition and prints the elapsed time, which is not asserted because the machine may be busy. */
+    private static void awaitAndPrintDuration(String description, Callable<Boolean> done) throws Exception {
+        long startNanos = System.nanoTime();
         Await.that(description, TIMEOUT, done);
         System.out.println(description + " after "
-                + Duration.ofNanos(System.nanoTime() - begun).toMillis() + " ms");
+                + Duration.ofNanos(System.nanoTime() - startNanos).toMillis() + " ms");
     }
 
     @Test
@@ -92,12 +92,14 @@ final class LabDisksIT {
 
     private static void deleteAndReplace(LabOperator operator, String node) throws Exception {
         Lab lab = operator.lab();
-        String process = lab.require("exec", node, PROCESS);
+        String process = lab.require("exec", node, MAIN_PID_COMMAND);
 
         lab.require("exec", node, "rm -rf /var/lib/raftkv/*");
 
-        timed(node + " is out", () -> says(lab, node, "FILES_DELETED"));
-        assertThat(lab.require("exec", node, PROCESS)).as("its process stays").isEqualTo(process);
+        awaitAndPrintDuration(node + " reports FILES_DELETED", () -> healthContains(lab, node, "FILES_DELETED"));
+        assertThat(lab.require("exec", node, MAIN_PID_COMMAND))
+                .as("the agent keeps running")
+                .isEqualTo(process);
         assertThat(operator.ctl("status").output()).contains("raftkvctl replace " + node);
         operator.succeed("replace", node, "--yes");
         operator.awaitHealthy();
@@ -114,7 +116,7 @@ final class LabDisksIT {
 
             lab.require("exec", "node1", "rm -rf /var/lib/raftkv/*");
 
-            timed("node1 says so", () -> says(lab, "node1", "FILES_MISSING"));
+            awaitAndPrintDuration("node1 reports FILES_MISSING", () -> healthContains(lab, "node1", "FILES_MISSING"));
             assertThat(operator.end(ExitCode.REFUSED, "node", "restart", "node1", "--yes", "--confirm", "lab"))
                     .contains("kv export");
             operator.succeed("kv", "export", directory.resolve("saved").toString());
@@ -132,8 +134,8 @@ final class LabDisksIT {
 
                 lab.require("disk", full, "fill", "4096");
 
-                timed(
-                        "another node leads, and takes writes",
+                awaitAndPrintDuration(
+                        "another node is the leader and accepts writes",
                         () -> !leader(lab).equals(full)
                                 && lab.run("exec", full, "curl -sf -X PUT -d 1 localhost:8080/keys/fits")
                                                 .status()
@@ -153,28 +155,28 @@ final class LabDisksIT {
             lab.run("exec", "node2", move + "ln -s /srv/raftkv /var/lib/raftkv && systemctl start raftkv");
             assertThat(operator.ctl("doctor", "--node", "node2").output().replaceAll("\\s+", " "))
                     .contains("StateDirectory= and ReadWritePaths=/var/lib/raftkv");
-            dropIn(operator, "node2", "StateDirectory=\\nReadWritePaths=/var/lib/raftkv");
+            installDropIn(operator, "node2", "StateDirectory=\\nReadWritePaths=/var/lib/raftkv");
 
             lab.run("exec", "node3", move + addToStorage + " && systemctl start raftkv");
             assertThat(operator.ctl("doctor", "--node", "node3").output()).contains("ReadWritePaths=/srv/raftkv");
-            dropIn(operator, "node3", "ReadWritePaths=/srv/raftkv");
+            installDropIn(operator, "node3", "ReadWritePaths=/srv/raftkv");
 
             lab.require(
                     "exec",
                     "node1",
                     "install -d -o raftkv /srv/audit && printf 'audit:\\n  dir: /srv/audit\\n'"
                             + " >>/etc/raftkv/config.yaml && systemctl restart raftkv");
-            Await.that("node1 names the drop-in", TIMEOUT, () -> {
+            Await.that("node1 suggests the drop-in", TIMEOUT, () -> {
                 lab.run("exec", "node1", "curl -s -X POST localhost:8080/admin/undrain");
-                return says(lab, "node1", "ReadWritePaths=/srv/audit");
+                return healthContains(lab, "node1", "ReadWritePaths=/srv/audit");
             });
-            dropIn(operator, "node1", "ReadWritePaths=/srv/audit");
+            installDropIn(operator, "node1", "ReadWritePaths=/srv/audit");
             assertThat(lab.require("exec", "node1", "curl -s -X POST localhost:8080/admin/undrain && cat /srv/audit/*"))
                     .contains("POST /admin/undrain");
         }
     }
 
-    private static void dropIn(LabOperator operator, String node, String lines) throws Exception {
+    private static void installDropIn(LabOperator operator, String node, String lines) throws Exception {
         String unit = "/etc/systemd/system/raftkv.service.d";
         operator.lab()
                 .require(

@@ -31,12 +31,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** As the ordinary user {@code deploy} with sudo, over real OpenSSH. */
+/** Tests host and service operations over OpenSSH, as the unprivileged user {@code deploy} with sudo. */
 @Tag("weekly-hosts")
 final class LabIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
-    /** A machine with much else to do; without limits, each of these would wait for ever. */
-    private static final Duration BOUND = Duration.ofSeconds(40);
+    /** The time within which a failure must be reported. The limit is generous because the machine may be busy. */
+    private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(40);
 
     private static Lab lab;
 
@@ -89,7 +89,7 @@ final class LabIT {
                         failure -> assertThat(failure.problem())
                                 .as(failure.getMessage())
                                 .isEqualTo(problem));
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(BOUND);
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(FAILURE_TIMEOUT);
     }
 
     @Test
@@ -175,10 +175,10 @@ final class LabIT {
         new ProcessBuilder("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key.toString())
                 .start()
                 .waitFor();
-        try (HostConnector stranger = hosts(lab.sshConfiguration(directory, "deploy", Lab.KEY, key.toString()))) {
+        try (HostConnector unauthorized = hosts(lab.sshConfiguration(directory, "deploy", Lab.KEY, key.toString()))) {
             assertProblem(
                     HostProblem.HOST_ACCESS_DENIED,
-                    () -> stranger.host(node("node1", true)).run(HostCommand.of("true")));
+                    () -> unauthorized.host(node("node1", true)).run(HostCommand.of("true")));
         }
     }
 

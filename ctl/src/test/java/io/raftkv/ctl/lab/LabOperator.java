@@ -11,19 +11,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Somebody who looks after the lab's cluster: {@code raftkvctl} as the build made it, on the lab's switch, with a
- * context and a journal of their own.
+ * An administrator of the lab's cluster. Runs this build's {@code raftkvctl} on the lab's network, with a separate
+ * context file and operation journal.
  *
- * @param directory of these files
- * @param sshConfiguration says as whom, and with which key
+ * @param directory the directory for the context file and the journal
+ * @param sshConfiguration the SSH configuration that selects the user and key
  * @param account the user name that journals, audit logs and personal tokens record
  */
 record LabOperator(Lab lab, Path directory, Path sshConfiguration, String account) {
     static final List<String> NODES = List.of("node1", "node2", "node3");
-    /** A machine with much else to do; as an argument for {@code --timeout}. */
+    /** The value for {@code --timeout}, which is generous because the machine may be busy. */
     static final String TIMEOUT = "5m";
 
-    private static final Duration SAYS_MAX = Duration.ofMinutes(5);
+    private static final Duration OUTPUT_TIMEOUT = Duration.ofMinutes(5);
 
     LabOperator(Lab lab, Path directory, Path sshConfiguration) {
         this(lab, directory, sshConfiguration, System.getProperty("user.name"));
@@ -34,7 +34,9 @@ record LabOperator(Lab lab, Path directory, Path sshConfiguration, String accoun
         return new LabOperator(lab, Files.createDirectories(parent.resolve(account)), lab.sshConfiguration(), account);
     }
 
-    /** With the rights of the user {@code deploy}, once the cluster is healthy. */
+    /**
+     * Returns an operator who logs in as {@code deploy}, after creating the context and waiting for a healthy cluster.
+     */
     static LabOperator of(Lab lab, Path directory) throws Exception {
         LabOperator operator = new LabOperator(lab, directory, lab.sshConfiguration());
         operator.nameTheCluster();
@@ -42,7 +44,7 @@ record LabOperator(Lab lab, Path directory, Path sshConfiguration, String accoun
         return operator;
     }
 
-    /** All its nodes, whatever the context named before. */
+    /** Creates or replaces the context {@code lab}, which lists all three nodes. */
     void nameTheCluster() throws Exception {
         List<String> add = new ArrayList<>(List.of("context", "add", "lab", "--replace"));
         for (String node : NODES) {
@@ -60,51 +62,51 @@ record LabOperator(Lab lab, Path directory, Path sshConfiguration, String accoun
     }
 
     Lab.Ended ctl(String... arguments) throws Exception {
-        return lab.run(line(arguments));
+        return lab.run(labCommand(arguments));
     }
 
-    /** @return what it printed */
+    /** Runs a command, asserts that it succeeds, and returns its output. */
     String succeed(String... arguments) throws Exception {
         return end(ExitCode.OK, arguments);
     }
 
-    /** @return what it printed */
+    /** Runs a command, asserts that it exits with the code and prints no stack trace, and returns its output. */
     String end(ExitCode code, String... arguments) throws Exception {
-        Lab.Ended ended = ctl(arguments);
-        assertThat(ended.status())
-                .as("%s: %s", List.of(arguments), ended.output())
+        Lab.Ended result = ctl(arguments);
+        assertThat(result.status())
+                .as("%s: %s", List.of(arguments), result.output())
                 .isEqualTo(code.value());
-        assertThat(ended.output()).doesNotContain("\tat ");
-        return ended.output();
+        assertThat(result.output()).doesNotContain("\tat ");
+        return result.output();
     }
 
     List<String> keys() throws Exception {
         return succeed("kv", "list", "-o", "name").lines().toList();
     }
 
-    /** Kills a command, as a lost machine would, as soon as it has said this. */
-    void killBehind(String words, String... arguments) throws Exception {
+    /** Starts a command and kills it as soon as it prints the text, to simulate the loss of the operator's machine. */
+    void killBehind(String text, String... arguments) throws Exception {
         Path output = Files.createTempFile(directory, "killed", ".out");
-        Process command = lab.start(output, line(arguments));
+        Process command = lab.start(output, labCommand(arguments));
         try {
             Await.that(
-                    arguments[0] + " " + arguments[1] + " says " + words,
-                    SAYS_MAX,
-                    () -> Files.readString(output).contains(words));
+                    arguments[0] + " " + arguments[1] + " prints " + text,
+                    OUTPUT_TIMEOUT,
+                    () -> Files.readString(output).contains(text));
         } finally {
             Lab.kill(command);
         }
         command.waitFor();
     }
 
-    /** Of the one operation that is not over. */
+    /** Returns the ID of the only unfinished operation. */
     String unfinished() throws Exception {
         String ids = succeed("op", "list", "--unfinished", "-o", "name").strip();
         assertThat(ids.lines()).as("unfinished operations").hasSize(1);
         return ids;
     }
 
-    private String[] line(String... arguments) {
+    private String[] labCommand(String... arguments) {
         List<String> command = new ArrayList<>(List.of("exec", "lan", "env"));
         command.add("JAVA_OPTS=-Duser.name=" + account);
         command.add("RAFTKVCTL_CONFIG=" + directory.resolve("contexts.yaml"));

@@ -23,21 +23,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The packages on machines of their own: a cluster that was installed from the .deb, and what an administrator does to
- * it, as the ordinary user {@code deploy} with sudo. Each test leaves a cluster that serves.
+ * Tests the packages on separate hosts. The cluster is installed from the .deb and administered by the unprivileged
+ * user {@code deploy} with sudo. Each test leaves the cluster serving.
  */
 @Tag("release-hosts")
 final class LabPackagesIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String INSTALL = "sudo apt-get install --yes --allow-downgrades /root/";
-    /** Another one after each start of the agent. */
-    private static final String BOOT = "curl -sf http://localhost:8080/stats | jq --exit-status .node.boot_id";
+    /** Prints the agent's boot ID, which changes with every start. */
+    private static final String BOOT_ID_COMMAND =
+            "curl -sf http://localhost:8080/stats | jq --exit-status .node.boot_id";
 
-    private static final String VERSION = "dpkg-query --show --showformat='${Version}' raftkv-agent";
+    private static final String VERSION_COMMAND = "dpkg-query --show --showformat='${Version}' raftkv-agent";
 
-    private static final String EARLIER = "0.9.9";
-    /** Makes the package of this build once more, with its own scripts, but with the earlier jar and version. */
-    private static final String EARLIER_RPM = """
+    private static final String EARLIER_VERSION = "0.9.9";
+    /** Rebuilds this build's RPM with the same scriptlets, but with the earlier jar and version. */
+    private static final String BUILD_EARLIER_RPM = """
             set -e
             mkdir tree && rpm2archive -n - <%1$s | tar -x -C tree
             rm tree/usr/lib/raftkv-agent/lib/raftkv-agent*.jar
@@ -58,14 +59,14 @@ final class LabPackagesIT {
 
     private static Lab lab;
 
-    /** The file in /root that was installed. */
+    /** The file name of the installed package in {@code /root}. */
     private static String agentPackage;
 
     @BeforeAll
     static void installACluster() throws Exception {
         lab = Lab.up(3, LabOption.BARE, LabOption.PRODUCTION_JVM);
-        // Every installation starts a warm-up run in the background. One host is enough to show that it disturbs
-        // nothing.
+        // Every installation starts a warm-up run in the background. One host is enough to show that the run causes no
+        // problems.
         on("node1", "sudo systemctl mask raftkv-prepare.service");
         on("node3", "sudo systemctl mask raftkv-prepare.service");
         lab.require("install");
@@ -78,53 +79,53 @@ final class LabPackagesIT {
         lab.close();
     }
 
-    /** There is nobody to answer a question. */
+    /** Runs a script over SSH without standard input, so that no prompt can be answered. */
     private static Lab.Ended run(String host, String script) throws Exception {
         return lab.run("exec", "lan", "ssh", "-n", "-F", lab.sshConfiguration().toString(), host, script);
     }
 
-    /** @return what it printed */
+    /** Runs a script over SSH, asserts that it succeeds, and returns its output. */
     private static String on(String host, String script) throws Exception {
-        Lab.Ended ended = run(host, script);
-        assertThat(ended.status())
-                .as("%s: %s: %s", host, script, ended.output())
+        Lab.Ended result = run(host, script);
+        assertThat(result.status())
+                .as("%s: %s: %s", host, script, result.output())
                 .isZero();
-        return ended.output();
+        return result.output();
     }
 
-    private static void awaitWord(String host) throws Exception {
-        Lab.Ended word = new Lab.Ended(0, "kept");
+    private static void awaitServing(String host) throws Exception {
+        Lab.Ended expected = new Lab.Ended(0, "kept");
         Await.that(
-                host + " serves what was written",
+                host + " serves the test key",
                 TIMEOUT,
-                () -> run(host, "curl -sf http://localhost:8080/keys/word").equals(word));
+                () -> run(host, "curl -sf http://localhost:8080/keys/word").equals(expected));
     }
 
     @Test
     void shouldRunOnDebian12And13() throws Exception {
         assertThat(on("node1", "cat /etc/debian_version")).startsWith("12.");
         assertThat(on("node2", "cat /etc/debian_version")).startsWith("13.");
-        awaitWord("node1");
-        awaitWord("node2");
+        awaitServing("node1");
+        awaitServing("node2");
     }
 
     @Test
     void shouldServeAgainAfterAReboot() throws Exception {
-        String boot = on("node2", BOOT);
+        String bootId = on("node2", BOOT_ID_COMMAND);
 
         run("node2", "sudo systemctl reboot");
 
         Await.that("node2 has started again", TIMEOUT, () -> {
-            Lab.Ended now = run("node2", BOOT);
-            return now.status() == 0 && !now.output().equals(boot);
+            Lab.Ended now = run("node2", BOOT_ID_COMMAND);
+            return now.status() == 0 && !now.output().equals(bootId);
         });
-        awaitWord("node2");
+        awaitServing("node2");
         assertThat(on("node2", "sudo ls /var/lib/raftkv")).doesNotContain("history");
         assertThat(on("node2", "sudo -u raftkv raftkv-agent offline past /var/lib/raftkv"))
                 .containsSubsequence("STARTED", "STOPPED", "STARTED");
     }
 
-    /** As one does that reboots. Else ssh would wait for ever, and the test above with it. */
+    /** A rebooting host closes its connections. Unless {@code connect} then exits, ssh and the reboot test hang. */
     @Test
     void shouldCloseConnectionWhenHostClosesIt(@TempDir Path directory) throws Exception {
         Process connection = lab.start(directory.resolve("answer"), "connect", "node1", "8080");
@@ -147,29 +148,33 @@ final class LabPackagesIT {
             sudo rm -rf next && sudo dpkg-deb --raw-extract /root/%s next &&
             sudo sed -i 's/^Version: .*/&+next/' next/DEBIAN/control &&
             sudo dpkg-deb -Znone --build next /root/next.deb""".formatted(agentPackage));
-        String version = on("node3", VERSION);
-        String boot = on("node3", BOOT);
+        String version = on("node3", VERSION_COMMAND);
+        String bootId = on("node3", BOOT_ID_COMMAND);
 
         on("node3", INSTALL + "next.deb");
 
-        assertThat(on("node3", VERSION)).isEqualTo(version + "+next");
-        awaitWord("node3");
-        assertThat(on("node3", BOOT)).as("the running service was restarted").isNotEqualTo(boot);
+        assertThat(on("node3", VERSION_COMMAND)).isEqualTo(version + "+next");
+        awaitServing("node3");
+        assertThat(on("node3", BOOT_ID_COMMAND))
+                .as("the running service was restarted")
+                .isNotEqualTo(bootId);
 
         on("node3", "sudo systemctl stop raftkv");
         on("node3", INSTALL + agentPackage);
 
-        assertThat(on("node3", VERSION)).as("back").isEqualTo(version);
+        assertThat(on("node3", VERSION_COMMAND))
+                .as("the package was downgraded")
+                .isEqualTo(version);
         assertThat(on("node3", "systemctl is-active raftkv || true")).isEqualTo("inactive\n");
         assertThat(on("node3", "sudo tail -n 1 /etc/raftkv/config.yaml")).isEqualTo("# mine\n");
         on("node3", "sudo systemctl start raftkv");
-        awaitWord("node3");
+        awaitServing("node3");
     }
 
     @Test
     void shouldStartWithTheAotCacheAfterAnUpdateOnJava25(@TempDir Path directory) throws Exception {
         Path java = directory.resolve("java25");
-        // A packaged JDK links to files elsewhere. Some of its links dangle, so the exit code says nothing.
+        // A packaged JDK contains symlinks, some of them dangling, so the exit code of cp is ignored.
         new ProcessBuilder("cp", "-rL", InstalledJdks.ofVersion(25).toString(), java.toString())
                 .start()
                 .waitFor();
@@ -180,7 +185,7 @@ final class LabPackagesIT {
         try {
             on("node2", INSTALL + agentPackage + " --reinstall");
 
-            awaitWord("node2");
+            awaitServing("node2");
             assertThat(on("node2", "sudo cat /proc/$(systemctl show --property=MainPID --value raftkv)/maps"))
                     .containsPattern("raftkv-agent-\\d+\\.aot\n");
         } finally {
@@ -188,30 +193,30 @@ final class LabPackagesIT {
         }
     }
 
-    /** As Ansible does it, or apt at night. */
+    /** Simulates a parallel update by Ansible or by unattended upgrades. */
     @Test
     void shouldRestartSequentiallyWhenAllNodesAreUpdatedConcurrently() throws Exception {
-        List<String> boots = new ArrayList<>();
+        List<String> bootIds = new ArrayList<>();
         List<Callable<String>> updates = new ArrayList<>();
         for (String node : LabOperator.NODES) {
-            awaitWord(node);
-            boots.add(on(node, BOOT));
+            awaitServing(node);
+            bootIds.add(on(node, BOOT_ID_COMMAND));
             updates.add(() -> on(node, INSTALL + agentPackage + " --reinstall"));
         }
         String since = "@" + (Instant.now().getEpochSecond() + 1);
 
-        ExecutorService atOnce = Executors.newCachedThreadPool();
+        ExecutorService executor = Executors.newCachedThreadPool();
         try {
-            for (Future<String> update : atOnce.invokeAll(updates)) {
+            for (Future<String> update : executor.invokeAll(updates)) {
                 assertThat(update.get()).doesNotContain("not restarted");
             }
         } finally {
-            atOnce.shutdownNow();
+            executor.shutdownNow();
         }
 
         List<String> events = new ArrayList<>();
         for (String node : LabOperator.NODES) {
-            assertThat(on(node, BOOT)).as("%s was restarted", node).isNotIn(boots);
+            assertThat(on(node, BOOT_ID_COMMAND)).as("%s was restarted", node).isNotIn(bootIds);
             on(
                             node,
                             "sudo journalctl --unit raftkv --output cat --since " + since
@@ -220,11 +225,11 @@ final class LabPackagesIT {
                     .forEach(events::add);
         }
         assertThat(events.stream().sorted().map(line -> line.contains("stopping") ? "down" : "up"))
-                .as("by the one clock of all hosts: %s", events)
+                .as("events in the order of the hosts' shared clock: %s", events)
                 .containsExactly("down", "up", "down", "up", "down", "up");
     }
 
-    /** rpm deletes the old files last, and the old jar sorts before the new one. */
+    /** rpm deletes the old files last, so both jars exist during the update, and the old jar sorts first. */
     @Test
     void shouldRunTheNewVersionAfterAnUpdateWithRpm(@TempDir Path directory) throws Exception {
         Path rpm = Lab.built("raftkv-agent-*.x86_64.rpm");
@@ -232,14 +237,14 @@ final class LabPackagesIT {
                 "push",
                 "node3",
                 rpm.toString(),
-                RelabeledAgent.createJar(directory, EARLIER).toString(),
+                RelabeledAgent.createJar(directory, EARLIER_VERSION).toString(),
                 "/home/deploy");
         String version = on("node3", "curl -sf http://localhost:8080/version | jq -j .version");
-        on("node3", EARLIER_RPM.formatted(rpm.getFileName(), EARLIER));
+        on("node3", BUILD_EARLIER_RPM.formatted(rpm.getFileName(), EARLIER_VERSION));
         on("node3", "sudo apt-get remove --yes raftkv-agent && sudo rpm --install --nodeps earlier/x86_64/*.rpm");
         on("node3", "sudo systemctl unmask raftkv && sudo systemctl start raftkv");
-        awaitWord("node3");
-        assertThat(on("node3", "curl -sf http://localhost:8080/version")).contains(EARLIER);
+        awaitServing("node3");
+        assertThat(on("node3", "curl -sf http://localhost:8080/version")).contains(EARLIER_VERSION);
 
         on("node3", "sudo rpm --upgrade --nodeps " + rpm.getFileName());
 
@@ -248,13 +253,13 @@ final class LabPackagesIT {
                 .isEqualTo(version);
         on("node3", "sudo rpm --erase raftkv-agent && " + INSTALL + agentPackage);
         on("node3", "sudo systemctl enable --now raftkv");
-        awaitWord("node3");
+        awaitServing("node3");
     }
 
     @Test
     void shouldKeepDataAcrossPurgeAndReinstall() throws Exception {
-        String data = "sudo sh -c 'stat --format=%i /var/lib/raftkv/*.wal'";
-        String before = on("node2", data);
+        String walInodesCommand = "sudo sh -c 'stat --format=%i /var/lib/raftkv/*.wal'";
+        String before = on("node2", walInodesCommand);
         on("node2", "sudo cp /etc/raftkv/config.yaml . && sudo apt-get remove --yes raftkv-agent");
         assertThat(on("node2", "sudo cat /etc/raftkv/config.yaml")).contains("node_id: node2");
 
@@ -263,24 +268,25 @@ final class LabPackagesIT {
         on("node2", INSTALL + agentPackage);
         on("node2", "sudo cp config.yaml /etc/raftkv/ && sudo systemctl start raftkv");
 
-        awaitWord("node2");
-        assertThat(on("node2", data)).isEqualTo(before);
+        awaitServing("node2");
+        assertThat(on("node2", walInodesCommand)).isEqualTo(before);
     }
 
-    /** As an old runbook says: the new program is one file, and so is the way back. */
+    /** Follows the original runbook, in which an upgrade and its rollback each change a single binary. */
     @Test
     void shouldPreferStandaloneBinaryOverPackagedBinary() throws Exception {
         lab.require(
                 "push", "node1", Lab.PROJECT.resolve("packaging/target/kvstore").toString(), "/home/deploy");
         on("node1", "sudo systemctl stop raftkv && sudo cp kvstore /usr/local/bin/ && sudo systemctl start raftkv");
-        awaitWord("node1");
-        String program = "sudo cat /proc/$(systemctl show --property=MainPID --value raftkv)/environ | tr '\\0' '\\n'"
-                + " | grep ^CLASSPATH=";
-        assertThat(on("node1", program)).startsWith("CLASSPATH=/var/cache/raftkv/kvstore-");
+        awaitServing("node1");
+        String classPathCommand =
+                "sudo cat /proc/$(systemctl show --property=MainPID --value raftkv)/environ | tr '\\0' '\\n'"
+                        + " | grep ^CLASSPATH=";
+        assertThat(on("node1", classPathCommand)).startsWith("CLASSPATH=/var/cache/raftkv/kvstore-");
 
         on("node1", "sudo rm /usr/local/bin/kvstore && sudo systemctl restart raftkv");
 
-        awaitWord("node1");
-        assertThat(on("node1", program)).startsWith("CLASSPATH=/usr/lib/raftkv-agent/");
+        awaitServing("node1");
+        assertThat(on("node1", classPathCommand)).startsWith("CLASSPATH=/usr/lib/raftkv-agent/");
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code restore run} on real services over real OpenSSH, by a user who needs sudo. */
+/** Tests {@code restore run} on real systemd services over OpenSSH, as a user who needs sudo. */
 @Tag("weekly-hosts")
 final class LabRestoreIT {
     private static Lab lab;
@@ -53,14 +53,14 @@ final class LabRestoreIT {
         operator.awaitHealthy();
         assertThat(operator.keys()).containsExactly("kept");
         for (String node : LabOperator.NODES) {
-            assertThat(besideTheData(node)).contains("raftkv.backup.").doesNotContain("restoring");
+            assertThat(listVarLib(node)).contains("raftkv.backup.").doesNotContain("restoring");
             assertThat(lab.require("exec", node, "stat -c %U:%a /var/lib/raftkv")
                             .strip())
                     .isEqualTo("raftkv:750");
         }
     }
 
-    /** Machines with nothing but the package and its configuration. */
+    /** Simulates hosts that have only the package and its configuration. */
     @Test
     void shouldRestoreAfterAllDataIsLost() throws Exception {
         for (String node : LabOperator.NODES) {
@@ -76,17 +76,17 @@ final class LabRestoreIT {
 
     @Test
     void shouldResumeOrRollBackKilledRestore() throws Exception {
-        killBehindTheSwap();
+        killRestoreAfterDataSwap();
         operator.succeed("op", "resume", operator.unfinished());
         assertThat(operator.keys()).containsExactly("kept");
 
         operator.succeed("kv", "put", "since", "3");
-        killBehindTheSwap();
+        killRestoreAfterDataSwap();
         operator.succeed("op", "abort", operator.unfinished(), "--yes");
 
         operator.awaitHealthy();
         assertThat(operator.keys()).containsExactly("kept", "since");
-        assertThat(besideTheData("node1")).doesNotContain("restoring");
+        assertThat(listVarLib("node1")).doesNotContain("restoring");
     }
 
     @Test
@@ -100,7 +100,7 @@ final class LabRestoreIT {
         } finally {
             lab.require("boot", "node3");
         }
-        joinAnew("node3");
+        rejoinWithoutData("node3");
         operator.awaitHealthy();
     }
 
@@ -111,7 +111,7 @@ final class LabRestoreIT {
         assertThat(operator.keys()).containsExactly("kept", "later");
     }
 
-    /** The quickest way back to serving clients: one node now, the others as soon as there is time. */
+    /** The fastest way to resume service is to restore one node first and let the other nodes join later. */
     @Test
     void shouldRestoreOneNodeOfStoppedCluster() throws Exception {
         for (String node : LabOperator.NODES) {
@@ -122,14 +122,14 @@ final class LabRestoreIT {
         assertThat(operator.keys()).containsExactly("kept");
         operator.succeed("kv", "put", "since", "3");
 
-        joinAnew("node2");
-        joinAnew("node3");
+        rejoinWithoutData("node2");
+        rejoinWithoutData("node3");
         operator.awaitHealthy();
         assertThat(operator.keys()).containsExactly("kept", "since");
     }
 
-    /** What a restore says of a member that it left out. */
-    private static void joinAnew(String node) throws Exception {
+    /** Follows the restore's instructions for an excluded member: sets its data aside and restarts it. */
+    private static void rejoinWithoutData(String node) throws Exception {
         lab.require(
                 "exec",
                 node,
@@ -144,11 +144,11 @@ final class LabRestoreIT {
         return command.toArray(String[]::new);
     }
 
-    private void killBehindTheSwap() throws Exception {
+    private void killRestoreAfterDataSwap() throws Exception {
         operator.killBehind("set its data aside, and move the restored data into place", restore());
     }
 
-    private static String besideTheData(String node) throws Exception {
+    private static String listVarLib(String node) throws Exception {
         return lab.require("exec", node, "ls /var/lib");
     }
 }

@@ -25,14 +25,15 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * What can be typed to call a program, hidden words included, the variables that it knows, and its exit codes. Each
- * line holds by itself, so that whatever is added adds lines, and only what is taken away removes one.
+ * Lists a program's command-line interface: its commands and options, including hidden ones, its environment variables
+ * and its exit codes. Each line is an independent fact, so additions only add lines, and a missing line indicates a
+ * removal.
  */
 final class CommandLines {
     private static final Pattern VARIABLE = Pattern.compile("\\bRAFTKV[A-Z]*_[A-Z_]*[A-Z]\\b");
     private static final Pattern MAIN_CLASS = Pattern.compile("\\bio\\.raftkv\\.[\\w.]+");
     private static final Set<String> NO_DEFAULT = Set.of("", "false", "null", "[]", "{}");
-    /** A command that takes more positional parameters takes any number. */
+    /** A command that accepts more positional parameters than this is assumed to accept any number. */
     private static final int ARGUMENTS_MAX = 3;
 
     private final SortedSet<String> lines = new TreeSet<>();
@@ -41,7 +42,10 @@ final class CommandLines {
 
     private CommandLines() {}
 
-    /** Prints them for a program of the class path, given the script that starts it, which ends with its main class. */
+    /**
+     * Prints the interface of a program on the class path. The argument is the program's launcher script, whose last
+     * {@code io.raftkv} name is the main class.
+     */
     public static void main(String[] launcher) throws Exception {
         String mainClass = MAIN_CLASS
                 .matcher(Files.readString(Path.of(launcher[0])))
@@ -54,16 +58,16 @@ final class CommandLines {
 
     static SortedSet<String> of(Class<?> mainClass) throws Exception {
         CommandLines found = new CommandLines();
-        found.type(mainClass);
+        found.inspectClass(mainClass);
         forEachClassFile(mainClass, (name, file) -> {
-            found.variables(file);
-            found.type(Class.forName(name, false, mainClass.getClassLoader()));
+            found.addEnvironmentVariables(file);
+            found.inspectClass(Class.forName(name, false, mainClass.getClassLoader()));
         });
         if (!mainClass.getPackageName().endsWith(".ctl")) {
             // The agent's configuration parser is in the same jar as the exit codes, in every version.
-            forEachClassFile(found.exitCodes, (name, file) -> found.variables(file));
+            forEachClassFile(found.exitCodes, (name, file) -> found.addEnvironmentVariables(file));
         }
-        found.commands();
+        found.addCommands();
         return found.lines;
     }
 
@@ -94,16 +98,16 @@ final class CommandLines {
         }
     }
 
-    private void variables(Path classFile) throws IOException {
+    private void addEnvironmentVariables(Path classFile) throws IOException {
         VARIABLE.matcher(Files.readString(classFile, StandardCharsets.ISO_8859_1))
                 .results()
                 .forEach(name -> lines.add("environment " + name.group()));
     }
 
-    /** Known by what they are, as names and packages differ between versions. */
-    private void type(Class<?> type) {
+    /** Finds the exit code enum and the command factory by their signatures, because names differ between versions. */
+    private void inspectClass(Class<?> type) {
         for (Method method : type.getDeclaredMethods()) {
-            // The agent's jar has those of both programs; the program's own are what its commands return.
+            // The agent's jar contains both programs' exit code enums. Use the enum that the program's commands return.
             Class<?> returned = method.getReturnType();
             if (returned != type
                     && returned.isEnum()
@@ -120,79 +124,79 @@ final class CommandLines {
         }
     }
 
-    /** A program builds only what its arguments need. */
-    private void commands() throws ReflectiveOperationException {
-        CommandSpec root = built(List.of());
+    /** Builds each top-level command separately, because a program builds only the commands that its arguments need. */
+    private void addCommands() throws ReflectiveOperationException {
+        CommandSpec root = buildCommand(List.of());
         Method value = exitCodes.getDeclaredMethod("value");
         value.setAccessible(true);
         for (Object code : exitCodes.getEnumConstants()) {
             lines.add(root.name() + " exits with " + value.invoke(code) + " " + code);
         }
-        own(root);
+        addCommand(root);
         for (String name : root.subcommands().keySet()) {
-            tree(built(List.of(name)).subcommands().get(name).getCommandSpec());
+            addCommandTree(buildCommand(List.of(name)).subcommands().get(name).getCommandSpec());
         }
     }
 
-    private CommandSpec built(List<String> arguments) throws ReflectiveOperationException {
+    private CommandSpec buildCommand(List<String> arguments) throws ReflectiveOperationException {
         Object[] parameters = Arrays.stream(factory.getParameterTypes())
                 .map(type -> type == List.class ? arguments : type == Map.class ? Map.of() : null)
                 .toArray();
         return ((CommandLine) factory.invoke(null, parameters)).getCommandSpec();
     }
 
-    private void tree(CommandSpec command) {
-        own(command);
-        command.subcommands().values().forEach(each -> tree(each.getCommandSpec()));
+    private void addCommandTree(CommandSpec command) {
+        addCommand(command);
+        command.subcommands().values().forEach(each -> addCommandTree(each.getCommandSpec()));
     }
 
-    private void own(CommandSpec command) {
-        calls(command);
+    private void addCommand(CommandSpec command) {
+        addInvocations(command);
         for (String alias : command.aliases()) {
             lines.add(command.parent().qualifiedName() + " " + alias);
         }
         for (OptionSpec option : command.options()) {
             if (!option.inherited()) {
-                Arrays.stream(option.names()).forEach(name -> option(command.qualifiedName() + " " + name, option));
+                Arrays.stream(option.names()).forEach(name -> addOption(command.qualifiedName() + " " + name, option));
             }
         }
     }
 
-    /** With all that it demands, and with each number of positional parameters that it takes. */
-    private void calls(CommandSpec command) {
-        String called = command.qualifiedName()
+    /** Adds the command with its required options, once for each number of positional parameters that it accepts. */
+    private void addInvocations(CommandSpec command) {
+        String invocation = command.qualifiedName()
                 + command.options().stream()
                         .filter(option -> option.required() && option.group() == null)
                         .map(option -> " " + option.longestName() + "=VALUE")
                         .sorted()
                         .collect(Collectors.joining());
-        int fewest = 0;
-        int most = 0;
+        int minArguments = 0;
+        int maxArguments = 0;
         for (PositionalParamSpec parameter : command.positionalParameters()) {
-            fewest += parameter.group() == null ? parameter.arity().min() : 0;
-            most += Math.min(ARGUMENTS_MAX, parameter.arity().max());
+            minArguments += parameter.group() == null ? parameter.arity().min() : 0;
+            maxArguments += Math.min(ARGUMENTS_MAX, parameter.arity().max());
             if (parameter.type().isEnum()) {
-                values(parameter).forEach(value -> lines.add(called + " " + value));
+                values(parameter).forEach(value -> lines.add(invocation + " " + value));
             }
         }
-        for (int count = fewest; count <= Math.min(most, ARGUMENTS_MAX); count++) {
-            lines.add(called + String.join("", Collections.nCopies(count, " ARGUMENT")));
+        for (int count = minArguments; count <= Math.min(maxArguments, ARGUMENTS_MAX); count++) {
+            lines.add(invocation + String.join("", Collections.nCopies(count, " ARGUMENT")));
         }
     }
 
-    private void option(String called, OptionSpec option) {
+    private void addOption(String invocation, OptionSpec option) {
         if (option.arity().min() == 0) {
-            lines.add(called);
+            lines.add(invocation);
         }
         if (option.arity().max() > 0) {
-            values(option).forEach(value -> lines.add(called + "=" + value));
+            values(option).forEach(value -> lines.add(invocation + "=" + value));
         }
         if (option.isMultiValue()) {
-            lines.add(called + " can be repeated");
+            lines.add(invocation + " can be repeated");
         }
         String value = String.valueOf(option.defaultValue() != null ? option.defaultValue() : option.initialValue());
         if (!NO_DEFAULT.contains(value)) {
-            lines.add(called + " defaults to " + value);
+            lines.add(invocation + " defaults to " + value);
         }
     }
 

@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What released versions showed to scripts, as {@code packaging/compat/record} wrote it down, and what of it was
- * corrected since.
+ * The scripting interfaces of released versions, as recorded by {@code packaging/compat/record}, and the intentional
+ * corrections since then.
  */
 final class Promised {
     static final Path DIRECTORY = Path.of("src/test/resources/promised");
@@ -26,18 +26,24 @@ final class Promised {
         }
     }
 
-    /** @param recording the name of a file that every version has */
-    static void assertKept(String recording, Set<String> today) throws IOException {
+    /**
+     * Asserts that every recorded line of every release is still present, unless {@code corrected.txt} lists the line.
+     *
+     * @param recording the name of a file that exists in every release's directory
+     */
+    static void assertKept(String recording, Set<String> current) throws IOException {
         Set<String> promised = new TreeSet<>();
         for (Path release : releases()) {
             promised.addAll(Files.readAllLines(release.resolve(recording)));
         }
-        Set<String> added = new TreeSet<>(today);
+        Set<String> added = new TreeSet<>(current);
         added.removeAll(promised);
-        promised.removeAll(today);
+        promised.removeAll(current);
         Files.readAllLines(DIRECTORY.resolve("corrected.txt")).forEach(promised::remove);
         assertThat(promised)
-                .as("lost since a release (packaging/compat/README.md); new are:\n%s\n", String.join("\n", added))
+                .as(
+                        "lines removed since a release (see packaging/compat/README.md); added lines:\n%s\n",
+                        String.join("\n", added))
                 .isEmpty();
     }
 }

@@ -11,11 +11,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What of an answer does not change with the data: of JSON the fields and their types, of metrics the names and labels.
+ * Extracts the data-independent structure of a response: the fields and types of JSON, or the names and labels of
+ * metrics.
  */
 final class Shape {
-    /** Fields whose values are words that scripts compare. */
-    private static final Set<String> WORDS = Set.of(
+    /** Fields with enumerated values that scripts compare. Their values are recorded instead of their types. */
+    private static final Set<String> ENUMERATED_FIELDS = Set.of(
             "apiVersion",
             "code",
             "encoding",
@@ -37,7 +38,9 @@ final class Shape {
         this.seen = seen;
     }
 
-    /** @param seen takes the last value of each field */
+    /**
+     * @param seen receives the last value of each field
+     */
     static Set<String> of(String text, Map<String, String> seen) throws IOException {
         Shape shape = new Shape(seen);
         if (text.startsWith("# HELP ")) {
@@ -59,32 +62,34 @@ final class Shape {
         if (value.isArray()) {
             lines.add(path + "[]");
             value.forEach(element -> json(path + "[]", name, element));
-        } else if (value.isObject() && !name.equals("target")) { // the audit trail's, which repeats what was asked for
+        } else if (value.isObject()
+                && !name.equals("target")) { // An audit entry's "target" only echoes the request, so its fields are not
+            // recorded.
             setting(value);
             value.properties().forEach(field -> {
-                String inner = path.isEmpty() ? field.getKey() : path + "." + field.getKey();
-                json(inner, field.getKey(), field.getValue());
+                String fieldPath = path.isEmpty() ? field.getKey() : path + "." + field.getKey();
+                json(fieldPath, field.getKey(), field.getValue());
             });
         } else {
             seen.put(name, value.asText());
             String type = value.getNodeType().name().toLowerCase(Locale.ROOT);
-            lines.add((path + " " + (WORDS.contains(name) ? value.asText() : type)).strip());
+            lines.add((path + " " + (ENUMERATED_FIELDS.contains(name) ? value.asText() : type)).strip());
         }
     }
 
-    /** A key of the configuration that was not set. */
+    /** Records the default value if the object describes a configuration setting that was not set. */
     private void setting(JsonNode value) {
         if (value.has("key") && value.path("source").asText().equals("default")) {
-            String usual = value.path("per_node").asBoolean()
+            String defaultValue = value.path("per_node").asBoolean()
                     ? "what suits the node"
                     : value.path("value").asText("nothing");
-            lines.add(value.path("key").asText() + " defaults to " + usual);
+            lines.add(value.path("key").asText() + " defaults to " + defaultValue);
         }
     }
 
     private void metric(String line) {
         if (line.contains("jvm_")) {
-            return; // Java's own: another one has others, and some come with the first collection of garbage
+            return; // JVM metrics vary by JVM, and some appear only after the first GC
         }
         if (line.startsWith("# TYPE ")) {
             lines.add(line.substring("# TYPE ".length()));

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** One run of {@code raftkvctl} inside the test: its exit code, its stdout, its stderr. */
+/** The exit status, standard output and standard error of an in-process run of {@code raftkvctl}. */
 public record CtlRun(int status, byte[] outBytes, String err) {
 
     public ExitCode code() {
@@ -32,7 +32,7 @@ public record CtlRun(int status, byte[] outBytes, String err) {
         return out().lines().toList();
     }
 
-    /** A run with nothing around it: no configuration of whoever runs the tests takes part. */
+    /** Prepares an isolated run that uses the given home directory and ignores the current user's configuration. */
     public static Setup with(Path home) {
         return new Setup(home);
     }
@@ -45,7 +45,7 @@ public record CtlRun(int status, byte[] outBytes, String err) {
         private Setup(Path home) {
             environment.put("XDG_CONFIG_HOME", home.resolve("config").toString());
             environment.put("HOME", home.toString());
-            // Else the SDK of AWS looks for a cloud around this machine.
+            // Otherwise the AWS SDK would query the EC2 instance metadata service.
             environment.put("AWS_EC2_METADATA_DISABLED", "true");
         }
 
@@ -67,7 +67,7 @@ public record CtlRun(int status, byte[] outBytes, String err) {
             return this;
         }
 
-        /** As if a person sat there. */
+        /** Simulates an interactive terminal on all three standard streams. */
         public Setup terminal() {
             terminal = true;
             return this;

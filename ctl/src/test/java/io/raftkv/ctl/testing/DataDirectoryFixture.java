@@ -22,7 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 
-/** A data directory with a log of ten thousand bytes and one snapshot of made-up content. */
+/** Creates a data directory with a WAL of 100-byte entries and a snapshot with fake content. */
 public final class DataDirectoryFixture {
     public static final UUID CLUSTER = UUID.fromString("7f3a0000-0000-4000-8000-000000000001");
     static final long KEYS = 9;
@@ -39,7 +39,9 @@ public final class DataDirectoryFixture {
         create(directory, cluster, snapshotIndex, lastIndex, bytes("state at " + snapshotIndex));
     }
 
-    /** @param state that the snapshot holds */
+    /**
+     * @param state the content of the snapshot's SST file
+     */
     public static void create(Path directory, UUID cluster, long snapshotIndex, long lastIndex, byte[] state)
             throws IOException {
         Files.createDirectories(directory.resolve("raft"));
@@ -58,7 +60,7 @@ public final class DataDirectoryFixture {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** What a backup of it holds: the snapshot, and the log up to an entry after which there are nine keys. */
+    /** Returns a backup source with the snapshot and the WAL up to {@code lastIndex}, and a fixed state summary. */
     public static BackupSource source(Path directory, long snapshotIndex, long lastIndex) {
         return new BackupSource(
                 new BackupStart.Snapshot(directory.resolve("snapshots/snapshot-" + snapshotIndex)),

@@ -81,7 +81,7 @@ public final class FakeAgent {
     private volatile long diskFreeBytes = 59_000_000_000L;
     private volatile boolean draining;
     private volatile boolean startedAgain;
-    private volatile boolean figuresDenied;
+    private volatile boolean statsDenied;
     private volatile long uptimeSeconds = 3 * 86_400;
     private volatile int inFlight;
     private volatile String bootId = "1048577";
@@ -115,20 +115,22 @@ public final class FakeAgent {
         threads.shutdownNow();
     }
 
-    /** The next request that is no status question is answered with this error. */
+    /**
+     * Makes the next requests fail with these errors, in order. Status, lease and backup position requests are exempt.
+     */
     public void failNext(ErrorCode... codes) {
         synchronized (failures) {
             failures.addAll(List.of(codes));
         }
     }
 
-    /** Takes requests and hangs up without an answer. */
+    /** Makes the agent read each request and close the connection without responding. */
     public void dropConnections() {
         dropsConnections = true;
     }
 
-    public void degrade(String... because) {
-        reasons = List.of(because);
+    public void degrade(String... newReasons) {
+        reasons = List.of(newReasons);
     }
 
     /** Reports a {@link HealthProblem} and stops applying membership changes. */
@@ -161,13 +163,13 @@ public final class FakeAgent {
         applied = index;
     }
 
-    /** It has come so far in its log, and is not ready before it has all of it. */
+    /** Simulates WAL replay up to {@code index}. The agent is not ready until it has applied {@code last}. */
     public void replaying(long index, long last) {
         applied = index;
         logged = last;
     }
 
-    /** Requests of clients that do not end. */
+    /** Sets the number of client requests that stay in flight and keep a drain from completing. */
     public void inFlight(int requests) {
         inFlight = requests;
     }
@@ -176,26 +178,26 @@ public final class FakeAgent {
         return draining;
     }
 
-    /** As an agent of a version before there were boot ids in its figures. */
+    /** Simulates an older agent whose statistics contain no boot ID. */
     public void withoutBootId() {
         bootId = null;
     }
 
-    /** What it answers to the next requests for its metrics, one after another. */
+    /** Queues the responses to the next {@code /metrics} requests. */
     public void measure(String... texts) {
         stats.addAll(List.of(texts));
     }
 
-    /** It shows its figures only to those who log in, and this token has expired. */
+    /** Makes {@code /stats} reject requests as if the client's token had expired. */
     public void denyFigures() {
-        figuresDenied = true;
+        statsDenied = true;
     }
 
     public void epoch(long number) {
         epoch = number;
     }
 
-    /** It was restarted, and no leader told it since what of its log is committed: it knows of itself alone. */
+    /** Simulates a restarted agent that has not learned the commit index from a leader, and so lists only itself. */
     public void startedAgain() {
         startedAgain = true;
     }
@@ -212,27 +214,29 @@ public final class FakeAgent {
         suffrage = "Nonvoter";
     }
 
-    /** Method and target of each request, in order. */
+    /** Returns the method and target of each received request, in order. */
     public List<String> requests() {
         return List.copyOf(requests);
     }
 
-    /** What its audit trail holds, the newest first. */
+    /** Sets the entries of the agent's audit log, newest first. */
     public void audit(AuditEntry... entries) {
         audit = List.of(entries);
     }
 
-    /** What it gives out as a backup, and how much of that before the connection ends. */
+    /**
+     * Sets the archive that the agent serves as a backup, and how many bytes it sends before it closes the connection.
+     */
     public void backup(byte[] archive, int bytesSent) {
         backups.give(archive, bytesSent);
     }
 
-    /** It gives out backups of these files, as far as it has applied them. */
+    /** Makes the agent serve backups of this data directory, up to its applied index. */
     public void backupOf(Path data, long latestSnapshot) {
         backupOf(data, latestSnapshot, DataDirectoryFixture.KEYS);
     }
 
-    /** The same, and says that so many keys are in them. */
+    /** Like {@link #backupOf(Path, long)}, but the backups report the given number of keys. */
     public void backupOf(Path data, long latestSnapshot, long keys) {
         snapshotIndex = latestSnapshot;
         backups.of(data, latestSnapshot, keys);
@@ -362,7 +366,7 @@ public final class FakeAgent {
         };
     }
 
-    /** Sets a key, as if it came from {@code source}. */
+    /** Sets a configuration value, which the agent reports as coming from {@code source}. */
     public void configure(String key, String value, String source, boolean perNode) {
         settings.put(key, new ReportedSetting(key, value, source, source + " of " + id, perNode));
     }
@@ -423,7 +427,7 @@ public final class FakeAgent {
         return new TransferResponse(cluster.leader, cluster.term, 7);
     }
 
-    /** The new member is empty and without a vote at first; see {@link FakeCluster#catchUpByOneStep}. */
+    /** Adds the node as an empty nonvoter. See {@link FakeCluster#catchUpByOneStep}. */
     private JoinResponse join(JoinRequest request) throws IOException {
         for (FakeAgent member : cluster.members) {
             if (member.id.equals(request.nodeId())) {
@@ -464,7 +468,7 @@ public final class FakeAgent {
     }
 
     private StatsResponse stats() {
-        if (figuresDenied) {
+        if (statsDenied) {
             throw new FakeFailure(ErrorCode.UNAUTHENTICATED, "the token has expired", null);
         }
         return new StatsResponse(

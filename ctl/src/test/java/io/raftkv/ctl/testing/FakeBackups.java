@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/** What a {@link FakeAgent} answers to {@code GET /admin/backup}: bytes that it was given, or a directory's backup. */
+/** Serves {@code GET /admin/backup} for a {@link FakeAgent}, from either fixed bytes or a data directory. */
 final class FakeBackups {
     private byte[] archive = new byte[0];
     private int bytesSent;
@@ -31,13 +31,15 @@ final class FakeBackups {
     private long snapshotIndex;
     private long keyCount;
 
-    synchronized void give(byte[] whole, int sent) {
-        archive = whole;
+    synchronized void give(byte[] content, int sent) {
+        archive = content;
         bytesSent = sent;
         directory = null;
     }
 
-    /** @param data of {@link DataDirectoryFixture} */
+    /**
+     * @param data a directory that {@link DataDirectoryFixture} created
+     */
     synchronized void of(Path data, long snapshot, long keys) {
         directory = data;
         snapshotIndex = snapshot;
@@ -46,11 +48,12 @@ final class FakeBackups {
 
     synchronized void send(HttpExchange exchange, long applied) throws IOException {
         if (directory != null) {
-            archive = made(exchange.getRequestURI(), applied);
+            archive = createArchive(exchange.getRequestURI(), applied);
             bytesSent = archive.length;
         }
         exchange.getResponseHeaders().set("X-Raftkv-Backup-Content-Bytes", Integer.toString(archive.length));
-        // With a length that is not kept the connection ends short; in chunks this server would end it properly.
+        // To simulate a truncated response, declare the full Content-Length and send fewer bytes. With chunked
+        // encoding, this server would terminate the body properly.
         exchange.sendResponseHeaders(200, bytesSent == archive.length ? 0 : archive.length);
         exchange.getResponseBody().write(archive, 0, bytesSent);
         exchange.getResponseBody().flush();
@@ -59,17 +62,18 @@ final class FakeBackups {
         }
     }
 
-    private byte[] made(URI request, long applied) throws IOException {
-        Map<String, String> asked = Arrays.stream(request.getQuery().split("&"))
+    private byte[] createArchive(URI request, long applied) throws IOException {
+        Map<String, String> parameters = Arrays.stream(request.getQuery().split("&"))
                 .map(parameter -> parameter.split("=", 2))
                 .collect(Collectors.toMap(parameter -> parameter[0], parameter -> parameter[1]));
-        BackupStart start = asked.containsKey("parent")
+        BackupStart start = parameters.containsKey("parent")
                 ? new BackupStart.Continuation(
-                        asked.get("parent"),
-                        UUID.fromString(asked.get("cluster_id")),
-                        Long.parseLong(asked.get("epoch")),
+                        parameters.get("parent"),
+                        UUID.fromString(parameters.get("cluster_id")),
+                        Long.parseLong(parameters.get("epoch")),
                         new LogPosition(
-                                Long.parseLong(asked.get("after_term")), Long.parseLong(asked.get("after_index"))),
+                                Long.parseLong(parameters.get("after_term")),
+                                Long.parseLong(parameters.get("after_index"))),
                         1000 + applied)
                 : new BackupStart.Snapshot(directory.resolve("snapshots/snapshot-" + snapshotIndex));
         ArchivedStateSummary end = new ArchivedStateSummary(applied, keyCount, DataDirectoryFixture.HASH);

@@ -15,9 +15,9 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Agents that answer as the HTTP contract says, over one map. What a test wants to go wrong is set on an agent. */
+/** Fake agents that implement the HTTP API on one shared map. Tests inject failures on individual agents. */
 public final class FakeCluster implements Closeable {
-    private static final int STEPS_TO_DATA = 2;
+    private static final int STEPS_TO_CATCH_UP = 2;
 
     final String clusterId;
     final NavigableMap<Bytes, StoredEntry> data = new ConcurrentSkipListMap<>();
@@ -34,14 +34,14 @@ public final class FakeCluster implements Closeable {
     volatile boolean revisionsEnabled;
     long revision;
     private volatile FakeAgent joining;
-    private boolean joinsWithoutVote;
-    private int stepsOfJoining;
+    private boolean joinsAsNonvoter;
+    private int joinSteps;
 
     private FakeCluster(String clusterId) {
         this.clusterId = clusterId;
     }
 
-    /** Members {@code node1} to {@code node<size>}; the first one leads. */
+    /** Creates a cluster of the members {@code node1} to {@code node<size>}, with {@code node1} as the leader. */
     public static FakeCluster of(int size) throws IOException {
         FakeCluster cluster = new FakeCluster("7f3a0000-0000-4000-8000-000000000001");
         for (int i = 1; i <= size; i++) {
@@ -63,20 +63,23 @@ public final class FakeCluster implements Closeable {
         agent.nonvoter();
         agent.applied(0);
         joining = agent;
-        joinsWithoutVote = Boolean.TRUE.equals(request.nonvoter());
+        joinsAsNonvoter = Boolean.TRUE.equals(request.nonvoter());
         members.add(agent);
     }
 
-    /** A member that joined has the data when the members were listed twice, and its vote at the next time. */
+    /**
+     * Advances a joining member on each member listing. The member catches up on the second listing, and becomes a
+     * voter on the third unless it joined as a nonvoter.
+     */
     synchronized void catchUpByOneStep() {
         FakeAgent agent = joining;
         if (agent == null) {
             return;
         }
-        if (++stepsOfJoining == STEPS_TO_DATA) {
+        if (++joinSteps == STEPS_TO_CATCH_UP) {
             agent.applied(1000);
-        } else if (stepsOfJoining > STEPS_TO_DATA) {
-            if (!joinsWithoutVote) {
+        } else if (joinSteps > STEPS_TO_CATCH_UP) {
+            if (!joinsAsNonvoter) {
                 agent.voter();
             }
             joining = null;
@@ -126,7 +129,7 @@ public final class FakeCluster implements Closeable {
         return data.get(Bytes.utf8(key)).life();
     }
 
-    /** As version 1.1, which knows no ttl. */
+    /** Simulates version 1.1, which does not support TTLs. */
     public void withoutTtl() {
         knowsTtl = false;
     }
@@ -155,7 +158,7 @@ public final class FakeCluster implements Closeable {
         commandFormat = FormatVersions.CONSUL;
     }
 
-    /** Time stands still here. */
+    /** Stores a key and returns its revision. The TTL never counts down. */
     public synchronized long put(Bytes key, byte[] value, KeyTtl life, long flags) {
         revision++;
         data.put(key, new StoredEntry(value, revision, life, flags));

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * Hosts {@code host1} to {@code host9} behind a faked {@code ssh} and {@code systemctl}: each is a directory, and one without a
- * directory is gone.
+ * Simulates the hosts {@code host1} to {@code host9} with fake {@code ssh} and {@code systemctl} scripts. Each host is
+ * a directory, and a host without a directory is unreachable.
  */
 public final class FakeHosts {
-    /** The host is the argument before the command. */
+    /** A fake {@code ssh} that finds the host among its arguments and runs its last argument locally. */
     private static final String SSH = """
             #!/bin/sh
             case " $* " in *" -O "*) exit 255 ;; esac
@@ -49,29 +49,29 @@ public final class FakeHosts {
         return hosts;
     }
 
-    /** @param text of a script, in which {@code %1$s} is the directory of all this */
+    /** Writes an executable script. In {@code text}, {@code %1$s} expands to the directory that contains the hosts. */
     public void program(String name, String text) throws IOException {
         Path file = Files.writeString(home.resolve(name), text.formatted(home));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    /** What {@code RAFTKVCTL_SSH} is to name. */
+    /** Returns the path of the fake {@code ssh}, for use as {@code RAFTKVCTL_SSH}. */
     public String ssh() {
         return home.resolve("ssh").toString();
     }
 
-    /** The data directory of a node there; the host need not exist. */
+    /** Returns the data directory on the host, which does not have to exist. */
     public Path data(int host) {
         return home.resolve("host" + host + "/data");
     }
 
-    /** @param state of the service as systemd names it: {@code active}, {@code inactive} */
+    /** Creates the host, with its service in the given systemd state, such as {@code active} or {@code inactive}. */
     public void start(int host, String state) throws IOException {
         Files.createDirectories(data(host));
         Files.writeString(home.resolve("host" + host + "/state"), state + "\n");
     }
 
-    /** What was asked of {@code systemctl} and other programs there, a line each. */
+    /** Returns the recorded calls of {@code systemctl} and other fake programs, one per line. */
     public String calls() throws IOException {
         Path calls = home.resolve("calls");
         return Files.exists(calls) ? Files.readString(calls) : "";

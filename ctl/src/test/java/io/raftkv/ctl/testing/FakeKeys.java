@@ -34,12 +34,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
-/** {@code /keys} and {@code /batch} of a {@link FakeAgent}. */
+/** Implements the {@code /keys} and {@code /batch} routes of a {@link FakeAgent}. */
 final class FakeKeys {
     private static final int REQUEST_BYTES_MAX = 1 << 20;
 
-    /** What becomes of a batch with this key is never known. */
-    private static final String LOST = "lost";
+    /** A batch that contains this key fails with {@code OUTCOME_UNKNOWN}. */
+    private static final String OUTCOME_UNKNOWN_KEY = "lost";
 
     private final FakeCluster cluster;
 
@@ -58,11 +58,11 @@ final class FakeKeys {
         } else if (path.equals("/keys")) {
             FakeAgent.answer(exchange, 200, page(exchange.getRequestURI().getRawQuery()));
         } else {
-            single(exchange, Bytes.wrap(decode(path.substring("/keys/".length()))), body);
+            handleSingleKey(exchange, Bytes.wrap(decode(path.substring("/keys/".length()))), body);
         }
     }
 
-    private void single(HttpExchange exchange, Bytes key, byte[] body) throws IOException {
+    private void handleSingleKey(HttpExchange exchange, Bytes key, byte[] body) throws IOException {
         StoredEntry entry = cluster.data.get(key);
         switch (exchange.getRequestMethod()) {
             case "GET" -> {
@@ -101,12 +101,13 @@ final class FakeKeys {
         }
     }
 
-    private KeyTtl life(String ttl, String place) {
+    private KeyTtl life(String ttl, String parameterKind) {
         if (ttl == null) {
             return KeyTtl.PERMANENT;
         }
         if (!cluster.knowsTtl) {
-            throw new FakeFailure(ErrorCode.BAD_REQUEST, "unknown " + place + " 'ttl': this route accepts none", null);
+            throw new FakeFailure(
+                    ErrorCode.BAD_REQUEST, "unknown " + parameterKind + " 'ttl': this route accepts none", null);
         }
         cluster.commandFormat = Math.max(cluster.commandFormat, FormatVersions.TTL);
         return new KeyTtl.Timed(ValueParsers.duration(ttl).toMillis());
@@ -139,7 +140,7 @@ final class FakeKeys {
         }
         if (request.operations().stream()
                 .anyMatch(each ->
-                        Bytes.wrap(decode(each.key(), each.keyEncoding())).equals(Bytes.utf8(LOST)))) {
+                        Bytes.wrap(decode(each.key(), each.keyEncoding())).equals(Bytes.utf8(OUTCOME_UNKNOWN_KEY)))) {
             throw new FakeFailure(ErrorCode.OUTCOME_UNKNOWN, "no result came", null);
         }
         List<BatchOperationResult> results = new ArrayList<>();

@@ -7,12 +7,12 @@ import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.ctl.testing.FakeAgent.FakeFailure;
 import java.io.IOException;
 
-/** The lease of a {@link FakeCluster}; nothing expires by itself. */
+/** The operation lease of a {@link FakeCluster}. The lease expires only when a test calls {@link #expire}. */
 public final class FakeLease {
     private long number;
     private LeaseRequest holder;
     private boolean unknown;
-    private int staleLooks;
+    private int staleReads;
     private Runnable beforeGrant = () -> {};
 
     /** Runs an action between a command's plan and its lease. */
@@ -20,20 +20,20 @@ public final class FakeLease {
         beforeGrant = action;
     }
 
-    /** Somebody else takes it, whoever holds it now. */
+    /** Grants the lease to the given holder, replacing any current holder. */
     public synchronized void heldBy(String name, String operation) {
         number++;
         holder = new LeaseRequest(name, operation, 60_000L, null);
     }
 
-    /** The agents are of a version before there were leases. */
+    /** Simulates agents of a version that does not support operation leases. */
     public synchronized void unknown() {
         unknown = true;
     }
 
-    /** So many times, whoever asks who holds it is answered by an agent that has not heard of it yet. */
-    public synchronized void lagFor(int looks) {
-        staleLooks = looks;
+    /** Makes the given number of lease queries report a free lease, as a lagging agent would. */
+    public synchronized void lagFor(int reads) {
+        staleReads = reads;
     }
 
     public synchronized void expire() {
@@ -44,7 +44,7 @@ public final class FakeLease {
         return holder != null;
     }
 
-    /** Who holds it, {@code null} when nobody does. */
+    /** Returns the current holder's request, or {@code null} if the lease is free. */
     public synchronized LeaseRequest holder() {
         return holder;
     }
@@ -53,16 +53,16 @@ public final class FakeLease {
         return number;
     }
 
-    synchronized void require(String named) {
-        if (named != null && (holder == null || Long.parseLong(named) != number)) {
-            throw new FakeFailure(ErrorCode.LEASE_LOST, "lease " + named + " is no longer valid", null);
+    synchronized void require(String leaseHeader) {
+        if (leaseHeader != null && (holder == null || Long.parseLong(leaseHeader) != number)) {
+            throw new FakeFailure(ErrorCode.LEASE_LOST, "lease " + leaseHeader + " is no longer valid", null);
         }
-        if (named == null && holder != null) {
+        if (leaseHeader == null && holder != null) {
             throw held();
         }
     }
 
-    synchronized LeaseResponse answer(String method, String named, byte[] body) throws IOException {
+    synchronized LeaseResponse answer(String method, String leaseHeader, byte[] body) throws IOException {
         if (unknown) {
             throw new FakeFailure(ErrorCode.UNKNOWN_PATH, "no such path", null);
         }
@@ -76,13 +76,13 @@ public final class FakeLease {
                 heldBy(request.holder(), request.operation());
             }
             case "GET" -> {
-                if (staleLooks > 0) {
-                    staleLooks--;
+                if (staleReads > 0) {
+                    staleReads--;
                     return LeaseResponse.free(0);
                 }
             }
-            case "PUT" -> require(named);
-            default -> holder = named != null && Long.parseLong(named) == number ? null : holder;
+            case "PUT" -> require(leaseHeader);
+            default -> holder = leaseHeader != null && Long.parseLong(leaseHeader) == number ? null : holder;
         }
         return holder == null
                 ? LeaseResponse.free(number)

@@ -1,28 +1,28 @@
 package io.raftkv.ctl.testing;
 
-/** Whether a {@link FakeAgent} votes, what it says of that, and what its leader notices. */
+/** Models whether a {@link FakeAgent} votes, whether it reports that, and whether the leader can reach it. */
 public final class FakeVote {
-    private volatile boolean given = true;
+    private volatile boolean votes = true;
     private volatile boolean reported = true;
     volatile boolean received = true;
 
-    /** It votes for nobody, which the leader has not noticed yet. */
+    /** Makes the agent stop voting, while the leader still reports it as up. */
     public void refuse() {
-        given = false;
+        votes = false;
     }
 
-    /** As an agent of version 1.0.0. */
+    /** Simulates a version 1.0.0 agent, which does not report whether it votes. */
     public void leaveUntold() {
         reported = false;
     }
 
-    /** The leader does not hear it any more, whoever else does. */
+    /** Makes the leader report the agent as down, even if clients can still reach it. */
     public void loseLeader() {
         received = false;
     }
 
-    /** In its own words. */
+    /** Returns whether the agent reports that it votes, or {@code null} if it does not report this. */
     Boolean of(String suffrage) {
-        return reported ? (Boolean) (given && suffrage.equals("Voter")) : null;
+        return reported ? (Boolean) (votes && suffrage.equals("Voter")) : null;
     }
 }

@@ -21,84 +21,97 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** The real raftkvctl as a process that is killed at chosen records of its journal, and the playground it works on. */
+/**
+ * Runs the real raftkvctl against a playground, either in-process or as a process that tests can kill after chosen
+ * journal records.
+ */
 public final class KillableCtl {
     public static final Duration STEP_MAX = Duration.ofMinutes(4);
     public static final int KILLED = 128 + 9;
 
-    /** A distribution directory, as the build leaves it. */
+    /** The agent's distribution directory from the build. */
     public static final Path AGENT = Path.of("../agent/target/dist").toAbsolutePath();
 
-    private static final String PROGRAM =
+    private static final String LAUNCHER =
             Path.of("target/dist/bin/raftkvctl").toAbsolutePath().toString();
     private static final String TIMEOUT = "3m";
-    private static final int INSIDE_MILLIS = 1_500;
+    private static final int KILL_DELAY_MILLIS = 1_500;
 
     private final Path home;
     private final Random random;
     private final String agent;
-    private int insideMillisMax = INSIDE_MILLIS;
+    private int killDelayMillisMax = KILL_DELAY_MILLIS;
     private long doneAtLastKill;
 
     public KillableCtl(Path home, Random random) {
         this(home, random, AGENT.resolve("bin/raftkv-agent"));
     }
 
-    /** @param agent what a playground starts */
+    /**
+     * @param agent the agent binary that playgrounds start
+     */
     public KillableCtl(Path home, Random random, Path agent) {
         this.home = home;
         this.random = random;
         this.agent = agent.toString();
     }
 
-    /** @return false when the process came to its end before there were that many */
+    /**
+     * Kills the process once the operation's journal has {@code count} records. If a step is in progress, the kill may
+     * be delayed by a random time.
+     *
+     * @return false if the process exited before it wrote that many records, or if the operation completed
+     */
     public boolean killAfterRecords(Process process, String id, int count) throws Exception {
         if (!awaitRecords(process, id, count)) {
             return false;
         }
         List<String> types = recordTypes(id);
         long done = types.stream().filter("done"::equals).count();
-        // A step that is killed again and again must get its time at last, also on a busy machine.
-        insideMillisMax = done == doneAtLastKill ? insideMillisMax + INSIDE_MILLIS / 5 : INSIDE_MILLIS;
+        // Extend the delay while no step completes, so that a repeatedly killed step eventually finishes even on a busy
+        // machine.
+        killDelayMillisMax = done == doneAtLastKill ? killDelayMillisMax + KILL_DELAY_MILLIS / 5 : KILL_DELAY_MILLIS;
         doneAtLastKill = done;
         if (types.get(types.size() - 1).equals("intended") && random.nextBoolean()) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(insideMillisMax)));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(killDelayMillisMax)));
         }
         process.destroyForcibly().waitFor();
         return !stateOf(id).equals("done");
     }
 
     public boolean awaitRecords(Process process, String id, int count) throws Exception {
-        long[] looked = {-1};
+        long[] lastSize = {-1};
         Await.closely(() -> "record " + count + "; " + output(), STEP_MAX, () -> {
             long size = Files.size(journal(id));
-            if (size == looked[0]) {
+            if (size == lastSize[0]) {
                 return !process.isAlive();
             }
-            looked[0] = size;
+            lastSize[0] = size;
             return recordsOf(id) >= count;
         });
         return recordsOf(id) >= count;
     }
 
-    /** The id of an operation that has begun and not ended; fails at once when the process ended without one. */
+    /** Waits for an unfinished operation and returns its ID. Fails immediately if the process exits without one. */
     public String awaitOperation(Process process) throws Exception {
         Set<String> ended = new HashSet<>();
-        String[] begun = {null};
-        Await.closely(() -> "an operation begins; " + output(), STEP_MAX, () -> {
-            boolean over = !process.isAlive();
+        String[] unfinished = {null};
+        Await.closely(() -> "an operation starts; " + output(), STEP_MAX, () -> {
+            boolean exited = !process.isAlive();
             for (String id : operations()) {
                 List<String> types = ended.contains(id) ? List.of() : recordTypes(id);
                 if (types.contains("ended")) {
                     ended.add(id);
                 } else if (!types.isEmpty()) {
-                    begun[0] = id;
+                    unfinished[0] = id;
                 }
             }
-            return begun[0] != null || over;
+            return unfinished[0] != null || exited;
         });
-        assertThat(begun[0]).as("an operation; " + output()).isNotNull();
-        return begun[0];
+        assertThat(unfinished[0])
+                .as("an unfinished operation exists; " + output())
+                .isNotNull();
+        return unfinished[0];
     }
 
     public List<String> operations() throws IOException {
@@ -145,7 +158,7 @@ public final class KillableCtl {
 
     /** Starts a command with additional environment variables. */
     public Process start(Map<String, String> environment, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT", PROGRAM));
+        List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT", LAUNCHER));
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(home.toFile())
@@ -163,11 +176,10 @@ public final class KillableCtl {
         return builder.start();
     }
 
-    /** Ids of the playground's agents with their addresses. */
+    /** Returns the URLs of the playground's agents, keyed by node ID. */
     public Map<String, String> agents() throws IOException {
         Map<String, String> urls = new TreeMap<>();
-        CtlRun status =
-                ctl("status", "--context", "playground", "-o", "json"); // fails where the cluster is not healthy
+        CtlRun status = ctl("status", "--context", "playground", "-o", "json"); // exits nonzero if unhealthy
         Json.mapper()
                 .readTree(status.out())
                 .path("nodes")
@@ -176,10 +188,10 @@ public final class KillableCtl {
         return urls;
     }
 
-    /** Ends one of these agents or none with -9, as a machine would that loses its power. */
+    /** Kills one of the agents with SIGKILL, with a probability of 50%. */
     public void killAnAgentPerhaps(List<String> ids) {
         if (random.nextBoolean()) {
-            ctl("playground", "kill", ids.get(random.nextInt(ids.size()))); // it may be down already
+            ctl("playground", "kill", ids.get(random.nextInt(ids.size()))); // may already be down
         }
     }
 
@@ -189,7 +201,7 @@ public final class KillableCtl {
                 .waitFor();
     }
 
-    /** What all processes wrote to stderr. */
+    /** Returns the standard error output of all processes that were started. */
     public String output() throws IOException {
         return Files.readString(home.resolve("err"), StandardCharsets.UTF_8);
     }

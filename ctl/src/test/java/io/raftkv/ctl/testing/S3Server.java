@@ -21,12 +21,12 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /**
- * S3Proxy, a store on a directory of this machine that speaks like S3, as a process of its own. With {@code
- * -Draftkv.s3=URL} another store takes its place, which knows the same key.
+ * Runs S3Proxy, an S3-compatible server that is backed by a local directory, as a separate process. With
+ * {@code -Draftkv.s3=URL}, the shared instance uses an existing server instead, which must accept the same credentials.
  */
 public final class S3Server implements AutoCloseable {
-    private static final Path PROGRAM = Path.of("target/s3proxy/s3proxy.jar");
-    private static final Duration STARTED_WITHIN = Duration.ofMinutes(1);
+    private static final Path JAR = Path.of("target/s3proxy/s3proxy.jar");
+    private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(1);
     private static final String KEY = "local-identity";
     private static final String SECRET = "local-credential";
     private static final String REGION = "us-east-1";
@@ -42,30 +42,32 @@ public final class S3Server implements AutoCloseable {
         this.endpoint = endpoint;
     }
 
-    /** One for all tests of this JVM; it ends with it. */
+    /** Returns the server that all tests in this JVM share. It is stopped when the JVM exits. */
     public static synchronized S3Server shared() throws Exception {
         if (shared == null) {
-            String given = System.getProperty("raftkv.s3", "");
-            shared = given.isEmpty()
+            String externalUrl = System.getProperty("raftkv.s3", "");
+            shared = externalUrl.isEmpty()
                     ? start(Files.createTempDirectory("raftkv-s3"))
-                    : new S3Server(Path.of("/none"), URI.create(given));
-            Runtime.getRuntime().addShutdownHook(new Thread(shared::end));
+                    : new S3Server(Path.of("/none"), URI.create(externalUrl));
+            Runtime.getRuntime().addShutdownHook(new Thread(shared::stopAndDelete));
         }
         return shared;
     }
 
-    private void end() {
+    private void stopAndDelete() {
         try {
             if (process != null) {
                 kill();
                 new LocalDisk().deleteTree(directory);
             }
         } catch (IOException | InterruptedException e) {
-            System.err.println(directory + " is left: " + e);
+            System.err.println(directory + " could not be cleaned up: " + e);
         }
     }
 
-    /** @param directory keeps the buckets, also when the server is killed */
+    /**
+     * @param directory the directory for the buckets, which survive a kill of the server
+     */
     public static S3Server start(Path directory) throws Exception {
         S3Server server = new S3Server(
                 directory,
@@ -75,7 +77,7 @@ public final class S3Server implements AutoCloseable {
     }
 
     public void startAgain() throws Exception {
-        assertThat(PROGRAM).as("downloaded by mvn test").exists();
+        assertThat(JAR).as("the S3Proxy jar, which mvn test downloads").exists();
         Path settings = directory.resolve("s3proxy.conf");
         Path buckets = Files.createDirectories(directory.resolve("buckets"));
         Files.writeString(
@@ -89,13 +91,13 @@ public final class S3Server implements AutoCloseable {
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-jar",
-                        PROGRAM.toString(),
+                        JAR.toString(),
                         "--properties",
                         settings.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("s3proxy.log").toFile())
                 .start();
-        Await.that("S3Proxy listens", STARTED_WITHIN, this::isListening);
+        Await.that("S3Proxy listens", STARTUP_TIMEOUT, this::isListening);
     }
 
     private boolean isListening() {
@@ -107,7 +109,10 @@ public final class S3Server implements AutoCloseable {
         }
     }
 
-    /** What the AWS command line would be told to use it; nothing leaves this machine, and no file of its user counts. */
+    /**
+     * Returns the AWS environment variables for this server. They also disable the instance metadata service and the
+     * user's AWS configuration files.
+     */
     public Map<String, String> environment() {
         return Map.of(
                 "AWS_ENDPOINT_URL_S3",
@@ -138,7 +143,9 @@ public final class S3Server implements AutoCloseable {
                 .build();
     }
 
-    /** The same for those who only get an address: the credentials are in a file. */
+    /**
+     * Returns a self-contained repository address for the bucket, and writes the credentials file that it refers to.
+     */
     public String address(String bucket, Path home) throws IOException {
         Path credentials = home.resolve("s3-credentials");
         Files.writeString(
@@ -147,7 +154,7 @@ public final class S3Server implements AutoCloseable {
                 + "&profile=test&credentials_file=" + credentials + "&config_file=/dev/null";
     }
 
-    /** For a test of its own. */
+    /** Creates a bucket with a unique name for a single test. */
     public String newBucket() {
         String name = "raftkv-" + UUID.randomUUID();
         client().createBucket(create -> create.bucket(name));

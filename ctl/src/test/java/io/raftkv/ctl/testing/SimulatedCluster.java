@@ -20,17 +20,17 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 
 /**
- * A cluster that lives on by itself, a step at every call: elections move leadership, processes come up and catch up, those
- * that have get a vote, and what a killed raftkvctl has begun goes on. Each call can be the last of its process, before or
- * after its effect.
+ * A simulated cluster that advances by one step on every call: elections move leadership, nodes start and catch up,
+ * caught-up nodes are promoted, and changes that a killed raftkvctl started continue. A test can simulate a kill of
+ * raftkvctl at any call, before or after the call takes effect.
  */
 public final class SimulatedCluster implements Cluster {
     public static final String ID = "7f3a0000-0000-4000-8000-000000000001";
 
-    /** What happens between the look at the gate and the stop cannot be seen by anybody. */
-    private static final int JUST_NOW_CALLS = 2;
+    /** Changes within this many calls are not violations: they can occur between the safety check and the stop. */
+    private static final int RACE_WINDOW_CALLS = 2;
 
-    private static final Duration ENOUGH = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     public final List<String> violations = new ArrayList<>();
     private final Map<String, SimulatedNode> machines = new LinkedHashMap<>();
@@ -38,11 +38,11 @@ public final class SimulatedCluster implements Cluster {
     private boolean isCalm;
     private boolean bootstrapForbidden;
     private boolean outageAccepted;
-    private Timeouts timeouts = new Timeouts(ENOUGH, ENOUGH, ENOUGH, ENOUGH, Duration.ZERO, false);
+    private Timeouts timeouts = new Timeouts(TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT, Duration.ZERO, false);
     private String leader = "node1";
-    private int callsLed;
-    private int callsLeft = Integer.MAX_VALUE;
-    private int spareMin = Integer.MIN_VALUE;
+    private int callsSinceLeaderChange;
+    private int callsUntilKill = Integer.MAX_VALUE;
+    private int toleranceMin = Integer.MIN_VALUE;
 
     public SimulatedCluster(long seed, int voters, int nonvoters) {
         this.random = new Random(seed);
@@ -51,14 +51,14 @@ public final class SimulatedCluster implements Cluster {
         }
     }
 
-    /** One whose leaders stay, and whose nodes never fall behind. */
+    /** Creates a cluster without spontaneous elections, in which nodes never fall behind. */
     public static SimulatedCluster calm(long seed, int voters) {
         SimulatedCluster cluster = new SimulatedCluster(seed, voters, 0);
         cluster.isCalm = true;
         return cluster;
     }
 
-    /** The process ends: nothing in it runs any more, not even a handler. */
+    /** Simulates a killed process. It is an {@link Error} so that exception handlers do not catch it. */
     public static final class Killed extends Error {
         private static final long serialVersionUID = 1L;
     }
@@ -68,9 +68,9 @@ public final class SimulatedCluster implements Cluster {
         return this;
     }
 
-    /** From here on it shall never tolerate fewer failures than now. */
+    /** Reports a violation whenever the fault tolerance drops below its current value. */
     public void keepTolerance() {
-        spareMin = spare();
+        toleranceMin = spare();
     }
 
     /** Reports a violation whenever a host could bootstrap an empty cluster. */
@@ -79,29 +79,32 @@ public final class SimulatedCluster implements Cluster {
     }
 
     public void killAtCall(int call) {
-        callsLeft = call;
+        callsUntilKill = call;
     }
 
     public void letLive() {
-        callsLeft = Integer.MAX_VALUE;
+        callsUntilKill = Integer.MAX_VALUE;
     }
 
-    /** One call of the process: the world goes on, and its effect may be its last. */
+    /**
+     * Simulates one call from raftkvctl: advances the cluster, applies the effect, and checks the invariants. Throws
+     * {@link Killed} before or after the effect if a kill is due.
+     */
     public void call(Runnable effect) {
-        live();
-        callsLeft--;
-        if (callsLeft == 0 && random.nextBoolean()) {
+        advance();
+        callsUntilKill--;
+        if (callsUntilKill == 0 && random.nextBoolean()) {
             throw new Killed();
         }
         effect.run();
         if (bootstrapForbidden && nodes().stream().anyMatch(SimulatedNode::couldBootstrap)) {
             violations.add("a host could bootstrap an empty cluster");
         }
-        if (spare() < spareMin) {
-            violations.add("only " + spare() + " may fail, " + spareMin + " at first");
-            spareMin = spare();
+        if (spare() < toleranceMin) {
+            violations.add("only " + spare() + " may fail, " + toleranceMin + " at first");
+            toleranceMin = spare();
         }
-        if (callsLeft == 0) {
+        if (callsUntilKill == 0) {
             throw new Killed();
         }
     }
@@ -112,25 +115,25 @@ public final class SimulatedCluster implements Cluster {
         return response[0];
     }
 
-    private void live() {
+    private void advance() {
         nodes().forEach(node -> node.live(isCalm));
         if (!leader.isEmpty()) {
-            node(leader).catchUp(); // the others are behind, not the one that they follow
+            node(leader).catchUp(); // the leader never lags
         }
-        callsLed++;
+        callsSinceLeaderChange++;
         String before = leader;
         boolean lost = leader.isEmpty() || !canLead(node(leader)) || votersUp() < majority();
         if (lost || !isCalm && random.nextInt(60) == 0) {
-            List<SimulatedNode> able =
+            List<SimulatedNode> eligible =
                     members().stream().filter(SimulatedCluster::canLead).toList();
-            List<SimulatedNode> willing =
-                    able.stream().filter(node -> !node.draining).toList();
-            List<SimulatedNode> next = willing.isEmpty() ? able : willing;
+            List<SimulatedNode> notDraining =
+                    eligible.stream().filter(node -> !node.draining).toList();
+            List<SimulatedNode> next = notDraining.isEmpty() ? eligible : notDraining;
             leader = next.isEmpty() || votersUp() < majority() || lost && !isCalm && random.nextInt(3) > 0
                     ? ""
                     : next.get(random.nextInt(next.size())).id();
         }
-        callsLed = leader.equals(before) ? callsLed : 0;
+        callsSinceLeaderChange = leader.equals(before) ? callsSinceLeaderChange : 0;
     }
 
     private static boolean canLead(SimulatedNode node) {
@@ -161,15 +164,15 @@ public final class SimulatedCluster implements Cluster {
         return new Quorum(voters()).spare(votersUp());
     }
 
-    /** What must never happen to a cluster: a node is stopped that it needs, or that leads. */
+    /** Records a violation if the node is stopped while it is needed for quorum, is the leader, or is not drained. */
     void stopping(SimulatedNode node) {
         long others = members().stream()
-                .filter(each -> each != node && each.isVoter() && each.isUp() && each.callsBehind <= JUST_NOW_CALLS)
+                .filter(each -> each != node && each.isVoter() && each.isUp() && each.callsBehind <= RACE_WINDOW_CALLS)
                 .count();
         if (node.isVoter() && !outageAccepted && others < majority()) {
             violations.add(node.id() + " is stopped, and only " + others + " voters are left");
         }
-        if (!isCalm && leader.equals(node.id()) && voters() > 1 && callsLed > JUST_NOW_CALLS) {
+        if (!isCalm && leader.equals(node.id()) && voters() > 1 && callsSinceLeaderChange > RACE_WINDOW_CALLS) {
             violations.add(node.id() + " is stopped while it leads");
         }
         if (!isCalm && !node.draining) {
@@ -187,7 +190,7 @@ public final class SimulatedCluster implements Cluster {
         return this;
     }
 
-    /** Also of one that is no member yet. */
+    /** Returns the node with this ID, and creates it if necessary. The node does not have to be a member. */
     @Override
     public SimulatedNode node(String id) {
         return machines.computeIfAbsent(id, each -> new SimulatedNode(this, each));
@@ -229,7 +232,7 @@ public final class SimulatedCluster implements Cluster {
         return leader;
     }
 
-    /** Repeated, it changes nothing; another life under a known name is refused. */
+    /** Admits the node idempotently. Records a violation if another instance with the same ID is still a member. */
     @Override
     public void admit(JoinRequest request) {
         call(() -> node(request.nodeId()).admitted(request));

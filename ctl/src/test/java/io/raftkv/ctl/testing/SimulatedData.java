@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 
-/** The data directory of a {@link SimulatedNode}, and how it is moved. */
+/** Simulates the data directory of a {@link SimulatedNode} and the moves that operations apply to it. */
 public final class SimulatedData implements FileView, DataMover {
-    /** What is in a data directory. */
+    /** The contents of the data directory. */
     public enum Content {
         NONE,
-        /** Of the life before the operation. */
+        /** The data from before the operation. */
         OLD,
         PROVIDED,
         JOINED
@@ -22,7 +22,7 @@ public final class SimulatedData implements FileView, DataMover {
     private final SimulatedCluster cluster;
     private final SimulatedNode node;
     Content content = Content.NONE;
-    /** Whether it is marked as one that can only join. */
+    /** Whether the directory is marked so that its node can only join a cluster and cannot bootstrap one. */
     boolean marked;
 
     private boolean aside;
@@ -102,7 +102,7 @@ public final class SimulatedData implements FileView, DataMover {
     }
 
     @Override
-    public Optional<Path> move(DataMove move, DataLocation place) {
+    public Optional<Path> move(DataMove move, DataLocation location) {
         cluster.call(() -> {
             node.requireDown("its data is moved");
             switch (move) {
@@ -118,7 +118,7 @@ public final class SimulatedData implements FileView, DataMover {
                 }
                 case PUT_BACK -> putBack();
                 case KEEP -> {
-                    if (hasContents() && (aside || place.aside().isEmpty())) {
+                    if (hasContents() && (aside || location.aside().isEmpty())) {
                         kept = true;
                         content = Content.NONE;
                         marked = false;
@@ -127,7 +127,7 @@ public final class SimulatedData implements FileView, DataMover {
                 default -> throw new UnsupportedOperationException(move.name());
             }
         });
-        return kept ? Optional.of(place.aborted()) : Optional.empty();
+        return kept ? Optional.of(location.aborted()) : Optional.empty();
     }
 
     private void setAside() {

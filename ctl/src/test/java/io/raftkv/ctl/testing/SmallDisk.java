@@ -7,7 +7,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A file system of its own that really is full, or read-only. Needs root. */
+/** A small tmpfs mount that tests can fill or make read-only. Requires root. */
 public final class SmallDisk implements Closeable {
     private final Path mountPoint;
     private final Mount mount;
@@ -22,7 +22,7 @@ public final class SmallDisk implements Closeable {
         return new SmallDisk(mountPoint, kibibytes);
     }
 
-    /** From now on there is room for so many more files and directories, whatever their size. */
+    /** Limits the number of inodes so that only the given number of additional files and directories can be created. */
     public void roomFor(int files) {
         long used = Long.parseLong(Mount.run("stat", "-f", "-c", "%c", mountPoint.toString()))
                 - Long.parseLong(Mount.run("stat", "-f", "-c", "%d", mountPoint.toString()));
@@ -33,7 +33,7 @@ public final class SmallDisk implements Closeable {
         remount("size=" + kibibytes + "k");
     }
 
-    /** Until the last byte is taken. */
+    /** Writes a filler file until no disk space is left. */
     public void fill() throws IOException {
         try (OutputStream file = Files.newOutputStream(mountPoint.resolve("filler"))) {
             byte[] page = new byte[4096];

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An agent whose certificate no public authority knows. The keys are made by the JDK's keytool for each run. */
+/**
+ * Tests connections to an agent whose certificate is not signed by a public CA. Each run generates its keys with the
+ * JDK's keytool.
+ */
 final class PrivateCaTest {
     private static final String PASSWORD = "changeit";
 
@@ -85,17 +88,17 @@ final class PrivateCaTest {
         assertThat(run.out()).as(run.err()).isEqualTo("over TLS");
     }
 
-    /** As editors on Windows save it, and as exports of key stores annotate it. */
+    /** Windows editors add a byte order mark, and key store exports add attribute lines that may not be UTF-8. */
     @Test
     void shouldReadCaFileInAnyEncoding() throws Exception {
         String pem = Files.readString(Path.of(file("ca.pem")));
         Path saved = Path.of(file("saved.pem"));
         Files.writeString(saved, "\uFEFF" + pem, StandardCharsets.UTF_8);
-        CtlRun marked = CtlRun.with(home).endpoints(url()).run("kv", "get", "k", "--ca", saved.toString());
+        CtlRun withByteOrderMark = CtlRun.with(home).endpoints(url()).run("kv", "get", "k", "--ca", saved.toString());
         Files.writeString(saved, "friendlyName: Größe\r\n" + pem, StandardCharsets.ISO_8859_1);
         CtlRun annotated = CtlRun.with(home).endpoints(url()).run("kv", "get", "k", "--ca", saved.toString());
 
-        assertThat(marked.out()).as(marked.err()).isEqualTo("over TLS");
+        assertThat(withByteOrderMark.out()).as(withByteOrderMark.err()).isEqualTo("over TLS");
         assertThat(annotated.out()).as(annotated.err()).isEqualTo("over TLS");
     }
 
@@ -205,7 +208,7 @@ final class PrivateCaTest {
                 .directory(keyFiles.toFile())
                 .redirectErrorStream(true)
                 .start();
-        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(printed).isZero();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
     }
 }

@@ -43,16 +43,16 @@ final class PrometheusClientTest {
                 .hasMessageNotContaining("secret");
     }
 
-    /** As behind a reverse proxy with a password. */
+    /** Simulates Prometheus behind a reverse proxy that requires a password. */
     @Test
     void shouldUsePathPrefixAndBasicAuth() throws IOException {
-        List<String> asked = new CopyOnWriteArrayList<>();
+        List<String> requests = new CopyOnWriteArrayList<>();
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 5);
         server.createContext("/", exchange -> {
             try (exchange) {
                 String login =
                         exchange.getRequestHeaders().getFirst("Authorization").replace("Basic ", "");
-                asked.add(new String(Base64.getDecoder().decode(login), StandardCharsets.UTF_8) + " "
+                requests.add(new String(Base64.getDecoder().decode(login), StandardCharsets.UTF_8) + " "
                         + exchange.getRequestURI());
                 byte[] response = "{\"status\":\"success\",\"data\":{}}".getBytes(StandardCharsets.UTF_8);
                 exchange.sendResponseHeaders(200, response.length);
@@ -60,12 +60,12 @@ final class PrometheusClientTest {
             }
         });
         server.start();
-        String place = "me:p%40ss@127.0.0.1:" + server.getAddress().getPort();
-        try (PrometheusClient client = client("http://" + place + "/prom/")) {
+        String authority = "me:p%40ss@127.0.0.1:" + server.getAddress().getPort();
+        try (PrometheusClient client = client("http://" + authority + "/prom/")) {
             assertThat(client.alertingRules()).isEmpty();
         } finally {
             server.stop(0);
         }
-        assertThat(asked).containsExactly("me:p@ss /prom/api/v1/rules?type=alert");
+        assertThat(requests).containsExactly("me:p@ss /prom/api/v1/rules?type=alert");
     }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a command concludes when the way to the leader is not clear. */
+/** Tests retries and error reports when there is no leader, a proxy fails, or a node is not ready or does not read. */
 final class RequestSenderTest {
     @TempDir
     private Path home;
@@ -82,11 +82,11 @@ final class RequestSenderTest {
         }
     }
 
-    /** It answers 503 to whoever asks for its health, and says why. */
+    /** A starting node responds to health checks with 503 and the reason. */
     @Test
     void shouldReportWhyStartingNodeIsWaiting() throws Exception {
-        HttpServer waiting =
-                answering(503, "{\"status\":\"joining\",\"node_id\":\"node4\",\"reasons\":[\"no member answers\"]}");
+        HttpServer waiting = serverReturning(
+                503, "{\"status\":\"joining\",\"node_id\":\"node4\",\"reasons\":[\"no member answers\"]}");
         try {
             CtlRun run = CtlRun.with(home).endpoints(url(waiting)).run("status");
 
@@ -99,9 +99,9 @@ final class RequestSenderTest {
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldTimeOutWhenPeerDoesNotRead() throws Exception {
-        try (ServerSocket deaf = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket nonReadingPeer = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             CtlRun run = CtlRun.with(home)
-                    .endpoints("http://127.0.0.1:" + deaf.getLocalPort())
+                    .endpoints("http://127.0.0.1:" + nonReadingPeer.getLocalPort())
                     .input(new byte[32 << 20])
                     .run("kv", "put", "k", "-", "--timeout", "300ms");
 
@@ -110,10 +110,10 @@ final class RequestSenderTest {
     }
 
     private static HttpServer proxy(int status) throws Exception {
-        return answering(status, "<html>");
+        return serverReturning(status, "<html>");
     }
 
-    private static HttpServer answering(int status, String body) throws Exception {
+    private static HttpServer serverReturning(int status, String body) throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 5);
         server.createContext("/", exchange -> {
             exchange.getRequestBody().readAllBytes();

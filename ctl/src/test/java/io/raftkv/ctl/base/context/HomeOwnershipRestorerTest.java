@@ -14,7 +14,10 @@ final class HomeOwnershipRestorerTest {
     @TempDir
     private Path home;
 
-    /** As with {@code sudo --preserve-env=HOME}; whoever is not root leaves files of their own anyway. */
+    /**
+     * Simulates {@code sudo --preserve-env=HOME}. If the test does not run as root, the user already owns all created
+     * files.
+     */
     @Test
     void shouldLeaveNoRootOwnedFilesInUserHome() throws Exception {
         CtlRun.with(home).run("context", "add", "prod", "--endpoints", "http://127.0.0.1:1");

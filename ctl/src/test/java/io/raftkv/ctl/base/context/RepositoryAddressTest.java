@@ -12,8 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RepositoryAddressTest {
     @ParameterizedTest
     @ValueSource(strings = {"/mnt/backups", "/mnt/backups/", "/mnt/x/../backups", "file:///mnt/backups"})
-    void shouldNormalizeDirectoryPath(String written) {
-        RepositoryAddress address = new RepositoryAddress(written).absolute();
+    void shouldNormalizeDirectoryPath(String text) {
+        RepositoryAddress address = new RepositoryAddress(text).absolute();
 
         assertThat(address.directory()).contains(Path.of("/mnt/backups"));
         assertThat(address.key()).isEqualTo("/mnt/backups");
@@ -28,8 +28,8 @@ class RepositoryAddressTest {
     @ValueSource(
             strings = {"s3://bucket/a/b", "S3://bucket/a/b/", "s3://bucket/a/b?region=eu-1", "s3://bucket/a/b/?region=x"
             })
-    void shouldGiveEquivalentAddressesSameKey(String written) {
-        RepositoryAddress address = new RepositoryAddress(written);
+    void shouldGiveEquivalentAddressesSameKey(String text) {
+        RepositoryAddress address = new RepositoryAddress(text);
 
         assertThat(address.directory()).isEmpty();
         assertThat(address.scheme()).contains("s3");
@@ -48,19 +48,19 @@ class RepositoryAddressTest {
                 .containsEntry("path_style", "true");
     }
 
-    /** What was typed for one command goes before what the context file has. */
+    /** Settings from the command line take precedence over settings from the context file. */
     @Test
     void shouldMergeSettingsOfSameLocation() {
-        RepositoryAddress known = new RepositoryAddress("s3://b/p?endpoint=https://minio:9000&region=a");
+        RepositoryAddress fromContext = new RepositoryAddress("s3://b/p?endpoint=https://minio:9000&region=a");
 
         assertThat(new RepositoryAddress("s3://b/p?as_of=2h%20ago&region=b")
-                        .withDefaultsFrom(known)
+                        .withDefaultsFrom(fromContext)
                         .settings())
                 .containsOnly(
                         Map.entry("endpoint", "https://minio:9000"),
                         Map.entry("region", "b"),
                         Map.entry("as_of", "2h ago"));
-        assertThat(known.withDefaultsFrom(known).text()).isEqualTo(known.text());
+        assertThat(fromContext.withDefaultsFrom(fromContext).text()).isEqualTo(fromContext.text());
     }
 
     @Test

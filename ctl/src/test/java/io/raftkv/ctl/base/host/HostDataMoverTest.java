@@ -23,76 +23,77 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Data moved on a host whose agent does not know how, over an ssh that is a shell of this machine. */
+/** Tests data moves on a host whose agent may lack the {@code offline move} command. Local commands replace SSH. */
 final class HostDataMoverTest {
     @TempDir
     private Path directory;
 
-    private Path program;
+    private Path agentBinary;
     private Path data;
-    private DataLocation place;
+    private DataLocation location;
 
     @BeforeEach
-    void makeData() throws IOException {
+    void createDataDirectory() throws IOException {
         data = Files.createDirectories(directory.resolve("it's data"));
         Files.writeString(data.resolve("LOCK"), "");
         Files.writeString(data.resolve("old"), "x");
-        place = new DataLocation(data, Optional.of(directory.resolve("it's data.backup.1")), "9f2c");
-        program = directory.resolve("bin/raftkv-agent");
-        Files.createDirectories(program.getParent());
+        location = new DataLocation(data, Optional.of(directory.resolve("it's data.backup.1")), "9f2c");
+        agentBinary = directory.resolve("bin/raftkv-agent");
+        Files.createDirectories(agentBinary.getParent());
     }
 
-    private void agent(String script) throws IOException {
-        Files.writeString(program, "#!/bin/sh\n" + script);
-        Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
+    private void installFakeAgent(String script) throws IOException {
+        Files.writeString(agentBinary, "#!/bin/sh\n" + script);
+        Files.setPosixFilePermissions(agentBinary, PosixFilePermissions.fromString("rwx------"));
     }
 
-    private MovableDataDirectory moved() {
-        LocalCommandRunner here = new LocalCommandRunner("node1");
+    private MovableDataDirectory dataDirectory() {
+        LocalCommandRunner localRunner = new LocalCommandRunner("node1");
         CommandRunner runner = (command, output) -> {
-            List<String> words =
-                    new ArrayList<>(List.of("env", "PATH=" + program.getParent() + ":" + System.getenv("PATH")));
-            words.addAll(command.arguments());
-            return here.run(new HostCommand(words, false, command.input(), command.timeout()), output);
+            List<String> commandLine =
+                    new ArrayList<>(List.of("env", "PATH=" + agentBinary.getParent() + ":" + System.getenv("PATH")));
+            commandLine.addAll(command.arguments());
+            return localRunner.run(new HostCommand(commandLine, false, command.input(), command.timeout()), output);
         };
-        return NodeFileAccess.of(new Host("node1", runner, false)).data(place);
+        return NodeFileAccess.of(new Host("node1", runner, false)).data(location);
     }
 
-    /** As version 1.1 says it, and as a shell says that there is none. */
+    /** The scripts simulate a version 1.1 agent, which rejects the command, and an agent that is not installed. */
     @ParameterizedTest
     @ValueSource(strings = {"echo \"raftkv-agent: Unmatched arguments (see --help)\" >&2; exit 2", "exit 127"})
     void shouldMoveDataWhenAgentLacksMoveCommand(String script) throws IOException {
-        agent(script);
-        moved().move(DataMove.SET_ASIDE);
-        assertThat(place.aside().orElseThrow().resolve("old")).hasContent("x");
-        moved().move(DataMove.PROVIDE);
+        installFakeAgent(script);
+        dataDirectory().move(DataMove.SET_ASIDE);
+        assertThat(location.aside().orElseThrow().resolve("old")).hasContent("x");
+        dataDirectory().move(DataMove.PROVIDE);
         Files.createDirectory(data.resolve("raft"));
-        assertThat(moved().move(DataMove.KEEP)).contains(place.aborted());
-        moved().move(DataMove.PUT_BACK);
+        assertThat(dataDirectory().move(DataMove.KEEP)).contains(location.aborted());
+        dataDirectory().move(DataMove.PUT_BACK);
         assertThat(data.resolve("old")).hasContent("x");
     }
 
     @Test
     void shouldReportWhyMoveFailed() throws IOException {
-        agent("exit 127");
+        installFakeAgent("exit 127");
         try (FileChannel agent = FileChannel.open(data.resolve("LOCK"), StandardOpenOption.WRITE)) {
             agent.lock();
-            assertThatThrownBy(() -> moved().move(DataMove.SET_ASIDE)).isInstanceOfSatisfying(CtlException.class, e -> {
-                assertThat(e.exitCode()).isEqualTo(ExitCode.LOCKED);
-                assertThat(e).hasMessage("node1: an agent is using " + data);
-                assertThat(e.remedy())
-                        .hasValueSatisfying(remedy -> assertThat(remedy).contains("stop"));
-            });
+            assertThatThrownBy(() -> dataDirectory().move(DataMove.SET_ASIDE))
+                    .isInstanceOfSatisfying(CtlException.class, e -> {
+                        assertThat(e.exitCode()).isEqualTo(ExitCode.LOCKED);
+                        assertThat(e).hasMessage("node1: an agent is using " + data);
+                        assertThat(e.remedy())
+                                .hasValueSatisfying(remedy -> assertThat(remedy).contains("stop"));
+                    });
         }
         assertThat(data.resolve("old")).hasContent("x");
     }
 
     @Test
     void shouldDelegateToAgentThatSupportsMove() throws IOException {
-        agent("echo \"$@\" >" + directory + "/called\necho /kept/here\n");
-        assertThat(moved().move(DataMove.KEEP)).contains(Path.of("/kept/here"));
+        installFakeAgent("echo \"$@\" >" + directory + "/called\necho /kept/here\n");
+        assertThat(dataDirectory().move(DataMove.KEEP)).contains(Path.of("/kept/here"));
         assertThat(Files.readString(directory.resolve("called")))
                 .isEqualTo("--throwaway offline move KEEP 9f2c " + data + " "
-                        + place.aside().orElseThrow() + "\n");
+                        + location.aside().orElseThrow() + "\n");
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The scripts that a host runs, carried out by the shell of this machine: they see what Java sees. */
+/** Runs the scripts of {@link HostFileView} in the local shell, and compares the results with Java's file API. */
 final class HostFileViewTest {
     @TempDir
     private Path directory;
@@ -27,7 +27,7 @@ final class HostFileViewTest {
     private Path data;
 
     @BeforeEach
-    void makeData() throws IOException {
+    void createDataDirectory() throws IOException {
         files = new HostFileView(new HostConnector(Map.of(), node -> Optional.empty())
                 .host(NodeEntry.local("node1", "http://localhost:1", directory)));
         data = Files.createDirectory(directory.resolve("it's $(here)\n -data"));
@@ -36,31 +36,33 @@ final class HostFileViewTest {
 
     @Test
     void shouldDetectMountPoint() throws IOException {
-        for (FileView way : List.of(files, LocalDataMover.FILES)) {
-            assertThat(way.isMountPoint(Path.of("/proc"))).isTrue();
-            assertThat(way.isMountPoint(data)).isFalse();
+        for (FileView view : List.of(files, LocalDataMover.FILES)) {
+            assertThat(view.isMountPoint(Path.of("/proc"))).isTrue();
+            assertThat(view.isMountPoint(data)).isFalse();
         }
     }
 
     @Test
     void shouldDetectNonEmptyDirectory() throws IOException {
         for (String name : List.of(".hidden", "..odd", "with blank")) {
-            Path only = Files.writeString(data.resolve(name), name);
-            for (FileView way : List.of(files, LocalDataMover.FILES)) {
-                assertThat(way.hasContents(data, Set.of("LOCK"))).as(name).isTrue();
-                assertThat(way.hasContents(data, Set.of("LOCK", name))).as(name).isFalse();
+            Path file = Files.writeString(data.resolve(name), name);
+            for (FileView view : List.of(files, LocalDataMover.FILES)) {
+                assertThat(view.hasContents(data, Set.of("LOCK"))).as(name).isTrue();
+                assertThat(view.hasContents(data, Set.of("LOCK", name)))
+                        .as(name)
+                        .isFalse();
             }
-            Files.delete(only);
+            Files.delete(file);
         }
     }
 
     @Test
     void shouldReportUsedAndUsableBytes() throws IOException {
         Files.write(data.resolve("log"), new byte[1 << 20]);
-        for (FileView way : List.of(files, LocalDataMover.FILES)) {
-            assertThat(way.usedBytes(data)).isBetween(1L << 20, 2L << 20);
-            assertThat(way.usedBytes(directory.resolve("none"))).isZero();
-            assertThat(way.usableBytes(directory.resolve("none/deeper"))).isPositive();
+        for (FileView view : List.of(files, LocalDataMover.FILES)) {
+            assertThat(view.usedBytes(data)).isBetween(1L << 20, 2L << 20);
+            assertThat(view.usedBytes(directory.resolve("none"))).isZero();
+            assertThat(view.usableBytes(directory.resolve("none/deeper"))).isPositive();
         }
     }
 
@@ -71,7 +73,7 @@ final class HostFileViewTest {
         assertThat(files.linkTarget(data)).isEmpty();
     }
 
-    /** What cannot be seen is not what does not exist. */
+    /** A file that cannot be inspected must not be reported as missing. */
     @Test
     void shouldNotTreatErrorAsMissingFile() throws IOException {
         assertThat(files.exists(data)).isTrue();
@@ -80,7 +82,7 @@ final class HostFileViewTest {
                 .hasMessageContaining("Not a directory");
     }
 
-    /** The way there may complain of files of its own, of which the data directory is none. */
+    /** SSH or the login shell can report "No such file or directory" for files other than the data directory. */
     @Test
     void shouldNotTreatSshErrorAsMissingFile() throws IOException {
         Path ssh = Files.writeString(directory.resolve("ssh"), """
@@ -92,9 +94,9 @@ final class HostFileViewTest {
         Files.setPosixFilePermissions(ssh, PosixFilePermissions.fromString("rwx------"));
         try (HostConnector hosts =
                 new HostConnector(Map.of(HostConnector.SSH_PROGRAM, ssh.toString()), node -> Optional.empty())) {
-            FileView there = new HostFileView(hosts.host(new NodeEntry(
+            FileView remoteFiles = new HostFileView(hosts.host(new NodeEntry(
                     "node1", "http://node1", Optional.of("host1"), Optional.empty(), Optional.empty(), false)));
-            assertThatThrownBy(() -> there.exists(data)).hasMessageContaining("node1: cannot inspect " + data);
+            assertThatThrownBy(() -> remoteFiles.exists(data)).hasMessageContaining("node1: cannot inspect " + data);
         }
     }
 }

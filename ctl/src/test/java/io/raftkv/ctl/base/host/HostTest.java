@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a program's end on a host means. */
+/** Tests how the exit status and output of a command on a host are interpreted. */
 final class HostTest {
     private final FakeRunner runner = new FakeRunner();
     private final Host host = new Host("node1", runner, true);
@@ -85,7 +85,9 @@ final class HostTest {
                 .isInstanceOfSatisfying(
                         HostException.class,
                         failure -> assertThat(failure.problem()).isEqualTo(HostProblem.SERVICE_UNKNOWN));
-        assertThat(runner.first().asRoot()).as("everybody may look").isFalse();
+        assertThat(runner.first().asRoot())
+                .as("reading the service status does not require root")
+                .isFalse();
     }
 
     @Test

@@ -13,13 +13,15 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the login shell on a host says is no answer of the program that it was asked to run. */
+/** Tests that the login shell's output is not mistaken for the output of the remote command. */
 final class LoginShellTest {
     @TempDir
     private Path home;
 
-    /** @param start what the login shell does when it starts, e.g. in {@code .bashrc} */
-    private CommandOutcome run(String start, String script) throws IOException {
+    /**
+     * @param startupScript the commands that the login shell runs at startup, as in {@code .bashrc}
+     */
+    private CommandOutcome run(String startupScript, String script) throws IOException {
         Path ssh = Files.writeString(home.resolve("ssh"), """
                 #!/bin/sh
                 case " $* " in *" -O "*) exit 0 ;; esac
@@ -27,7 +29,7 @@ final class LoginShellTest {
                 echo 'Authorised use only. token=hunter22' >&2
                 %s
                 eval "$line"
-                """.formatted(start));
+                """.formatted(startupScript));
         Files.setPosixFilePermissions(ssh, PosixFilePermissions.fromString("rwx------"));
         try (HostConnector hosts =
                 new HostConnector(Map.of(HostConnector.SSH_PROGRAM, ssh.toString()), node -> Optional.empty())) {

@@ -24,18 +24,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The executor over the system's own ssh, against a real sshd. */
+/** Tests {@link SshCommandRunner} with the system's ssh client and a real sshd. */
 final class SshCommandRunnerIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     private static Path home;
 
-    /** As long as {@code /run/user/1000}, where every login session has its sockets. */
-    private static Path session;
+    /** The runtime directory for control sockets. Its path is as long as a typical {@code /run/user/1000}. */
+    private static Path runtimeDirectory;
 
     private static SshServer server;
-    private static String known;
+    private static String knownHosts;
 
     @TempDir
     private Path directory;
@@ -43,25 +43,29 @@ final class SshCommandRunnerIT {
     @BeforeAll
     static void startServer() throws Exception {
         server = SshServer.start(home);
-        known = server.knownBy("host");
-        session = Files.createDirectory(
+        knownHosts = server.knownBy("host");
+        runtimeDirectory = Files.createDirectory(
                 Path.of(String.format("/tmp/%09d", ProcessHandle.current().pid())));
     }
 
     @AfterAll
     static void stopServer() throws Exception {
         server.close();
-        Files.delete(session);
+        Files.delete(runtimeDirectory);
     }
 
     private static HostConnector hosts(Path configuration) {
         return new HostConnector(
-                Map.of(HostConnector.SSH_CONFIG, configuration.toString(), "XDG_RUNTIME_DIR", session.toString()),
+                Map.of(
+                        HostConnector.SSH_CONFIG,
+                        configuration.toString(),
+                        "XDG_RUNTIME_DIR",
+                        runtimeDirectory.toString()),
                 node -> Optional.empty());
     }
 
     private static HostConnector hosts() throws Exception {
-        return hosts(server.clientConfiguration("user", known, server.port()));
+        return hosts(server.clientConfiguration("user", knownHosts, server.port()));
     }
 
     private static NodeEntry node(String ssh) {
@@ -103,7 +107,7 @@ final class SshCommandRunnerIT {
             assertThat(hosts.host(node("node1"))
                             .run(HostCommand.of("sh", "-c", "exit 255"))
                             .exitStatus())
-                    .as("a program may end as ssh itself does when it fails")
+                    .as("a remote command's status 255 is not mistaken for an ssh failure")
                     .isEqualTo(255);
             assertProblem(
                     HostProblem.COMMAND_NOT_FOUND,
@@ -126,7 +130,7 @@ final class SshCommandRunnerIT {
         }
         assertThat(socketDirectories()).isNotEqualTo(sockets).doesNotContain(ownPrefix());
         Await.that(
-                "the shared connection to end", TIMEOUT, () -> !commandLines().contains(ownPrefix()));
+                "the shared connection to close", TIMEOUT, () -> !commandLines().contains(ownPrefix()));
     }
 
     private static String ownPrefix() {
@@ -134,7 +138,7 @@ final class SshCommandRunnerIT {
     }
 
     private static String socketDirectories() throws Exception {
-        try (var entries = Files.list(session)) {
+        try (var entries = Files.list(runtimeDirectory)) {
             return entries.map(Path::toString)
                     .filter(name -> name.contains(ownPrefix()))
                     .sorted()
@@ -174,14 +178,14 @@ final class SshCommandRunnerIT {
         Path source = Files.write(directory.resolve("source"), new byte[8 << 20]);
         Path target = Files.writeString(directory.resolve("target"), "old");
         try (CuttingProxy proxy = new CuttingProxy(server.port(), 2 << 20);
-                HostConnector hosts = hosts(server.clientConfiguration("user", known, proxy.port()))) {
+                HostConnector hosts = hosts(server.clientConfiguration("user", knownHosts, proxy.port()))) {
             Host host = hosts.host(node("node1"));
 
             assertProblem(
                     HostProblem.HOST_UNREACHABLE,
                     () -> host.copy(source, HostFileSpec.of(target.toString(), "0600"), TIMEOUT));
         }
-        Await.that("the part to be taken away", TIMEOUT, () -> {
+        Await.that("the partial file to be deleted", TIMEOUT, () -> {
             try (var files = Files.list(directory)) {
                 return files.count() == 2;
             }
@@ -191,7 +195,7 @@ final class SshCommandRunnerIT {
 
     @Test
     void shouldFailAuthenticationWithWrongKey() throws Exception {
-        try (HostConnector hosts = hosts(server.clientConfiguration("stranger", known, server.port()))) {
+        try (HostConnector hosts = hosts(server.clientConfiguration("stranger", knownHosts, server.port()))) {
             assertProblem(
                     HostProblem.HOST_ACCESS_DENIED,
                     () -> hosts.host(node("node1")).run(HostCommand.of("true")));
@@ -237,7 +241,7 @@ final class SshCommandRunnerIT {
     @Test
     void shouldTimeOutWhenHostAcceptsButNeverResponds() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-                HostConnector hosts = hosts(server.clientConfiguration("user", known, silent.getLocalPort()))) {
+                HostConnector hosts = hosts(server.clientConfiguration("user", knownHosts, silent.getLocalPort()))) {
             Host host = hosts.host(node("node1"));
             long start = System.nanoTime();
 
@@ -252,7 +256,7 @@ final class SshCommandRunnerIT {
 
     @Test
     void shouldReportUnreachableHost() throws Exception {
-        try (HostConnector hosts = hosts(server.clientConfiguration("user", known, SshServer.freePort()))) {
+        try (HostConnector hosts = hosts(server.clientConfiguration("user", knownHosts, SshServer.freePort()))) {
             assertProblem(
                     HostProblem.HOST_UNREACHABLE,
                     () -> hosts.host(node("node1")).run(HostCommand.of("true")));
@@ -275,7 +279,7 @@ final class SshCommandRunnerIT {
         assertThat(arguments.get(arguments.indexOf("n1") - 1)).isEqualTo("--");
     }
 
-    /** As ssh itself understands the arguments; nothing is connected. */
+    /** Uses {@code ssh -G} to check how ssh parses the arguments, without opening a connection. */
     @ParameterizedTest
     @CsvSource({
         "ssh://u@[::1]:2222, u, ::1, 2222",

@@ -1,5 +1,5 @@
 /**
- * What the hosts executor promises. {@code *Test} knows hosts from hand-written runners only; {@code *IT} logs in at a
- * real {@code sshd} that the test starts on loopback, with keys and configuration of its own.
+ * Tests for running commands on hosts. The {@code *Test} classes use fake runners and local processes. The {@code *IT}
+ * classes log in to a real {@code sshd}, which they start on loopback with its own keys and configuration.
  */
 package io.raftkv.ctl.base.host;

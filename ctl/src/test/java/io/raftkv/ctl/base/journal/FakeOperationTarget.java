@@ -7,41 +7,44 @@ import java.util.Random;
 import java.util.TreeSet;
 
 /**
- * What steps change: a set of marks, durable at once, as a cluster's state is to the raftkvctl that changes it. A
- * process that works on it can be killed at every touch.
+ * The state that an operation's steps modify: a set of marks. Each change is durable immediately, like a change that
+ * raftkvctl makes to a cluster. A test can simulate a kill of the process at any change.
  */
 final class FakeOperationTarget {
     private final TreeSet<String> marks = new TreeSet<>();
     private final List<String> actions = new ArrayList<>();
     private final Random random;
-    private int touchesLeft = Integer.MAX_VALUE;
+    private int changesUntilKill = Integer.MAX_VALUE;
 
-    FakeOperationTarget(long seed, int marksBefore) {
+    FakeOperationTarget(long seed, int initialMarks) {
         this.random = new Random(seed);
-        for (int i = 0; i < marksBefore; i++) {
+        for (int i = 0; i < initialMarks; i++) {
             marks.add("old" + random.nextInt(20));
         }
     }
 
-    /** The process ends: nothing in it runs any more, not even a handler. */
+    /** Simulates a killed process. It is an {@link Error} so that exception handlers do not catch it. */
     static final class Killed extends Error {
         private static final long serialVersionUID = 1L;
     }
 
-    /** Kills the process at a touch: 1 for the next one, half of the time after it has had its effect. */
-    void killAtTouch(int touch) {
-        touchesLeft = touch;
+    /**
+     * Kills the process at the given change, where 1 is the next change. The kill occurs before or after the change
+     * takes effect, with equal probability.
+     */
+    void killAtTouch(int change) {
+        changesUntilKill = change;
     }
 
     void letLive() {
-        touchesLeft = Integer.MAX_VALUE;
+        changesUntilKill = Integer.MAX_VALUE;
     }
 
     List<String> marks() {
         return List.copyOf(marks);
     }
 
-    /** The actions that began, by the name of their step. */
+    /** Returns the names of the steps whose execution started, in order. */
     List<String> actions() {
         return List.copyOf(actions);
     }
@@ -50,37 +53,37 @@ final class FakeOperationTarget {
         return marks.contains(mark);
     }
 
-    private void touch(Runnable effect) {
-        touchesLeft--;
-        if (touchesLeft == 0 && random.nextBoolean()) {
+    private void applyChange(Runnable effect) {
+        changesUntilKill--;
+        if (changesUntilKill == 0 && random.nextBoolean()) {
             throw new Killed();
         }
         effect.run();
-        if (touchesLeft == 0) {
+        if (changesUntilKill == 0) {
             throw new Killed();
         }
     }
 
     void add(String mark) {
-        touch(() -> marks.add(mark));
+        applyChange(() -> marks.add(mark));
     }
 
     void remove(String mark) {
-        touch(() -> marks.remove(mark));
+        applyChange(() -> marks.remove(mark));
     }
 
-    /** Its effect: all its marks, one after the other; its proof: the last one. */
-    Step step(String name, List<String> itsMarks) {
-        return new MarkStep(name, itsMarks);
+    /** Returns a step that adds the marks in order. The step is complete once its last mark exists. */
+    Step step(String name, List<String> stepMarks) {
+        return new MarkStep(name, stepMarks);
     }
 
     private final class MarkStep implements Step {
         private final String name;
-        private final List<String> itsMarks;
+        private final List<String> stepMarks;
 
-        MarkStep(String name, List<String> itsMarks) {
+        MarkStep(String name, List<String> stepMarks) {
             this.name = name;
-            this.itsMarks = itsMarks;
+            this.stepMarks = stepMarks;
         }
 
         @Override
@@ -90,24 +93,24 @@ final class FakeOperationTarget {
 
         @Override
         public boolean isComplete() {
-            return has(itsMarks.get(itsMarks.size() - 1));
+            return has(stepMarks.get(stepMarks.size() - 1));
         }
 
         @Override
         public void execute(ProgressListener listener) throws IOException {
             if (isComplete()) {
-                throw new AssertionError(name + " is carried out though its proof holds");
+                throw new AssertionError(name + " was executed although it is already complete");
             }
             actions.add(name);
-            for (String mark : itsMarks) {
+            for (String mark : stepMarks) {
                 add(mark);
             }
         }
 
         @Override
         public UndoResult undo(ProgressListener listener) {
-            for (int i = itsMarks.size() - 1; i >= 0; i--) {
-                remove(itsMarks.get(i));
+            for (int i = stepMarks.size() - 1; i >= 0; i--) {
+                remove(stepMarks.get(i));
             }
             return UndoResult.UNDONE;
         }

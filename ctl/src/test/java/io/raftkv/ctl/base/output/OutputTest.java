@@ -18,12 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a terminal gets to see. */
+/** Tests how output is escaped, wrapped and formatted for a terminal. */
 final class OutputTest {
-    /** Takes the colours away, clears the screen, and shows the rest backwards. */
+    /** Contains control sequences that reset the colors, clear the screen and reverse the text direction. */
     private static final String HOSTILE = "k\033[0m\033[2J\u009b1m\r\u202ex";
 
-    private static final String SEEN = "k\\u001B[0m\\u001B[2J\\u009B1m\\r\\u202Ex";
+    private static final String ESCAPED = "k\\u001B[0m\\u001B[2J\\u009B1m\\r\\u202Ex";
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -58,10 +58,13 @@ final class OutputTest {
 
         assertThat(text(out).lines())
                 .containsExactly(
-                        "key " + SEEN + "\\n", "KEY" + " ".repeat(SEEN.length() - 1) + "SIZE", SEEN + "  1", SEEN);
+                        "key " + ESCAPED + "\\n",
+                        "KEY" + " ".repeat(ESCAPED.length() - 1) + "SIZE",
+                        ESCAPED + "  1",
+                        ESCAPED);
     }
 
-    /** Readers of YAML 1.1 take a lone equals sign for something else than text. */
+    /** YAML 1.1 parsers do not read an unquoted equals sign as a string. */
     @Test
     void shouldQuoteAmbiguousYamlStrings() {
         output(OutputFormat.YAML, false, 80).print(CommandReport.of("Key", Map.of("value", "=")));
@@ -103,9 +106,10 @@ final class OutputTest {
         output.prompt(HOSTILE);
         output.printLine(HOSTILE);
 
-        assertThat(text(out)).isEqualTo(SEEN + "\n");
+        assertThat(text(out)).isEqualTo(ESCAPED + "\n");
         assertThat(text(err).lines())
-                .containsExactly(SEEN, "\tat", "✓ " + SEEN, "✗ " + SEEN, "warning: " + SEEN, SEEN, SEEN);
+                .containsExactly(
+                        ESCAPED, "\tat", "✓ " + ESCAPED, "✗ " + ESCAPED, "warning: " + ESCAPED, ESCAPED, ESCAPED);
     }
 
     @Test
@@ -113,7 +117,7 @@ final class OutputTest {
         output(OutputFormat.JSON, false, 80).print(report());
         output(OutputFormat.JSON, false, 80).writeRaw("\033".getBytes(StandardCharsets.UTF_8));
 
-        assertThat(text(out)).contains('"' + SEEN + '"').endsWith("\033");
+        assertThat(text(out)).contains('"' + ESCAPED + '"').endsWith("\033");
     }
 
     @ParameterizedTest
@@ -131,7 +135,7 @@ final class OutputTest {
 
         assertThat(text(err)).contains("reading").doesNotContain("\033");
         assertThat(text(err).split("\r")).allMatch(line -> DisplayWidth.of(line) < columns);
-        assertThat(text(err)).matches(line -> columns < 40 || line.contains(" 50%"), "shows the figures");
+        assertThat(text(err)).matches(line -> columns < 40 || line.contains(" 50%"), "shows the percentage");
     }
 
     @Test

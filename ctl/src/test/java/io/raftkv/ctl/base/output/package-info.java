@@ -1,2 +1,2 @@
-/** What is said to people and programs. */
+/** Tests for human-readable and machine-readable output. */
 package io.raftkv.ctl.base.output;

@@ -18,41 +18,40 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an operator does with tokens, on a playground whose access control is on. */
+/** Tests an operator's token workflows on a playground with authentication enabled. */
 final class AccessIT {
     private static final List<String> NODES = List.of("node1", "node2", "node3");
 
     @TempDir
     private Path home;
 
-    /** Apart from the home directory, in which no secret but the operator's own may be found. */
+    /** Holds token files outside the home directory, which must contain no secret other than the operator's own. */
     @TempDir
     private Path secrets;
 
-    private KillableCtl program;
+    private KillableCtl cli;
 
     @AfterEach
     void stopPlayground() {
-        program.ctl("playground", "stop");
+        cli.ctl("playground", "stop");
     }
 
     @Test
     void shouldGrantAndRevokeAccessAcrossRestoreAndLossOfAllTokens() throws Exception {
-        program = new KillableCtl(home, new Random());
-        program.succeed("playground", "start");
-        program.succeed("context", "use", "playground");
-        assertThat(program.ctl("token", "create", "early", "--role", "admin").err())
-                .contains("authentication is disabled");
-        close();
-        assertThat(program.ctl("kv", "put", "billing/a", "1").code()).isEqualTo(ExitCode.ACCESS_DENIED);
+        cli = new KillableCtl(home, new Random());
+        cli.succeed("playground", "start");
+        cli.succeed("context", "use", "playground");
+        assertThat(cli.ctl("token", "create", "early", "--role", "admin").err()).contains("authentication is disabled");
+        enableAuthentication();
+        assertThat(cli.ctl("kv", "put", "billing/a", "1").code()).isEqualTo(ExitCode.ACCESS_DENIED);
 
-        assertThat(program.succeed("login", "--host", "node1").out()).contains(": admin, until ");
-        program.succeed("kv", "put", "wages/a", "1");
+        assertThat(cli.succeed("login", "--host", "node1").out()).contains(": admin, until ");
+        cli.succeed("kv", "put", "wages/a", "1");
 
-        String billing = create("billing", "--write", "billing/", "--read", "shared/");
-        shouldRestrictTokenToItsPrefixes(billing);
-        String before = "--token-file=" + Files.copy(secrets.resolve("billing"), secrets.resolve("before"));
-        program.succeed(
+        String billing = createToken("billing", "--write", "billing/", "--read", "shared/");
+        assertTokenIsRestrictedToItsPrefixes(billing);
+        String oldToken = "--token-file=" + Files.copy(secrets.resolve("billing"), secrets.resolve("before"));
+        cli.succeed(
                 "token",
                 "rotate",
                 "billing",
@@ -60,33 +59,33 @@ final class AccessIT {
                 "0",
                 "--out",
                 secrets.resolve("billing").toString());
-        assertThat(program.ctl("whoami", before).code()).isEqualTo(ExitCode.ACCESS_DENIED);
-        program.succeed("whoami", billing);
-        String nightly = create("nightly", "--role", "backup");
+        assertThat(cli.ctl("whoami", oldToken).code()).isEqualTo(ExitCode.ACCESS_DENIED);
+        cli.succeed("whoami", billing);
+        String nightly = createToken("nightly", "--role", "backup");
         String archive = home.resolve("backup.tar.gz").toString();
-        program.succeed("backup", "create", archive, nightly);
-        assertThat(program.ctl("kv", "put", "a", "1", nightly).code()).isEqualTo(ExitCode.ACCESS_DENIED);
-        assertThat(program.succeed("token", "list").out())
+        cli.succeed("backup", "create", archive, nightly);
+        assertThat(cli.ctl("kv", "put", "a", "1", nightly).code()).isEqualTo(ExitCode.ACCESS_DENIED);
+        assertThat(cli.succeed("token", "list").out())
                 .containsPattern("billing +write billing/, read shared/ +\\d{4}-");
 
-        program.succeed("token", "revoke", "billing", "--yes");
-        String later = create("later", "--role", "read");
-        program.succeed("restore", "run", archive, "--yes", "--confirm", "playground");
-        assertThat(program.ctl("whoami", billing).code())
-                .as("revoked after the backup")
+        cli.succeed("token", "revoke", "billing", "--yes");
+        String later = createToken("later", "--role", "read");
+        cli.succeed("restore", "run", archive, "--yes", "--confirm", "playground");
+        assertThat(cli.ctl("whoami", billing).code())
+                .as("a token that was revoked after the backup stays revoked")
                 .isEqualTo(ExitCode.ACCESS_DENIED);
-        assertThat(program.succeed("kv", "get", "wages/a", later).out())
-                .as("made after it")
+        assertThat(cli.succeed("kv", "get", "wages/a", later).out())
+                .as("a token that was created after the backup stays valid")
                 .startsWith("1");
 
-        shouldNameTheNodeThatMissesARevocation();
-        shouldLetRootRecoverAccess();
-        shouldNotLeakSecretsToFiles();
+        assertRevocationNamesUnreachableNode();
+        assertRootCanRecoverAccess();
+        assertNoSecretsInFiles();
     }
 
-    private void close() throws IOException {
+    private void enableAuthentication() throws IOException {
         for (String node : NODES) {
-            program.succeed("playground", "kill", node);
+            cli.succeed("playground", "kill", node);
         }
         for (Path config : LiveFiles.walk(home)
                 .filter(file -> file.toString().matches(".*/node\\d/config.yaml"))
@@ -95,55 +94,55 @@ final class AccessIT {
                     config, "auth: {enabled: true, jwt_secret: " + "s".repeat(32) + "}\n", StandardOpenOption.APPEND);
         }
         for (String node : NODES) {
-            program.succeed("node", "start", node); // the first has no snapshot yet, and knows no other member
+            cli.succeed("node", "start", node); // node1 has no snapshot yet and knows no other member
         }
-        program.succeed("wait", "--for=healthy");
+        cli.succeed("wait", "--for=healthy");
     }
 
-    /** @return the option that gives it to a command */
-    private String create(String name, String... rights) throws IOException {
+    /** Creates a token and returns the {@code --token-file} option that passes the token to a command. */
+    private String createToken(String name, String... permissions) throws IOException {
         Path file = secrets.resolve(name);
-        List<String> words = new ArrayList<>(List.of("token", "create", name, "--out", file.toString()));
-        words.addAll(List.of(rights));
-        assertThat(program.succeed(words.toArray(String[]::new)).err()).contains("applied on node1, node2, node3");
+        List<String> arguments = new ArrayList<>(List.of("token", "create", name, "--out", file.toString()));
+        arguments.addAll(List.of(permissions));
+        assertThat(cli.succeed(arguments.toArray(String[]::new)).err()).contains("applied on node1, node2, node3");
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
         return "--token-file=" + file;
     }
 
-    private void shouldRestrictTokenToItsPrefixes(String billing) {
-        program.succeed("kv", "put", "billing/a", "1", billing);
-        assertThat(program.succeed("kv", "export", "-", "--prefix", "billing/", billing)
+    private void assertTokenIsRestrictedToItsPrefixes(String billing) {
+        cli.succeed("kv", "put", "billing/a", "1", billing);
+        assertThat(cli.succeed("kv", "export", "-", "--prefix", "billing/", billing)
                         .out())
                 .contains("billing/a");
-        assertThat(program.ctl("kv", "get", "wages/a", billing).err())
-                .contains("may read only below billing/ or shared/");
-        assertThat(program.ctl("token", "list", billing).code()).isEqualTo(ExitCode.ACCESS_DENIED);
+        assertThat(cli.ctl("kv", "get", "wages/a", billing).err()).contains("may read only below billing/ or shared/");
+        assertThat(cli.ctl("token", "list", billing).code()).isEqualTo(ExitCode.ACCESS_DENIED);
     }
 
-    private void shouldNameTheNodeThatMissesARevocation() {
-        program.succeed("playground", "kill", "node3");
+    private void assertRevocationNamesUnreachableNode() {
+        cli.succeed("playground", "kill", "node3");
 
-        CtlRun revoked = program.ctl("token", "revoke", "nightly", "--yes");
+        CtlRun revoked = cli.ctl("token", "revoke", "nightly", "--yes");
 
         assertThat(revoked.code()).isEqualTo(ExitCode.PARTIAL);
         assertThat(revoked.err()).contains("raftkvctl node stop node3");
     }
 
-    private void shouldLetRootRecoverAccess() {
-        String own = program.succeed("whoami", "-o", "name").out().strip();
-        program.ctl("token", "revoke", own, "--yes");
-        assertThat(program.ctl("whoami").code()).isEqualTo(ExitCode.ACCESS_DENIED);
-        program.succeed("playground", "kill", "node2");
+    private void assertRootCanRecoverAccess() {
+        String ownTokenName = cli.succeed("whoami", "-o", "name").out().strip();
+        cli.ctl("token", "revoke", ownTokenName, "--yes");
+        assertThat(cli.ctl("whoami").code()).isEqualTo(ExitCode.ACCESS_DENIED);
+        cli.succeed("playground", "kill", "node2");
 
-        CtlRun withoutLeader = program.succeed("login", "--host", "node1", "--timeout", "10s");
+        CtlRun withoutLeader = cli.succeed("login", "--host", "node1", "--timeout", "10s");
 
         assertThat(withoutLeader.err()).contains("a JWT that is valid for 12 hours");
-        program.succeed("node", "start", "node2");
-        program.succeed("login", "--host", "node1");
-        assertThat(program.succeed("token", "list", "-o", "name").outLines()).containsExactlyInAnyOrder("later", own);
+        cli.succeed("node", "start", "node2");
+        cli.succeed("login", "--host", "node1");
+        assertThat(cli.succeed("token", "list", "-o", "name").outLines())
+                .containsExactlyInAnyOrder("later", ownTokenName);
     }
 
-    private void shouldNotLeakSecretsToFiles() throws IOException {
+    private void assertNoSecretsInFiles() throws IOException {
         for (Path file : LiveFiles.walk(home)
                 .filter(path -> path.toString().matches(".*(log|jsonl?|yaml|audit.*)"))
                 .toList()) {

@@ -50,194 +50,194 @@ final class AccessMigrationIT {
     @TempDir
     private Path home;
 
-    /** Apart from the home directory, which is searched for secrets. */
+    /** Holds secrets outside the home directory, which the tests scan for leaked secrets. */
     @TempDir
     private Path secrets;
 
     private Random random;
-    private KillableCtl program;
+    private KillableCtl cli;
     private int kills;
     private final Set<String> acknowledged = new HashSet<>();
-    /** Of the clients, once they have changed over. */
+    /** The token that the clients use after they have migrated to TLS and authentication. */
     private volatile Optional<String> token = Optional.empty();
 
     @BeforeEach
-    void draw() {
+    void initializeSeed() {
         long seed = Campaign.of("closing killed", 1, 1).firstSeed();
-        System.out.println("closing to be interrupted, seed " + seed);
+        System.out.println("interrupted access migration, seed " + seed);
         random = new Random(seed);
-        program = new KillableCtl(home, random);
+        cli = new KillableCtl(home, random);
     }
 
     @AfterEach
     void stopPlayground() {
-        program.ctl("playground", "stop");
+        cli.ctl("playground", "stop");
     }
 
     @Test
     void shouldSecureClusterWithoutClientErrors() throws Exception {
-        program.succeed("playground", "start");
-        program.succeed("context", "use", "playground");
-        List<String> plain = List.copyOf(program.agents().values());
+        cli.succeed("playground", "start");
+        cli.succeed("context", "use", "playground");
+        List<String> plain = List.copyOf(cli.agents().values());
 
         whileWriting(Context.of("before", plain), () -> {
-            CtlRun first = program.ctl("access", "enable", "--yes");
+            CtlRun first = cli.ctl("access", "enable", "--yes");
             assertThat(first.code()).as(first.err()).isEqualTo(ExitCode.PARTIAL);
         });
-        program.succeed("access", "enable", "--anyway", "--yes");
+        cli.succeed("access", "enable", "--anyway", "--yes");
 
         Http.trust(home.resolve("config/raftkvctl/ca/playground/ca.pem"));
-        shouldRejectUnauthenticatedClients(plain);
-        assertThat(program.succeed("kv", "list", "-o", "name").outLines()).containsAll(acknowledged);
-        shouldNotLeakSecretsToFiles();
+        assertUnauthenticatedClientsAreRejected(plain);
+        assertThat(cli.succeed("kv", "list", "-o", "name").outLines()).containsAll(acknowledged);
+        assertNoSecretsInFiles();
     }
 
     @Test
     @Tag("weekly-processes")
     void shouldEnableAndDisableSecurityWithoutClientErrors() throws Exception {
-        program.succeed("playground", "start", "--nodes", String.valueOf(Campaign.scaled(3, 5)));
-        program.succeed("context", "use", "playground");
-        Map<String, String> agents = program.agents();
+        cli.succeed("playground", "start", "--nodes", String.valueOf(Campaign.scaled(3, 5)));
+        cli.succeed("context", "use", "playground");
+        Map<String, String> agents = cli.agents();
         List<String> plain = List.copyOf(agents.values());
         List<String> secure = plain.stream().map(AccessMigrationIT::https).toList();
         List<Server> servers = agents.entrySet().stream()
-                .<Server>map(agent -> new ChangingOver(agent.getKey(), agent.getValue()))
+                .<Server>map(agent -> new MigratingServer(agent.getKey(), agent.getValue()))
                 .toList();
         try (VerifiedClients clients = VerifiedClients.start(servers, VerifiedClients.QUIET, random.nextLong())) {
-            whileWriting(Context.of("before", plain), () -> killedAndResumed(2, "access", "enable"));
-            shouldListAndWaitForInsecureClients();
+            whileWriting(Context.of("before", plain), () -> runWithKillsAndResume(2, "access", "enable"));
+            assertInsecureClientsBlockMigration();
 
             Path ca = home.resolve("config/raftkvctl/ca/playground/ca.pem");
             Http.trust(ca);
-            token = Optional.of(program.succeed("token", "create", "clients", "--role", "write", "--out", "-")
+            token = Optional.of(cli.succeed("token", "create", "clients", "--role", "write", "--out", "-")
                     .out()
                     .strip());
             ClientTlsFiles trust = new ClientTlsFiles(Optional.of(ca), Optional.empty(), Optional.empty());
             whileWriting(Context.of("closed", secure).withTls(trust), () -> {
                 Await.that(
-                        "no client comes unprotected",
+                        "all clients use TLS and a token",
                         Duration.ofMinutes(1),
-                        () -> program.ctl("access", "close", "--quiet-for", "2s", "--dry-run")
+                        () -> cli.ctl("access", "close", "--quiet-for", "2s", "--dry-run")
                                         .code()
                                 == ExitCode.OK);
-                killedAndResumed(1, "access", "close", "--quiet-for", "2s");
-                shouldRejectUnauthenticatedClients(plain);
+                runWithKillsAndResume(1, "access", "close", "--quiet-for", "2s");
+                assertUnauthenticatedClientsAreRejected(plain);
                 for (int change = 0; change < Campaign.scaled(0, 1); change++) {
-                    shouldRotateSecret();
-                    shouldRotateCertificatesAndCa(ca);
+                    rotateSecretAndVerify();
+                    rotateCertificatesAndCaAndVerify(ca);
                 }
-                killedAndResumed(1, "access", "open", "--halfway");
+                runWithKillsAndResume(1, "access", "open", "--halfway");
             });
 
             token = Optional.empty();
-            whileWriting(Context.of("after", plain), () -> killedAndResumed(2, "access", "disable"));
+            whileWriting(Context.of("after", plain), () -> runWithKillsAndResume(2, "access", "disable"));
             System.out.println("killed " + kills + " times; " + clients.judge(secrets));
         }
-        assertThat(program.succeed("access", "show", "-o", "name").out()).isEqualTo("open\n");
-        assertThat(program.agents()).isEqualTo(agents);
+        assertThat(cli.succeed("access", "show", "-o", "name").out()).isEqualTo("open\n");
+        assertThat(cli.agents()).isEqualTo(agents);
         acknowledged.removeAll(
-                new HashSet<>(program.succeed("kv", "list", "-o", "name").outLines()));
-        assertThat(acknowledged).as("acknowledged and not there").isEmpty();
+                new HashSet<>(cli.succeed("kv", "list", "-o", "name").outLines()));
+        assertThat(acknowledged).as("acknowledged writes that are missing").isEmpty();
         assertThat(kills).isGreaterThan(5);
-        shouldNotLeakSecretsToFiles();
-        shouldAllowDowngradeAfterAllTokensAreRevoked(plain.get(0));
+        assertNoSecretsInFiles();
+        assertDowngradeIsAllowedAfterRevokingAllTokens(plain.get(0));
     }
 
     @Test
     @Tag("release-processes")
     void shouldAddTlsAndRotateSecretWithoutDisablingAuthentication() throws Exception {
-        program.succeed("playground", "start", "--nodes", "1");
-        program.succeed("context", "use", "playground");
-        String url = program.agents().get("node1");
-        program.succeed("playground", "kill", "node1");
+        cli.succeed("playground", "start", "--nodes", "1");
+        cli.succeed("context", "use", "playground");
+        String url = cli.agents().get("node1");
+        cli.succeed("playground", "kill", "node1");
         Files.writeString(node("node1").resolve("config.yaml"), "auth: {enabled: true}\n", StandardOpenOption.APPEND);
         Files.writeString(
                 node("node1").resolve("raftkv.env"), ServiceEnvFile.SECRET + "=\"" + "s".repeat(32) + "\"\r\n");
-        program.succeed("node", "start", "node1");
-        program.succeed("login", "--host", "node1");
+        cli.succeed("node", "start", "node1");
+        cli.succeed("login", "--host", "node1");
         Path context = home.resolve("config/raftkvctl/config.yaml");
-        Path ofColleague = Files.copy(context, secrets.resolve("contexts.yaml"));
+        Path colleagueContexts = Files.copy(context, secrets.resolve("contexts.yaml"));
 
-        CtlRun first = program.ctl("access", "close", "--confirm", "playground");
+        CtlRun first = cli.ctl("access", "close", "--confirm", "playground");
 
         assertThat(first.code()).as(first.err()).isEqualTo(ExitCode.PARTIAL);
         assertThat(first.out()).contains("raftkvctl access rotate");
         assertThat(Http.send("GET", url + "/keys/a", null).status()).isEqualTo(401);
 
-        program.succeed("access", "close", "--anyway", "--confirm", "playground");
-        String colleague = "--config=" + ofColleague;
-        assertThat(program.ctl("kv", "put", "a", "1", colleague).err())
+        cli.succeed("access", "close", "--anyway", "--confirm", "playground");
+        String colleague = "--config=" + colleagueContexts;
+        assertThat(cli.ctl("kv", "put", "a", "1", colleague).err())
                 .contains("accepts only HTTPS", "raftkvctl login --host");
-        program.succeed("login", "--host", "node1", colleague);
-        program.succeed("kv", "put", "a", "1", colleague);
+        cli.succeed("login", "--host", "node1", colleague);
+        cli.succeed("kv", "put", "a", "1", colleague);
 
-        program.succeed(
-                "login", "--host", "node1"); // the colleague is the same user here, so the first token has ended
-        String old = signed("old");
-        assertThat(program.ctl("access", "rotate", "--confirm", "playground").code())
+        // The colleague is the same user in this test, so the colleague's login invalidated the first token.
+        cli.succeed("login", "--host", "node1");
+        String old = signJwt("old");
+        assertThat(cli.ctl("access", "rotate", "--confirm", "playground").code())
                 .isEqualTo(ExitCode.PARTIAL);
-        program.succeed("whoami", old);
-        program.succeed("access", "rotate", "--finish", "--confirm", "playground");
-        assertThat(program.ctl("whoami", old).code()).isEqualTo(ExitCode.ACCESS_DENIED);
+        cli.succeed("whoami", old);
+        cli.succeed("access", "rotate", "--finish", "--confirm", "playground");
+        assertThat(cli.ctl("whoami", old).code()).isEqualTo(ExitCode.ACCESS_DENIED);
         assertThat(node("node1").resolve("raftkv.env")).content().matches(ServiceEnvFile.SECRET + "=v1_\\w{64}\n");
-        shouldNotLeakSecretsToFiles();
+        assertNoSecretsInFiles();
     }
 
-    private void shouldListAndWaitForInsecureClients() {
-        CtlRun again = program.ctl("access", "close", "--quiet-for", "2s");
+    private void assertInsecureClientsBlockMigration() {
+        CtlRun again = cli.ctl("access", "close", "--quiet-for", "2s");
 
         assertThat(again.code()).as(again.err()).isEqualTo(ExitCode.PARTIAL);
         assertThat(again.out())
                 .containsPattern("127.0.0.1 .* ago +no TLS, no valid token +\\w+ /(keys|batch).*Java-http-client");
     }
 
-    private void shouldRejectUnauthenticatedClients(List<String> urls) throws IOException {
-        assertThat(program.succeed("access", "show", "-o", "name").out()).isEqualTo("closed\n");
+    private void assertUnauthenticatedClientsAreRejected(List<String> urls) throws IOException {
+        assertThat(cli.succeed("access", "show", "-o", "name").out()).isEqualTo("closed\n");
         for (String url : urls) {
             assertThat(Http.send("GET", url + "/keys", null).status()).isEqualTo(400);
             assertThat(Http.send("GET", https(url) + "/keys", null).status()).isEqualTo(401);
         }
     }
 
-    private void shouldAllowDowngradeAfterAllTokensAreRevoked(String url) throws IOException {
+    private void assertDowngradeIsAllowedAfterRevokingAllTokens(String url) throws IOException {
         assertThat(Http.send("GET", url + "/version", null).text()).contains("\"access\":2");
 
-        for (String name : program.succeed("token", "list", "-o", "name").outLines()) {
-            program.succeed("token", "revoke", name, "--yes");
+        for (String name : cli.succeed("token", "list", "-o", "name").outLines()) {
+            cli.succeed("token", "revoke", name, "--yes");
         }
 
         assertThat(Http.send("GET", url + "/version", null).text()).doesNotContain("\"access\":2");
     }
 
-    private void shouldRotateSecret() throws Exception {
-        String old = signed("old");
+    private void rotateSecretAndVerify() throws Exception {
+        String old = signJwt("old");
 
-        killedAndResumed(2, "access", "rotate");
-        String fresh = signed("new");
-        program.succeed("whoami", old);
-        killedAndResumed(1, "access", "rotate", "--finish");
+        runWithKillsAndResume(2, "access", "rotate");
+        String fresh = signJwt("new");
+        cli.succeed("whoami", old);
+        runWithKillsAndResume(1, "access", "rotate", "--finish");
 
-        assertThat(program.ctl("whoami", old).code()).isEqualTo(ExitCode.ACCESS_DENIED);
-        program.succeed("whoami", fresh);
-        assertThat(program.ctl("config", "diff").out())
-                .as("only the paths of a playground differ")
+        assertThat(cli.ctl("whoami", old).code()).isEqualTo(ExitCode.ACCESS_DENIED);
+        cli.succeed("whoami", fresh);
+        assertThat(cli.ctl("config", "diff").out())
+                .as("only the playground's per-node paths differ")
                 .contains("tls.ca")
                 .doesNotContain("auth.");
     }
 
-    /** The clients of the history checker keep the old CA. */
-    private void shouldRotateCertificatesAndCa(Path ca) throws Exception {
+    /** The history checker's clients continue to trust the old CA. */
+    private void rotateCertificatesAndCaAndVerify(Path ca) throws Exception {
         String before = Files.readString(ca);
 
-        program.succeed("tls", "renew");
-        killedAndResumed(1, "tls", "renew", "--new-ca");
+        cli.succeed("tls", "renew");
+        runWithKillsAndResume(1, "tls", "renew", "--new-ca");
 
         assertThat(node("node1").resolve("tls/ca.pem")).hasSameTextualContentAs(ca);
         assertThat(Files.readString(ca)).doesNotContain(before);
     }
 
-    /** @return the option that gives a command a JWT of the secret in use */
-    private String signed(String name) throws Exception {
+    /** Signs a JWT with the active secret, and returns the {@code --token-file} option that passes it to a command. */
+    private String signJwt(String name) throws Exception {
         Path file = secrets.resolve(name);
         String agent = KillableCtl.AGENT.resolve("bin/raftkv-agent").toString();
         Process sign = new ProcessBuilder(
@@ -253,7 +253,7 @@ final class AccessMigrationIT {
         return "--token-file=" + file;
     }
 
-    private void shouldNotLeakSecretsToFiles() throws IOException {
+    private void assertNoSecretsInFiles() throws IOException {
         for (Path file : LiveFiles.walk(home)
                 .filter(path -> !path.toString()
                         .matches(".*/(raftkv\\.env|node\\.pem|ca\\.key|retired/.*|tokens/playground|data/(?!audit).*)"))
@@ -265,25 +265,27 @@ final class AccessMigrationIT {
     }
 
     /**
-     * Does what the messages say after each kill: resumes the round, and runs the command again.
+     * Runs the command once per round. Each run is killed repeatedly and resumed with {@code op resume} until it
+     * completes.
      *
-     * @param rounds that the command has to do
+     * @param rounds the number of operations that the command needs to complete
      */
-    private void killedAndResumed(int rounds, String... words) throws Exception {
-        String[] command = Stream.concat(Stream.of(words), Stream.of("--yes")).toArray(String[]::new);
+    private void runWithKillsAndResume(int rounds, String... arguments) throws Exception {
+        String[] command =
+                Stream.concat(Stream.of(arguments), Stream.of("--yes")).toArray(String[]::new);
         for (int round = 0; round < rounds; round++) {
-            Process process = program.start(command);
-            String id = program.awaitOperation(process);
-            // The first kill comes early enough to keep this process from the next round.
+            Process process = cli.start(command);
+            String id = cli.awaitOperation(process);
+            // The first kill must come early enough that this process cannot start the next round.
             int records = Campaign.scaled(1 + random.nextInt(RECORDS_BEFORE_THE_LAST_NODE), 1);
-            while (program.killAfterRecords(process, id, records)) {
+            while (cli.killAfterRecords(process, id, records)) {
                 kills++;
-                records = program.recordsOf(id) + 1 + Campaign.scaled(1 + random.nextInt(STRIDE_MAX), 1);
-                process = program.start("op", "resume", id);
+                records = cli.recordsOf(id) + 1 + Campaign.scaled(1 + random.nextInt(STRIDE_MAX), 1);
+                process = cli.start("op", "resume", id);
             }
             process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
-            assertThat(program.stateOf(id)).as(program.output()).isEqualTo("done");
-            program.succeed("op", "resume", id); // a process that was killed at the very end has left its lease
+            assertThat(cli.stateOf(id)).as(cli.output()).isEqualTo("done");
+            cli.succeed("op", "resume", id); // releases the lease if the last kill left it held
         }
     }
 
@@ -293,7 +295,7 @@ final class AccessMigrationIT {
             work.run();
         }
         assertThat(writer.failures())
-                .as("errors at the client %s", cluster.name())
+                .as("failed writes of client %s", cluster.name())
                 .isZero();
         assertThat(writer.acknowledged()).isNotEmpty();
         acknowledged.addAll(writer.acknowledged());
@@ -311,12 +313,12 @@ final class AccessMigrationIT {
         void run() throws Exception;
     }
 
-    /** A node as a client sees it that uses TLS while it has a token. */
-    private final class ChangingOver implements Server {
+    /** A node as addressed by a migrating client, which uses TLS whenever it has a token. */
+    private final class MigratingServer implements Server {
         private final String id;
         private final String address;
 
-        ChangingOver(String id, String address) {
+        MigratingServer(String id, String address) {
             this.id = id;
             this.address = address;
         }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is refused before any agent is asked. */
+/** Tests the parts of the token commands that need no agent, such as argument validation and token files. */
 final class TokenCommandTest {
     @TempDir
     private Path home;
@@ -47,10 +47,10 @@ final class TokenCommandTest {
         "1 year, until 2",
         "12w, until 2"
     })
-    void shouldAcceptHumanReadableTtls(String lifetime, String shown) {
-        assertThat(run("token", "create", "app", "--role", "Read", "--expires", lifetime, "--dry-run")
+    void shouldAcceptHumanReadableTtls(String ttl, String expectedExpiry) {
+        assertThat(run("token", "create", "app", "--role", "Read", "--expires", ttl, "--dry-run")
                         .out())
-                .contains("grant read, " + shown);
+                .contains("grant read, " + expectedExpiry);
     }
 
     @Test

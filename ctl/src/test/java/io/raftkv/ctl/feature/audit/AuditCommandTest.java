@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What raftkvctl writes down of itself, and what it shows of all trails. */
+/** Tests raftkvctl's local audit log, and how {@code audit list} merges it with the nodes' audit logs. */
 final class AuditCommandTest {
     @TempDir
     private Path home;
@@ -44,13 +44,13 @@ final class AuditCommandTest {
         return CtlRun.with(home).endpoints(cluster.endpoints()).run(line);
     }
 
-    private Path trail() {
+    private Path auditLog() {
         return home.resolve(".local/state/raftkvctl/audit/audit.log");
     }
 
     private List<JsonNode> lines() throws IOException {
         List<JsonNode> lines = new ArrayList<>();
-        for (String line : Files.readAllLines(trail())) {
+        for (String line : Files.readAllLines(auditLog())) {
             lines.add(Json.mapper().readTree(line));
         }
         return lines;
@@ -70,7 +70,7 @@ final class AuditCommandTest {
         assertThat(lines.get(1).path("exit_code").asInt(-1)).isZero();
         assertThat(lines.get(1).path("cluster").asText()).startsWith("7f3a0000");
         assertThat(lines.get(1).path("context").asText()).isEqualTo("endpoints");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(trail())))
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(auditLog())))
                 .isEqualTo("rw-------");
     }
 
@@ -101,7 +101,7 @@ final class AuditCommandTest {
                 "--token-file",
                 home.resolve("token").toString());
 
-        String content = Files.readString(trail());
+        String content = Files.readString(auditLog());
         assertThat(content).contains("greeting", "***").doesNotContain("hunter2", "very-secret-token");
         assertThat(content).contains("--token-file");
     }
@@ -126,12 +126,12 @@ final class AuditCommandTest {
         run("remove", "node3", "--dry-run");
         run("audit", "list");
         run("remove");
-        assertThat(trail()).doesNotExist();
+        assertThat(auditLog()).doesNotExist();
     }
 
     @Test
     void shouldNotFailCommandWhenAuditLogIsUnwritable() throws IOException {
-        Files.createDirectories(trail());
+        Files.createDirectories(auditLog());
 
         CtlRun run = run("remove", "node3", "--yes");
 
@@ -185,7 +185,7 @@ final class AuditCommandTest {
     @Test
     void shouldSkipTruncatedLine() throws IOException {
         run("remove", "node3", "--yes");
-        Files.writeString(trail(), "{\"v\":1,\"time\":\"20", StandardOpenOption.APPEND);
+        Files.writeString(auditLog(), "{\"v\":1,\"time\":\"20", StandardOpenOption.APPEND);
         run("kv", "put", "greeting", "x");
 
         assertThat(run("audit", "list", "--local").outLines()).hasSize(3);
@@ -194,8 +194,8 @@ final class AuditCommandTest {
     @Test
     void shouldShowACommandThatWasKilled() throws IOException {
         run("remove", "node3", "--yes");
-        List<String> lines = Files.readAllLines(trail());
-        Files.writeString(trail(), lines.get(0) + "\n");
+        List<String> lines = Files.readAllLines(auditLog());
+        Files.writeString(auditLog(), lines.get(0) + "\n");
 
         assertThat(run("audit", "list", "--local").out()).contains("not ended");
         assertThat(run("audit", "list", "--local", "--since", "1ms").outLines()).hasSizeLessThan(2 + 1);

@@ -26,17 +26,17 @@ final class BackupScheduleCommandTest {
 
     private Path units;
     private Path contexts;
-    private String nobody;
-    private String nobodyElse;
+    private String unusedEndpoint;
+    private String otherUnusedEndpoint;
 
     @BeforeEach
-    void repository() throws IOException {
+    void createRepository() throws IOException {
         List<Integer> ports = FreePortFinder.choose(2);
-        nobody = "http://localhost:" + ports.get(0);
-        nobodyElse = "http://localhost:" + ports.get(1);
+        unusedEndpoint = "http://localhost:" + ports.get(0);
+        otherUnusedEndpoint = "http://localhost:" + ports.get(1);
         units = home.resolve("units");
         contexts = home.resolve("config/raftkvctl/config.yaml");
-        run("context", "add", "prod", "--endpoints", nobody);
+        run("context", "add", "prod", "--endpoints", unusedEndpoint);
         run("repo", "init", home.resolve("repo").toString(), "--name", "main");
     }
 
@@ -50,7 +50,7 @@ final class BackupScheduleCommandTest {
         return run(arguments.toArray(String[]::new));
     }
 
-    private List<String> names() throws IOException {
+    private List<String> unitFileNames() throws IOException {
         try (Stream<Path> files = Files.list(units)) {
             return files.map(file -> file.getFileName().toString()).sorted().toList();
         }
@@ -62,7 +62,7 @@ final class BackupScheduleCommandTest {
                         .code())
                 .isEqualTo(ExitCode.OK);
 
-        assertThat(names())
+        assertThat(unitFileNames())
                 .containsExactly(
                         "raftkv-backup-main-failed.service", "raftkv-backup-main.service", "raftkv-backup-main.timer");
         assertThat(Files.readString(units.resolve("raftkv-backup-main.timer")))
@@ -79,26 +79,26 @@ final class BackupScheduleCommandTest {
         assertThat(schedule("show").out()).contains("OnCalendar=*-*-* 03:15");
     }
 
-    /** Else an alarm for old backups would ring for ever. */
+    /** Leftover metrics would keep the stale-backup alert firing indefinitely. */
     @Test
     void shouldDeleteMetricsWhenScheduleIsRemoved() throws Exception {
         Path metrics = Files.createDirectories(home.resolve("metrics"));
-        String own = "# Repository main: " + home.resolve("repo") + "\n";
-        Files.writeString(metrics.resolve("raftkv_backup_prod_main.prom"), own);
-        Files.writeString(metrics.resolve("raftkv_backup_prod_main_drills.prom"), own);
+        String mainHeader = "# Repository main: " + home.resolve("repo") + "\n";
+        Files.writeString(metrics.resolve("raftkv_backup_prod_main.prom"), mainHeader);
+        Files.writeString(metrics.resolve("raftkv_backup_prod_main_drills.prom"), mainHeader);
         Files.writeString(metrics.resolve("raftkv_backup_prod_other.prom"), "# Repository other: /srv/other\n");
-        Files.writeString(metrics.resolve("apt.prom"), own);
+        Files.writeString(metrics.resolve("apt.prom"), mainHeader);
         schedule("install", "--metrics-dir", metrics.toString());
 
         assertThat(schedule("remove", "--yes").code()).isEqualTo(ExitCode.OK);
 
-        try (Stream<Path> left = Files.list(metrics)) {
-            assertThat(left.map(file -> file.getFileName().toString()))
+        try (Stream<Path> remaining = Files.list(metrics)) {
+            assertThat(remaining.map(file -> file.getFileName().toString()))
                     .containsExactlyInAnyOrder("raftkv_backup_prod_other.prom", "apt.prom");
         }
     }
 
-    /** The unit that tells of a failure is tried by nobody until there is one. */
+    /** The failure unit runs only after a backup fails, so an error in its command would otherwise go unnoticed. */
     @Test
     void shouldReportFailureWithValidLoggerArguments() throws Exception {
         schedule("install");
@@ -107,7 +107,7 @@ final class BackupScheduleCommandTest {
                 new ArrayList<>(List.of(unit.substring(unit.indexOf("ExecStart=") + "ExecStart=".length())
                         .strip()
                         .split(" ")));
-        // Not every machine has a log to write to: a datagram's address is enough, and nothing is sent.
+        // Not every machine runs syslog. A UDP address removes that dependency, and --no-act prevents any sending.
         command.addAll(1, List.of("--no-act", "--stderr", "--server", "127.0.0.1", "--port", "9", "--udp"));
 
         Process logger = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -136,7 +136,7 @@ final class BackupScheduleCommandTest {
                         .code())
                 .isEqualTo(ExitCode.OK);
 
-        assertThat(names()).containsExactly("raftkv-backup-main");
+        assertThat(unitFileNames()).containsExactly("raftkv-backup-main");
         assertThat(Files.readString(units.resolve("raftkv-backup-main")))
                 .endsWith("\n5 1 * * * backup (/usr/bin/raftkvctl backup create --config " + contexts
                         + " --context prod --repo " + home.resolve("repo")
@@ -167,7 +167,8 @@ final class BackupScheduleCommandTest {
                 .isEqualTo(ExitCode.OK);
         schedule("install", "--cron", "--drill", "monthly");
 
-        assertThat(names()).contains("raftkv-drill-main.timer", "raftkv-backup-main.timer", "raftkv-drill-main");
+        assertThat(unitFileNames())
+                .contains("raftkv-drill-main.timer", "raftkv-backup-main.timer", "raftkv-drill-main");
         assertThat(Files.readString(units.resolve("raftkv-drill-main.timer"))).contains("OnCalendar=*-*-01 04:30\n");
         assertThat(Files.readString(units.resolve("raftkv-drill-main.service")))
                 .contains("OnFailure=raftkv-drill-main-failed.service\n")
@@ -178,7 +179,7 @@ final class BackupScheduleCommandTest {
         assertThat(schedule("show").out()).contains("backup create", "backup drill");
         assertThat(schedule("remove", "--yes").code()).isEqualTo(ExitCode.OK);
         assertThat(schedule("remove", "--cron", "--yes").code()).isEqualTo(ExitCode.OK);
-        assertThat(names()).isEmpty();
+        assertThat(unitFileNames()).isEmpty();
     }
 
     @Test
@@ -192,7 +193,7 @@ final class BackupScheduleCommandTest {
         assertThat(schedule("remove").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
         assertThat(schedule("remove", "--yes").code()).isEqualTo(ExitCode.OK);
 
-        assertThat(names()).containsExactly("other.timer");
+        assertThat(unitFileNames()).containsExactly("other.timer");
         assertThat(schedule("show").code()).isEqualTo(ExitCode.NOT_FOUND);
     }
 
@@ -205,7 +206,7 @@ final class BackupScheduleCommandTest {
     @Test
     void shouldNotSilentlyReplaceAnotherClustersSchedule() throws Exception {
         schedule("install");
-        run("context", "add", "staging", "--endpoints", nobodyElse);
+        run("context", "add", "staging", "--endpoints", otherUnusedEndpoint);
 
         CtlRun install = schedule("install", "--context", "staging");
 
@@ -214,18 +215,19 @@ final class BackupScheduleCommandTest {
         assertThat(units.resolve("raftkv-backup-main.service")).content().contains("--context prod");
         assertThat(schedule("install", "--context", "prod", "--at", "*-*-* 04:00")
                         .code())
-                .as("its own")
+                .as("a context may replace its own schedule")
                 .isEqualTo(ExitCode.OK);
     }
 
     @Test
     void shouldRejectScheduleThatNeverFires() {
-        for (String never : List.of("70 99 a b c", "30 2 * * *", "2020-01-01", "soon")) {
-            assertThat(schedule("install", "--at", never).code()).as(never).isEqualTo(ExitCode.USAGE);
+        for (String invalid : List.of("70 99 a b c", "30 2 * * *", "2020-01-01", "soon")) {
+            assertThat(schedule("install", "--at", invalid).code()).as(invalid).isEqualTo(ExitCode.USAGE);
         }
-        for (String never : List.of("60 2 * * *", "0 24 * * *", "0 0 0 * *", "0 0 * 13 *", "0 0 * * 8", "a b c d e")) {
-            assertThat(schedule("install", "--cron", "--at", never).code())
-                    .as(never)
+        for (String invalid :
+                List.of("60 2 * * *", "0 24 * * *", "0 0 0 * *", "0 0 * 13 *", "0 0 * * 8", "a b c d e")) {
+            assertThat(schedule("install", "--cron", "--at", invalid).code())
+                    .as(invalid)
                     .isEqualTo(ExitCode.USAGE);
         }
         assertThat(schedule("install", "--cron", "--at", "*/15 1-5,22 1 jan-Mar mon")
@@ -236,7 +238,7 @@ final class BackupScheduleCommandTest {
                 .contains("cron allows at most 998");
     }
 
-    /** A delay that is longer than the interval swallows every other run. */
+    /** A random delay that is longer than the interval would cause runs to be skipped. */
     @Test
     void shouldNotAddRandomDelayToFrequentSchedules() throws Exception {
         schedule("install", "--at", "*:0/5");
@@ -245,7 +247,7 @@ final class BackupScheduleCommandTest {
         assertThat(units.resolve("raftkv-backup-main.timer")).content().contains("RandomizedDelaySec=10m\n");
     }
 
-    /** From Lisbon to Helsinki, clocks skip an hour between one and four. */
+    /** In European time zones, the change to daylight saving time skips an hour between 01:00 and 04:00. */
     @Test
     void shouldRunByDefaultAtATimeThatExistsEachNight() throws Exception {
         schedule("install");
@@ -254,13 +256,13 @@ final class BackupScheduleCommandTest {
         assertThat(units.resolve("raftkv-backup-main")).content().contains("\n0 4 * * * root ");
     }
 
-    /** Nothing is written here: a dry run tells it too. */
+    /** Uses a dry run, which performs the same checks without installing anything on this machine. */
     @Test
     void shouldRefuseAScheduleThatCannotRunOnThisMachine() throws Exception {
         Path program = Files.writeString(home.resolve("raftkvctl"), "#!/bin/sh\necho no access >&2; exit 19\n");
-        String me = System.getProperty("user.name");
+        String user = System.getProperty("user.name");
         String[] install = {
-            "backup", "schedule", "install", "--cron", "--dry-run", "--user", me, "--program", program.toString()
+            "backup", "schedule", "install", "--cron", "--dry-run", "--user", user, "--program", program.toString()
         };
 
         assertThat(run(install).code()).isEqualTo(ExitCode.NOT_FOUND);
@@ -268,21 +270,21 @@ final class BackupScheduleCommandTest {
 
         CtlRun denied = run(install);
         assertThat(denied.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(denied.err()).contains("as user " + me, "exited with code 19: no access");
-        List<String> measured = new ArrayList<>(List.of(install));
-        measured.addAll(List.of("--metrics-dir", home.resolve("none").toString()));
-        assertThat(run(measured.toArray(String[]::new)).err()).contains("none, so no metrics would be written");
+        assertThat(denied.err()).contains("as user " + user, "exited with code 19: no access");
+        List<String> withMetrics = new ArrayList<>(List.of(install));
+        withMetrics.addAll(List.of("--metrics-dir", home.resolve("none").toString()));
+        assertThat(run(withMetrics.toArray(String[]::new)).err()).contains("none, so no metrics would be written");
         Files.writeString(program, "#!/bin/sh\necho /mnt/backups: permission denied >&2; exit 1\n");
         assertThat(run(install).err()).contains("exited with code 1: /mnt/backups: permission denied");
-        for (ExitCode passing : List.of(ExitCode.NO_LEADER, ExitCode.REFUSED, ExitCode.TIMEOUT)) {
-            Files.writeString(program, "#!/bin/sh\nexit " + passing.value() + "\n");
+        for (ExitCode transientError : List.of(ExitCode.NO_LEADER, ExitCode.REFUSED, ExitCode.TIMEOUT)) {
+            Files.writeString(program, "#!/bin/sh\nexit " + transientError.value() + "\n");
             assertThat(run(install).code())
-                    .as("the cluster may be back at night")
+                    .as("a transient cluster error does not prevent the installation")
                     .isEqualTo(ExitCode.OK);
         }
     }
 
-    /** An unnamed repository is called as its directory is, and many a directory is called "backups". */
+    /** An unnamed repository takes its directory's name, and names such as "backups" are common. */
     @Test
     void shouldKeepTheScheduleOfARepositoryWhoseDirectoryHasTheSameName() throws Exception {
         String first = home.resolve("a/backups").toString();
@@ -305,28 +307,28 @@ final class BackupScheduleCommandTest {
             assertThat(schedule("show", "--repo", second, cron).code()).isEqualTo(ExitCode.NOT_FOUND);
             assertThat(schedule("show", "--repo", first, cron).out()).contains(first);
         }
-        assertThat(names()).contains("raftkv-backup-backups.service", "raftkv-backup-backups");
+        assertThat(unitFileNames()).contains("raftkv-backup-backups.service", "raftkv-backup-backups");
     }
 
-    /** Two schedules would go on then, and one of them into the old place. */
+    /** Otherwise two schedules would run, and one of them would still write to the old location. */
     @Test
     void shouldReplaceTheScheduleOfANamedRepositoryThatHasMoved() throws Exception {
         for (String cron : List.of("--no-input", "--cron")) {
             run("repo", "init", home.resolve("first" + cron).toString(), "--name", "main");
             schedule("install", "--repo", "main", cron);
             Path file = units.resolve(cron.equals("--cron") ? "raftkv-backup-main" : "raftkv-backup-main.service");
-            // As version 1.0.0 wrote it.
+            // Version 1.0.0 wrote the file without the repository comment.
             Files.writeString(file, Files.readString(file).replaceFirst("# Repository.*\n", ""));
             for (String moved : List.of("second", "main")) {
-                Path there = home.resolve("moved" + cron).resolve(moved);
-                run("repo", "init", there.toString(), "--name", "main");
+                Path newLocation = home.resolve("moved" + cron).resolve(moved);
+                run("repo", "init", newLocation.toString(), "--name", "main");
 
                 assertThat(schedule("install", "--repo", "main", cron).code()).isEqualTo(ExitCode.OK);
 
-                assertThat(file).content().contains(" --repo " + there + " ");
+                assertThat(file).content().contains(" --repo " + newLocation + " ");
             }
         }
-        assertThat(names())
+        assertThat(unitFileNames())
                 .containsExactly(
                         "raftkv-backup-main",
                         "raftkv-backup-main-failed.service",
@@ -342,10 +344,10 @@ final class BackupScheduleCommandTest {
 
         assertThat(schedule("show", "--repo", repo).out()).contains("raftkv-backup-main.timer");
         assertThat(schedule("remove", "--repo", repo, "--yes").code()).isEqualTo(ExitCode.OK);
-        assertThat(names()).isEmpty();
+        assertThat(unitFileNames()).isEmpty();
     }
 
-    /** Who is told that there is none installs a second one. */
+    /** An operator who is told that no schedule exists would install a second one. */
     @Test
     void shouldPointToScheduleInstalledWithOtherScheduler() {
         String repo = home.resolve("repo").toString();
@@ -360,7 +362,7 @@ final class BackupScheduleCommandTest {
                 .endsWith("schedule show --repo main --dir " + units + "\n");
     }
 
-    /** The unit that reports a failure of "main" is called as the service of "main-failed" would be. */
+    /** The failure unit of repository "main" has the name that the backup service of "main-failed" would get. */
     @Test
     void shouldNotConfuseFailureUnitWithAnotherRepositorysBackupUnit() throws Exception {
         String other = home.resolve("main-failed").toString();
@@ -374,18 +376,18 @@ final class BackupScheduleCommandTest {
     }
 
     /**
-     * A later run has no home, no environment and another directory: what opened the cluster here has to be in the
-     * file.
+     * A scheduled run has a different home directory, environment and working directory, so the unit must contain the
+     * endpoints and the absolute paths of the credentials.
      */
     @Test
     void shouldIncludeEndpointsAndCredentialsInScheduledCommand() throws Exception {
         Path token = Files.writeString(home.resolve("token"), "opens-it");
-        Path authority = Files.writeString(home.resolve("ca.pem"), "");
+        Path caFile = Files.writeString(home.resolve("ca.pem"), "");
         run("context", "remove", "prod");
 
         assertThat(schedule("install").code()).isEqualTo(ExitCode.OK);
 
-        assertThat(scheduled())
+        assertThat(serviceUnit())
                 .contains(" --endpoints http://localhost:8080 --repo ")
                 .doesNotContain("--context");
         schedule("remove", "--yes");
@@ -400,23 +402,23 @@ final class BackupScheduleCommandTest {
                         "--endpoints",
                         "node1,https://node2:8443",
                         "--ca",
-                        Path.of("").toAbsolutePath().relativize(authority).toString());
+                        Path.of("").toAbsolutePath().relativize(caFile).toString());
         assertThat(install.code()).as(install.err()).isEqualTo(ExitCode.OK);
-        assertThat(scheduled())
+        assertThat(serviceUnit())
                 .contains(
                         " --endpoints http://node1:8080,https://node2:8443 --repo ",
-                        " --token-file " + token + " --ca " + authority + " --no-overlap");
+                        " --token-file " + token + " --ca " + caFile + " --no-overlap");
     }
 
     @Test
     void shouldOmitOptionsThatContextAlreadyProvides() throws Exception {
         Path token = Files.writeString(home.resolve("token"), "opens-it");
-        run("context", "add", "prod", "--replace", "--endpoints", nobody, "--token-file", token + "");
+        run("context", "add", "prod", "--replace", "--endpoints", unusedEndpoint, "--token-file", token + "");
 
-        schedule("install", "--context", "prod", "--endpoints", nobodyElse);
+        schedule("install", "--context", "prod", "--endpoints", otherUnusedEndpoint);
 
-        assertThat(scheduled())
-                .contains(" --context prod --endpoints " + nobodyElse + " --repo ")
+        assertThat(serviceUnit())
+                .contains(" --context prod --endpoints " + otherUnusedEndpoint + " --repo ")
                 .doesNotContain("--token-file");
     }
 
@@ -465,7 +467,7 @@ final class BackupScheduleCommandTest {
                 .contains(" --key-file " + key);
     }
 
-    private String scheduled() throws IOException {
+    private String serviceUnit() throws IOException {
         return Files.readString(units.resolve("raftkv-backup-main.service"));
     }
 
@@ -476,12 +478,12 @@ final class BackupScheduleCommandTest {
         assertThat(schedule("install", "--continuous", "--interval", "30s", "--keep-daily", "7")
                         .code())
                 .isEqualTo(ExitCode.OK);
-        assertThat(names()).containsExactly("raftkv-follow-main.service");
+        assertThat(unitFileNames()).containsExactly("raftkv-follow-main.service");
         assertThat(schedule("show").out())
                 .contains("Restart=always", " backup follow ", " --interval 30s --keep-daily 7 --quiet");
 
         schedule("install");
-        assertThat(names()).contains("raftkv-backup-main.timer").doesNotContain("raftkv-follow-main.service");
+        assertThat(unitFileNames()).contains("raftkv-backup-main.timer").doesNotContain("raftkv-follow-main.service");
         assertThat(schedule("install", "--continuous", "--cron").code()).isEqualTo(ExitCode.USAGE);
         assertThat(schedule("install", "--interval", "5s").code()).isEqualTo(ExitCode.USAGE);
     }

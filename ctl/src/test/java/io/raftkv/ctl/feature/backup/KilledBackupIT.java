@@ -26,8 +26,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A real raftkvctl that is killed with -9 while it backs a real cluster up into a repository, and the agent that it
- * reads from: nothing half carries a backup's name, old backups stay as they are, and running it again ends right.
+ * Sends SIGKILL to raftkvctl, or to the source agent, during a backup of a real cluster into a repository. No
+ * incomplete archive may have a backup's name, existing backups must stay unchanged, and the next backup must succeed.
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 @Tag("weekly-processes")
@@ -38,13 +38,13 @@ final class KilledBackupIT {
     private static final int VALUES = 12;
     private static final int VALUE_BYTES = 900_000;
 
-    /** What is killed when. */
-    private enum Moment {
-        /** Anywhere, also before it has begun or after it has ended. */
+    /** The backup phase in which the kill occurs. {@code SOURCE_STREAMING} kills the agent instead of raftkvctl. */
+    private enum KillPhase {
+        /** A random time, which can be before the backup starts or after it finishes. */
         ANY,
         MARKED,
         STREAMING,
-        PROVING,
+        VERIFYING,
         PUBLISHED,
         SOURCE_STREAMING
     }
@@ -54,109 +54,109 @@ final class KilledBackupIT {
 
     private Path repo;
     private String endpoints;
-    private KillableCtl program;
-    private final Map<Moment, Integer> seen = new EnumMap<>(Moment.class);
+    private KillableCtl cli;
+    private final Map<KillPhase, Integer> killsByPhase = new EnumMap<>(KillPhase.class);
 
     @AfterEach
     void stopPlayground() {
-        program.ctl("playground", "stop");
+        cli.ctl("playground", "stop");
     }
 
     @Test
     void shouldSucceedWhenRerunAfterKill() throws Exception {
-        program = new KillableCtl(home, new Random(1));
+        cli = new KillableCtl(home, new Random(1));
         repo = home.resolve("repo");
-        program.succeed("playground", "start", "--nodes", "2");
+        cli.succeed("playground", "start", "--nodes", "2");
         endpoints = endpoints();
         Path value = home.resolve("value");
         byte[] bytes = new byte[VALUE_BYTES];
         for (int number = 0; number < VALUES; number++) {
             new Random(number).nextBytes(bytes);
             Files.write(value, bytes);
-            program.succeed("kv", "put", "key" + number, "--file", value.toString(), "--context", "playground");
+            cli.succeed("kv", "put", "key" + number, "--file", value.toString(), "--context", "playground");
         }
-        program.succeed("repo", "init", repo.toString());
+        cli.succeed("repo", "init", repo.toString());
         backUp();
 
         Campaign.of("backups killed", KILLS, TORTURE_KILLS).forEachSeed(this::killOnce);
 
-        System.out.println("killed while " + seen);
-        assertThat(seen).hasSizeGreaterThanOrEqualTo(Moment.values().length - 1);
+        System.out.println("killed while " + killsByPhase);
+        assertThat(killsByPhase).hasSizeGreaterThanOrEqualTo(KillPhase.values().length - 1);
     }
 
     private void killOnce(long seed) throws Exception {
         Random random = new Random(seed);
-        Moment moment = Moment.values()[(int) (seed % Moment.values().length)];
-        Map<String, String> before = backups();
-        Process process = program.start("backup", "create", "--repo", repo.toString(), "--endpoints", endpoints);
-        await(process, moment, before, random);
+        KillPhase phase = KillPhase.values()[(int) (seed % KillPhase.values().length)];
+        Map<String, String> before = backupDigests();
+        Process process = cli.start("backup", "create", "--repo", repo.toString(), "--endpoints", endpoints);
+        awaitPhase(process, phase, before, random);
         boolean killed = process.isAlive();
-        if (moment == Moment.SOURCE_STREAMING) {
+        if (phase == KillPhase.SOURCE_STREAMING) {
             killTheSource(process);
         } else {
             process.destroyForcibly().waitFor();
         }
         if (killed) {
-            seen.merge(moment, 1, Integer::sum);
+            killsByPhase.merge(phase, 1, Integer::sum);
         }
 
-        Map<String, String> after = backups();
-        assertThat(after).as("older backups").containsAllEntriesOf(before);
+        Map<String, String> after = backupDigests();
+        assertThat(after).as("existing backups are unchanged").containsAllEntriesOf(before);
         for (String name : after.keySet()) {
             if (name.startsWith("b-") && !before.containsKey(name)) {
-                program.succeed("backup", "verify", repo.resolve(name).toString());
+                cli.succeed("backup", "verify", repo.resolve(name).toString());
             }
         }
         backUp();
-        assertThat(program.succeed("repo", "check", "--repo", repo.toString()).out())
-                .as("%s, seed %s", moment, seed)
+        assertThat(cli.succeed("repo", "check", "--repo", repo.toString()).out())
+                .as("%s, seed %s", phase, seed)
                 .contains("no problems");
         assertThat(List.of(names(repo.resolve("incoming")), names(repo.resolve("locks"))))
-                .as("but for small files that never got their names, and go after five minutes")
+                .as("only temporary .new files remain, which are cleaned up after five minutes")
                 .allMatch(names -> names.stream().allMatch(name -> name.endsWith(".new")));
-        assertThat(backups()).containsAllEntriesOf(after);
+        assertThat(backupDigests()).containsAllEntriesOf(after);
     }
 
-    /** Another node takes its place, or the command says that there is no backup. */
+    /** Kills the source agent. The command must either fail over to another node or report that the backup failed. */
     private void killTheSource(Process process) throws Exception {
-        String output = program.output();
+        String output = cli.output();
         String source = output.substring(output.lastIndexOf("Source ") + 7).split(" ")[0];
-        program.succeed("playground", "kill", source);
+        cli.succeed("playground", "kill", source);
         assertThat(process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
         assertThat(process.exitValue())
-                .as(program.output())
+                .as(cli.output())
                 .isIn(
                         ExitCode.OK.value(),
                         ExitCode.FAILURE.value(),
                         ExitCode.NO_LEADER.value(),
                         ExitCode.TIMEOUT.value());
-        program.succeed("playground", "start", source);
-        program.succeed("wait", "--for=healthy", "--context", "playground");
+        cli.succeed("playground", "start", source);
+        cli.succeed("wait", "--for=healthy", "--context", "playground");
     }
 
     private void backUp() {
-        program.succeed("backup", "create", "--repo", repo.toString(), "--context", "playground", "--quiet");
+        cli.succeed("backup", "create", "--repo", repo.toString(), "--context", "playground", "--quiet");
     }
 
     private String endpoints() throws IOException {
-        program.succeed("wait", "--for=healthy", "--context", "playground");
-        return String.join(",", program.agents().values());
+        cli.succeed("wait", "--for=healthy", "--context", "playground");
+        return String.join(",", cli.agents().values());
     }
 
-    private void await(Process process, Moment moment, Map<String, String> before, Random random)
+    private void awaitPhase(Process process, KillPhase phase, Map<String, String> before, Random random)
             throws InterruptedException {
         long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(4_000));
         long bytes = random.nextInt(VALUES * VALUE_BYTES);
         Await.closely(
-                () -> moment + " or the end; " + program.output(),
+                () -> phase + " or the process's exit; " + cli.output(),
                 KillableCtl.STEP_MAX,
                 () -> !process.isAlive()
-                        || switch (moment) {
+                        || switch (phase) {
                             case ANY -> System.nanoTime() >= until;
                             case MARKED -> hasIncoming(".json", 0);
                             case STREAMING, SOURCE_STREAMING -> hasIncoming(".tar.gz", bytes);
-                            case PROVING -> readsAnArchive(process);
+                            case VERIFYING -> readsAnArchive(process);
                             case PUBLISHED ->
                                 names(repo).stream()
                                         .anyMatch(name -> name.startsWith("b-") && !before.containsKey(name));
@@ -173,13 +173,15 @@ final class KilledBackupIT {
         return false;
     }
 
-    /** Whether it has an archive open that it cannot write to. */
+    /** Returns whether the process has an archive open in read-only mode. */
     private static boolean readsAnArchive(Process process) throws IOException {
-        Path open = Path.of("/proc", Long.toString(process.pid()), "fd");
-        for (String descriptor : names(open)) {
+        Path descriptors = Path.of("/proc", Long.toString(process.pid()), "fd");
+        for (String descriptor : names(descriptors)) {
             try {
-                if (Files.readSymbolicLink(open.resolve(descriptor)).toString().endsWith(".tar.gz")) {
-                    return Files.readString(open.resolveSibling("fdinfo").resolve(descriptor))
+                if (Files.readSymbolicLink(descriptors.resolve(descriptor))
+                        .toString()
+                        .endsWith(".tar.gz")) {
+                    return Files.readString(descriptors.resolveSibling("fdinfo").resolve(descriptor))
                             .lines()
                             .anyMatch(line -> line.matches("flags:.*0"));
                 }
@@ -190,8 +192,8 @@ final class KilledBackupIT {
         return false;
     }
 
-    /** Every archive and every entry of the catalogue with its digest. */
-    private Map<String, String> backups() throws IOException {
+    /** Returns the SHA-256 digest of every archive and catalog entry, keyed by relative path. */
+    private Map<String, String> backupDigests() throws IOException {
         Map<String, String> digests = new TreeMap<>();
         for (String name : names(repo)) {
             if (name.startsWith("b-")) {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code repo}, and {@code backup} with a repository. */
+/** Tests the {@code repo} commands, and the {@code backup} commands that use a repository. */
 @Tag("slow")
 final class RepositoryCommandTest {
     @TempDir
@@ -189,7 +189,7 @@ final class RepositoryCommandTest {
         assertThat(run("backup", "status", "--max-age", "soon").code()).isEqualTo(ExitCode.USAGE);
     }
 
-    /** "0ms ago" would keep the alarm quiet until that date, while no backups are made. */
+    /** Reporting the age as "0ms ago" would suppress the alert until that date, even if no backups are created. */
     @Test
     void shouldNotTreatFutureDatedBackupAsFresh() throws Exception {
         init();
@@ -410,7 +410,9 @@ final class RepositoryCommandTest {
 
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
         assertThat(run("backup", "verify", "--read-data").code()).isEqualTo(ExitCode.KEY_NEEDED);
-        assertThat(run("backup", "verify").code()).as("bytes need no key").isEqualTo(ExitCode.OK);
+        assertThat(run("backup", "verify").code())
+                .as("verifying the checksum does not require the key")
+                .isEqualTo(ExitCode.OK);
     }
 
     @Test
@@ -429,7 +431,7 @@ final class RepositoryCommandTest {
         assertThat(run("backup", "status").out()).contains("exit 17");
     }
 
-    /** Who can write to the place that keeps the backups can make an archive, and the catalogue's entry for it. */
+    /** Anyone with write access to the repository's storage can forge an archive and its catalog entry. */
     @Test
     void shouldRejectPlaintextArchiveInEncryptedRepository() throws Exception {
         init("--encrypt", "--key-file", home.resolve("backup.key").toString());
@@ -463,17 +465,17 @@ final class RepositoryCommandTest {
 
     @Test
     void shouldReadDecompressedArchive() throws Exception {
-        Path packed = home.resolve("b.tar.gz");
-        Path bare = home.resolve("b.tar");
-        run("backup", "create", packed.toString());
-        try (InputStream in = new GZIPInputStream(Files.newInputStream(packed))) {
-            Files.copy(in, bare);
+        Path compressed = home.resolve("b.tar.gz");
+        Path decompressed = home.resolve("b.tar");
+        run("backup", "create", compressed.toString());
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(compressed))) {
+            Files.copy(in, decompressed);
         }
 
-        assertThat(run("backup", "verify", bare.toString()).out()).contains("archive is intact");
+        assertThat(run("backup", "verify", decompressed.toString()).out()).contains("archive is intact");
 
-        Files.write(bare, Arrays.copyOf(Files.readAllBytes(bare), (int) Files.size(bare) / 2));
-        assertThat(run("backup", "verify", bare.toString()).code()).isEqualTo(ExitCode.DAMAGED);
+        Files.write(decompressed, Arrays.copyOf(Files.readAllBytes(decompressed), (int) Files.size(decompressed) / 2));
+        assertThat(run("backup", "verify", decompressed.toString()).code()).isEqualTo(ExitCode.DAMAGED);
     }
 
     @Test

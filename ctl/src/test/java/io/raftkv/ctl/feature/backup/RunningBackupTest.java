@@ -21,13 +21,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What others see and do while a backup is being made. */
+/** Tests how other commands behave while a backup holds the repository lock. */
 final class RunningBackupTest {
     @TempDir
     private Path home;
 
     private FakeCluster cluster;
-    private RepositoryLock running;
+    private RepositoryLock backupLock;
 
     @BeforeEach
     void start() throws Exception {
@@ -39,13 +39,13 @@ final class RunningBackupTest {
         run("context", "add", "prod", "--endpoints", cluster.endpoints());
         Path repository = home.resolve("repo");
         run("repo", "init", repository.toString(), "--name", "main");
-        running = Repository.open(new DirectoryStorage(new LocalDisk(), repository))
+        backupLock = Repository.open(new DirectoryStorage(new LocalDisk(), repository))
                 .lockToAdd("backup create", Optional.of("prod"), ignored -> {});
     }
 
     @AfterEach
     void stop() throws Exception {
-        running.close();
+        backupLock.close();
         cluster.close();
     }
 
@@ -60,9 +60,9 @@ final class RunningBackupTest {
         assertThat(overlapping.code()).as(overlapping.err()).isEqualTo(ExitCode.LOCKED);
         assertThat(overlapping.err()).contains("in use: backup create by ");
         assertThat(run("backup", "create").code())
-                .as("by hand, before an upgrade")
+                .as("a manual backup may overlap, for example before an upgrade")
                 .isEqualTo(ExitCode.OK);
-        running.close();
+        backupLock.close();
         assertThat(run("backup", "create", "--no-overlap").code()).isEqualTo(ExitCode.OK);
     }
 
@@ -76,29 +76,29 @@ final class RunningBackupTest {
                         + ProcessHandle.current().pid());
         assertThat(run("backup", "status", "-o", "json").out())
                 .contains("\"operation\" : \"backup create\"", "\"pid\"");
-        running.close();
+        backupLock.close();
         assertThat(run("backup", "status").out()).doesNotContain("running");
     }
 
-    /** cron mails what is printed: what was mended on the way is no second line, and nor is the way out. */
+    /** Cron emails all output, so neither the removal of a stale lock nor the remedy may add a second line. */
     @Test
     void shouldReportScheduledRunFailureInOneLine() throws Exception {
         List<List<String>> runs = List.of(
                 List.of("backup", "create", "--no-overlap"),
                 List.of("backup", "prune", "--keep-last", "1", "--yes"),
                 List.of("backup", "drill", "--work-dir", home.toString()));
-        for (List<String> words : runs) {
-            Path dead = home.resolve("repo/locks/dead.json");
-            Files.writeString(dead, "{\"operation\":\"backup create\",\"user\":\"eva\",\"host\":\"ops7\"}");
-            Files.setLastModifiedTime(dead, FileTime.fromMillis(0));
-            List<String> arguments = new ArrayList<>(words);
+        for (List<String> command : runs) {
+            Path staleLock = home.resolve("repo/locks/dead.json");
+            Files.writeString(staleLock, "{\"operation\":\"backup create\",\"user\":\"eva\",\"host\":\"ops7\"}");
+            Files.setLastModifiedTime(staleLock, FileTime.fromMillis(0));
+            List<String> arguments = new ArrayList<>(command);
             arguments.addAll(List.of("--quiet", "--no-input"));
 
             CtlRun run = run(arguments.toArray(String[]::new));
 
-            assertThat(run.code()).as("%s", words).isNotEqualTo(ExitCode.OK);
+            assertThat(run.code()).as("%s", command).isNotEqualTo(ExitCode.OK);
             assertThat(run.err().lines())
-                    .as("%s", words)
+                    .as("%s", command)
                     .hasSize(1)
                     .first()
                     .asString()
@@ -111,10 +111,10 @@ final class RunningBackupTest {
 
     @Test
     void shouldSayWhenADeadBackupHostWasLastHeardFrom() throws Exception {
-        running.close();
-        Path dead = home.resolve("repo/locks/dead.json");
-        Files.writeString(dead, "{\"operation\":\"backup follow\",\"user\":\"eva\",\"host\":\"ops7\"}");
-        Files.setLastModifiedTime(dead, FileTime.fromMillis(System.currentTimeMillis() - 181_000));
+        backupLock.close();
+        Path staleLock = home.resolve("repo/locks/dead.json");
+        Files.writeString(staleLock, "{\"operation\":\"backup follow\",\"user\":\"eva\",\"host\":\"ops7\"}");
+        Files.setLastModifiedTime(staleLock, FileTime.fromMillis(System.currentTimeMillis() - 181_000));
 
         assertThat(run("backup", "status").out())
                 .contains("backup follow by eva on ops7, last heard from 3m")

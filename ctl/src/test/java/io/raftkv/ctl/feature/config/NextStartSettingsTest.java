@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What was changed in a file since the last start counts, and what stands above every file still does. */
+/**
+ * Tests how the settings for a node's next start are determined. Edits to the configuration file count, but environment
+ * variables and flags still take precedence over the file.
+ */
 final class NextStartSettingsTest {
     private static final String KEY = "raft.bootstrap";
 
@@ -20,47 +23,49 @@ final class NextStartSettingsTest {
         return Optional.of(new ConfigResponse("node1", "/etc/raftkv/config.yaml", List.of(setting), List.of()));
     }
 
-    private static Optional<ConfigFile> written(String text) {
+    private static Optional<ConfigFile> configFile(String text) {
         return Optional.of(ConfigFile.read("config.yaml", new StringReader(text)));
     }
 
     @Test
-    void shouldBelieveTheFileAsItStandsNow() {
-        NextStartSettings next = new NextStartSettings(running("false", "file"), written("raft:\n  bootstrap: true\n"));
+    void shouldPreferCurrentFileToValueLoadedAtStartup() {
+        NextStartSettings next =
+                new NextStartSettings(running("false", "file"), configFile("raft:\n  bootstrap: true\n"));
 
         assertThat(next.value(KEY)).contains("true");
     }
 
     @Test
-    void shouldBelieveEnvironmentAndCommandLineMoreThanTheFile() {
+    void shouldPreferEnvironmentAndFlagsToFile() {
         for (String source : List.of("environment", "flag")) {
             NextStartSettings next =
-                    new NextStartSettings(running("false", source), written("raft:\n  bootstrap: true\n"));
+                    new NextStartSettings(running("false", source), configFile("raft:\n  bootstrap: true\n"));
 
             assertThat(next.value(KEY)).as(source).contains("false");
         }
     }
 
     @Test
-    void shouldTakeWhatIsInForceWhereTheFileCannotBeRead() {
+    void shouldUseActiveValueWhenFileIsUnreadable() {
         assertThat(new NextStartSettings(running("true", "file"), Optional.empty()).value(KEY))
                 .contains("true");
         assertThat(new NextStartSettings(Optional.empty(), Optional.empty()).value(KEY))
-                .as("neither is known")
+                .as("neither the running configuration nor the file is known")
                 .isEmpty();
     }
 
-    /** The variable stands on the other machine. */
+    /** The environment variable is defined on the node's host, so its value is unknown here. */
     @Test
-    void shouldNotGuessAVariable() {
-        NextStartSettings next = new NextStartSettings(Optional.empty(), written("raft:\n  join_addr: \"${SEED}\"\n"));
+    void shouldTreatValueWithEnvironmentVariableAsUnknown() {
+        NextStartSettings next =
+                new NextStartSettings(Optional.empty(), configFile("raft:\n  join_addr: \"${SEED}\"\n"));
 
         assertThat(next.value("raft.join_addr")).isEmpty();
     }
 
     @Test
-    void shouldTellNoValueFromNotKnown() {
-        assertThat(new NextStartSettings(Optional.empty(), written("")).value("raft.join_addr"))
+    void shouldDistinguishUnsetValueFromUnknownValue() {
+        assertThat(new NextStartSettings(Optional.empty(), configFile("")).value("raft.join_addr"))
                 .contains("");
         assertThat(new NextStartSettings(running(null, "flag"), Optional.empty()).value(KEY))
                 .contains("");

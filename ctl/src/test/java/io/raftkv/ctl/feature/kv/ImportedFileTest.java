@@ -21,7 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What people give to {@code kv import} and {@code kv put}: the same result as a clean form, or what is wrong. */
+/**
+ * Tests {@code kv import} and {@code kv put} with real-world input. Each input must either give the same result as its
+ * canonical form or produce a message that explains the problem.
+ */
 final class ImportedFileTest {
     @TempDir
     private Path home;
@@ -42,7 +45,7 @@ final class ImportedFileTest {
         return CtlRun.with(home).endpoints(cluster.endpoints()).run(arguments);
     }
 
-    private CtlRun given(String input, String... arguments) {
+    private CtlRun runWithStdin(String input, String... arguments) {
         return CtlRun.with(home).endpoints(cluster.endpoints()).input(input).run(arguments);
     }
 
@@ -76,7 +79,7 @@ final class ImportedFileTest {
             [{"LockIndex":0,"Key":"a","Flags":0,"Value":null,"CreateIndex":1,"ModifyIndex":1}]   | ``
             """)
     void shouldReadRecordsReformattedByOtherTools(String text, String value) throws Exception {
-        CtlRun run = given(text.translateEscapes(), "kv", "import");
+        CtlRun run = runWithStdin(text.translateEscapes(), "kv", "import");
 
         assertThat(run.err()).isEmpty();
         assertThat(cluster.value("a")).isEqualTo(value);
@@ -85,16 +88,19 @@ final class ImportedFileTest {
 
     @Test
     void shouldReportUnknownColumnAndDuplicateKey() {
-        assertThat(given("key,value,note\na,1,x\n", "kv", "import").err()).contains("unknown column 'note'");
-        assertThat(given("key,value\nport,1\nb,2\nport,3\n", "kv", "import").err())
+        assertThat(runWithStdin("key,value,note\na,1,x\n", "kv", "import").err())
+                .contains("unknown column 'note'");
+        assertThat(runWithStdin("key,value\nport,1\nb,2\nport,3\n", "kv", "import")
+                        .err())
                 .contains("duplicate key port: stdin:2 and stdin:4");
     }
 
     @Test
     void shouldWarnAboutSuspiciousInput() {
-        assertThat(given("key, value\na,1\nb, 2\n", "kv", "import").err()).contains("spaces around", "stdin:3");
+        assertThat(runWithStdin("key, value\na,1\nb, 2\n", "kv", "import").err())
+                .contains("spaces around", "stdin:3");
         assertThat(cluster.value("b")).isEqualTo(" 2");
-        assertThat(given("key,value\n", "kv", "import").err()).contains("stdin has no keys");
+        assertThat(runWithStdin("key,value\n", "kv", "import").err()).contains("stdin has no keys");
     }
 
     @Test
@@ -113,7 +119,7 @@ final class ImportedFileTest {
                 .contains("matches *.POM");
     }
 
-    /** The file is what etcdctl 3.4 printed. */
+    /** The input file is real output from etcdctl 3.4. */
     @Test
     void shouldImportEtcdExport() throws Exception {
         CtlRun run = run("kv", "import", input("17-etcd.json"));
@@ -145,11 +151,11 @@ final class ImportedFileTest {
     void shouldRejectTruncatedExportWithoutWriting() throws Exception {
         String whole = Files.readString(Path.of(input("17-etcd.json"))).strip();
         for (String end : List.of("\"version\":1}", "\"version\":1},", "\"aGVs", "]", "4")) {
-            String cut = whole.substring(0, whole.lastIndexOf(end) + end.length());
+            String truncated = whole.substring(0, whole.lastIndexOf(end) + end.length());
 
-            CtlRun run = given(cut, "kv", "import");
+            CtlRun run = runWithStdin(truncated, "kv", "import");
 
-            assertThat(run.code()).as(cut).isEqualTo(ExitCode.USAGE);
+            assertThat(run.code()).as(truncated).isEqualTo(ExitCode.USAGE);
             assertThat(run.err()).contains("not JSON").contains("the file may be incomplete");
             assertThat(cluster.keyCount()).isZero();
         }
@@ -160,11 +166,11 @@ final class ImportedFileTest {
         String header = "{\"header\":{\"revision\":5},\"kvs\":[";
         String key = "{\"key\":\"YQ==\",\"mod_revision\":2%s}";
 
-        CtlRun some = given(
+        CtlRun limitedExport = runWithStdin(
                 header + String.format(key, ",\"value\":\"MQ==\"") + "],\"more\":true,\"count\":7}", "kv", "import");
-        CtlRun withoutValues = given(header + String.format(key, "") + "],\"count\":1}", "kv", "import");
+        CtlRun withoutValues = runWithStdin(header + String.format(key, "") + "],\"count\":1}", "kv", "import");
 
-        assertThat(some.err()).contains("6 keys are missing from the export, which was created with --limit");
+        assertThat(limitedExport.err()).contains("6 keys are missing from the export, which was created with --limit");
         assertThat(withoutValues.err())
                 .contains("no key has a value; the export may have been created with etcdctl get --keys-only");
         assertThat(cluster.value("a")).isEqualTo("1");
@@ -172,7 +178,7 @@ final class ImportedFileTest {
 
     @Test
     void shouldAcceptEmptyEtcdExport() {
-        CtlRun run = given("{\"header\":{\"cluster_id\":1,\"revision\":1}}", "kv", "import");
+        CtlRun run = runWithStdin("{\"header\":{\"cluster_id\":1,\"revision\":1}}", "kv", "import");
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
         assertThat(run.out()).contains("imported 0 keys");
@@ -191,13 +197,13 @@ final class ImportedFileTest {
         assertThat(run("kv", "get", "app/logo", "-o", "json").out()).contains("iVBORwA=");
     }
 
-    /** Whoever decoded the values before the import has files that look almost the same. */
+    /** An export whose values were already decoded looks almost the same as one with Base64 values. */
     @Test
     void shouldRequireExplicitFormatWhenValueEncodingIsAmbiguous() throws Exception {
-        CtlRun doubtful = run("kv", "import", input("18-consul.json"));
+        CtlRun ambiguous = run("kv", "import", input("18-consul.json"));
 
-        assertThat(doubtful.code()).isEqualTo(ExitCode.USAGE);
-        assertThat(doubtful.err())
+        assertThat(ambiguous.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(ambiguous.err())
                 .contains("--from=consul to decode the values, or --from=raftkv to import them unchanged");
         assertThat(cluster.keyCount()).isZero();
 
@@ -206,13 +212,13 @@ final class ImportedFileTest {
 
         String decoded =
                 "[{\"key\":\"a\",\"flags\":0,\"value\":\"word\"},{\"key\":\"b\",\"flags\":0,\"value\":\"hello\"}]";
-        assertThat(given(decoded, "kv", "import").err()).isEmpty();
+        assertThat(runWithStdin(decoded, "kv", "import").err()).isEmpty();
         assertThat(cluster.value("a")).isEqualTo("word");
     }
 
     @Test
     void shouldNotDecodeTextThatResemblesBase64() {
-        assertThat(given("{\"key\":\"a\",\"value\":\"aGVsbG8=\"}", "kv", "import")
+        assertThat(runWithStdin("{\"key\":\"a\",\"value\":\"aGVsbG8=\"}", "kv", "import")
                         .err())
                 .isEmpty();
         assertThat(cluster.value("a")).isEqualTo("aGVsbG8=");
@@ -287,7 +293,7 @@ final class ImportedFileTest {
     void shouldReportKeysWrittenWhenImportFails() {
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i <= 200; i++) {
-            // The first key comes again, so all before it is written first.
+            // The first key is repeated, which makes the import write all earlier keys before it fails.
             lines.append("{\"key\":\"").append(i % 200).append("\",\"value\":\"1\"}\n");
         }
         lines.append("{\"key\":\"lost\",\"value\":\"1\"}\n");
@@ -321,11 +327,12 @@ final class ImportedFileTest {
     @ParameterizedTest
     @ValueSource(strings = {"3600000.0", "3.6E+06"})
     void shouldAcceptAWholeTtlInFloatingPointNotation(String ttl) {
-        given("key,value,ttl_ms\na,1," + ttl + "\nb,2,\n", "kv", "import");
+        runWithStdin("key,value,ttl_ms\na,1," + ttl + "\nb,2,\n", "kv", "import");
 
         assertThat(cluster.life("a")).isEqualTo(new KeyTtl.Timed(3_600_000));
         assertThat(cluster.life("b")).isEqualTo(KeyTtl.PERMANENT);
-        assertThat(given("key;value;ttl_ms\nc;1;60.000\n", "kv", "import").code())
+        assertThat(runWithStdin("key;value;ttl_ms\nc;1;60.000\n", "kv", "import")
+                        .code())
                 .isEqualTo(ExitCode.USAGE);
     }
 
@@ -333,7 +340,7 @@ final class ImportedFileTest {
     void shouldReportIgnoredFields() {
         String record = "{\"key\":\"a\",\"value\":\"1\",\"ttlMs\":9000,\"ttl_seconds\":9}";
 
-        assertThat(given(record, "kv", "import").err()).contains("not imported: ttlMs, ttl_seconds", "ttl_ms");
+        assertThat(runWithStdin(record, "kv", "import").err()).contains("not imported: ttlMs, ttl_seconds", "ttl_ms");
     }
 
     @Test
@@ -341,8 +348,8 @@ final class ImportedFileTest {
         String records =
                 "[{\"key\":\"YQ==\",\"mod_revision\":2,\"value\":\"MQ==\"},{\"key\":\"Yg==\",\"mod_revision\":3}]";
 
-        assertThat(given(records, "kv", "import").err()).contains("--from=etcd to decode the values");
-        assertThat(given(records, "kv", "import", "--from=etcd").err()).isEmpty();
+        assertThat(runWithStdin(records, "kv", "import").err()).contains("--from=etcd to decode the values");
+        assertThat(runWithStdin(records, "kv", "import", "--from=etcd").err()).isEmpty();
         assertThat(cluster.value("a")).isEqualTo("1");
         assertThat(cluster.value("b")).isEmpty();
     }
@@ -360,23 +367,23 @@ final class ImportedFileTest {
     void shouldCheckTheClustersSizeLimitsInADryRun() {
         String rows = "key,value\nbig," + "x".repeat(1_400_000);
 
-        CtlRun refused = given(rows, "kv", "import", "--dry-run");
+        CtlRun refused = runWithStdin(rows, "kv", "import", "--dry-run");
         assertThat(refused.code()).isEqualTo(ExitCode.PARTIAL);
         assertThat(refused.err())
                 .contains("the value of big has 1400000 bytes, but limits.max_request_size is 1048576");
 
         cluster.node(1).configure("limits.max_request_size", "2MiB", "file", false);
-        assertThat(given(rows, "kv", "import", "--dry-run").code()).isEqualTo(ExitCode.OK);
+        assertThat(runWithStdin(rows, "kv", "import", "--dry-run").code()).isEqualTo(ExitCode.OK);
 
         cluster.node(1).failNext(ErrorCode.FORBIDDEN);
-        CtlRun unconfirmed = given(rows, "kv", "import", "--dry-run");
+        CtlRun unconfirmed = runWithStdin(rows, "kv", "import", "--dry-run");
         assertThat(unconfirmed.code()).isEqualTo(ExitCode.OK);
         assertThat(unconfirmed.err()).contains("1048576 by default");
     }
 
     @Test
     void shouldExplainALimitOfTheJsonParser() {
-        assertThat(given("{\"key\":" + "[".repeat(2000), "kv", "import").err())
+        assertThat(runWithStdin("{\"key\":" + "[".repeat(2000), "kv", "import").err())
                 .contains("stdin:1: the record is too large");
     }
 
@@ -384,19 +391,20 @@ final class ImportedFileTest {
     void shouldImportOnlyEmptyValuesOnlyWithConsent() {
         String export = "{\"header\":{},\"kvs\":[{\"key\":\"YQ==\",\"mod_revision\":2}],\"count\":1}";
 
-        CtlRun refused = given(export, "kv", "import", "--from=etcd");
+        CtlRun refused = runWithStdin(export, "kv", "import", "--from=etcd");
 
         assertThat(refused.code()).isEqualTo(ExitCode.USAGE);
         assertThat(refused.err()).contains("--keys-only", "add --allow-empty-values");
         assertThat(cluster.keyCount()).isZero();
-        assertThat(given(export, "kv", "import", "--allow-empty-values").code()).isEqualTo(ExitCode.OK);
+        assertThat(runWithStdin(export, "kv", "import", "--allow-empty-values").code())
+                .isEqualTo(ExitCode.OK);
         assertThat(cluster.value("a")).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"etcd, etcdctl get", "consul, consul kv export"})
     void shouldRefuseTheEmptyFileOfAFailedExport(String store, String advice) {
-        CtlRun run = given("", "kv", "import", "--from", store);
+        CtlRun run = runWithStdin("", "kv", "import", "--from", store);
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
         assertThat(run.err()).contains("stdin is empty", advice);
@@ -421,7 +429,7 @@ final class ImportedFileTest {
     @Test
     void shouldReadAnEtcdResponseWithItsFieldsInAnyOrder() throws Exception {
         CtlRun reordered = run("kv", "import", input("37-etcd-fields-reordered.json"));
-        CtlRun limited = given(
+        CtlRun limited = runWithStdin(
                 "{\"more\":true,\"count\":3,\"kvs\":[{\"mod_revision\":2,\"value\":\"dg==\",\"key\":\"bA==\"}],\"header\":{}}",
                 "kv",
                 "import",

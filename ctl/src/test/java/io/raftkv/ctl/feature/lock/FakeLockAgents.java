@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Two nodes with sessions and one key. Nothing expires, and a request that is to wait is refused as after its longest time. */
+/**
+ * Two fake nodes that share sessions and a single lock key. Nothing expires. A waiting request for a held lock fails
+ * immediately, as if its wait had timed out.
+ */
 final class FakeLockAgents implements AutoCloseable {
     static final String OPEN = "POST /sessions";
     static final String RENEW = "PUT /sessions";
@@ -27,8 +30,8 @@ final class FakeLockAgents implements AutoCloseable {
     private final List<HttpServer> nodes = new ArrayList<>();
     private final List<String> requests = new ArrayList<>();
     private final Set<String> sessions = new HashSet<>();
-    private final Set<String> answersToLose = new HashSet<>();
-    private final Map<String, ErrorCode> refusals = new HashMap<>();
+    private final Set<String> responsesToDrop = new HashSet<>();
+    private final Map<String, ErrorCode> rejections = new HashMap<>();
     private boolean firstHangs;
     private long epoch = 1;
     private long revision = 10;
@@ -37,9 +40,9 @@ final class FakeLockAgents implements AutoCloseable {
 
     private record Key(String value, String session, long revision) {}
 
-    private record Answer(int status, String body) {
-        static Answer of(ErrorCode code) {
-            return new Answer(
+    private record Response(int status, String body) {
+        static Response of(ErrorCode code) {
+            return new Response(
                     code.httpStatus(), "{\"code\":\"%s\",\"error\":\"made to say %s\"}".formatted(code, code));
         }
     }
@@ -59,13 +62,13 @@ final class FakeLockAgents implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
-    /** The next request of each of these kinds takes effect, and its connection is closed. */
+    /** Drops the response to the next request of each kind: the request takes effect, and the connection is closed. */
     synchronized void loseAnswers(String... kinds) {
-        answersToLose.addAll(List.of(kinds));
+        responsesToDrop.addAll(List.of(kinds));
     }
 
     synchronized void refuse(String kind, ErrorCode code) {
-        refusals.put(kind, code);
+        rejections.put(kind, code);
     }
 
     synchronized void hangFirstNode() {
@@ -76,12 +79,12 @@ final class FakeLockAgents implements AutoCloseable {
         key = new Key(value, "7", ++revision);
     }
 
-    /** As if a request of the newest session had waited in line, and its answer were lost. */
+    /** Simulates a lock handoff to a waiting request of the newest session, whose response was lost. */
     synchronized void handOver(String value) {
         key = new Key(value, Collections.max(sessions), ++revision);
     }
 
-    /** From a backup that has all there is. */
+    /** Simulates a restore from an up-to-date backup, which changes only the epoch. */
     synchronized void restore() {
         epoch++;
     }
@@ -98,17 +101,17 @@ final class FakeLockAgents implements AutoCloseable {
         return key != null;
     }
 
-    /** That a request has written. */
+    /** Returns the value that the last successful PUT request wrote. */
     synchronized String lastValue() {
         return lastValue;
     }
 
-    /** Of the last change. */
+    /** Returns the revision of the last change. */
     synchronized long revision() {
         return revision;
     }
 
-    /** Of the requests with this in their method and target. */
+    /** Returns the number of requests whose method and target contain {@code part}. */
     synchronized long count(String part) {
         return requests.stream().filter(request -> request.contains(part)).count();
     }
@@ -121,52 +124,53 @@ final class FakeLockAgents implements AutoCloseable {
             String kind =
                     exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath();
             requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
-            Answer answer = refusals.containsKey(kind) ? Answer.of(refusals.get(kind)) : answer(kind, exchange);
-            if (!answersToLose.remove(kind)) {
+            Response response =
+                    rejections.containsKey(kind) ? Response.of(rejections.get(kind)) : respond(kind, exchange);
+            if (!responsesToDrop.remove(kind)) {
                 exchange.getResponseHeaders().set("X-Raftkv-Cluster", "c1/" + epoch);
-                byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
-                exchange.sendResponseHeaders(answer.status(), body.length == 0 ? -1 : body.length);
+                byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
+                exchange.sendResponseHeaders(response.status(), body.length == 0 ? -1 : body.length);
                 exchange.getResponseBody().write(body);
             }
         }
     }
 
-    private Answer answer(String kind, HttpExchange exchange) throws IOException {
+    private Response respond(String kind, HttpExchange exchange) throws IOException {
         String session = String.valueOf(exchange.getRequestURI().getQuery()).replaceFirst("session=(\\d+).*", "$1");
         if (kind.equals(OPEN)) {
             sessions.add(Long.toString(++revision));
-            return new Answer(201, "{\"session\":\"" + revision + "\"}");
+            return new Response(201, "{\"session\":\"" + revision + "\"}");
         }
         if (kind.equals("GET /sessions")) {
-            return new Answer(200, "{\"name\":\"ada@ops1 pid 4711\"}");
+            return new Response(200, "{\"name\":\"ada@ops1 pid 4711\"}");
         }
         if (kind.startsWith("GET")) {
-            return key == null ? Answer.of(ErrorCode.KEY_NOT_FOUND) : shown(exchange);
+            return key == null ? Response.of(ErrorCode.KEY_NOT_FOUND) : keyResponse(exchange);
         }
         if (!sessions.contains(session)) {
-            return Answer.of(ErrorCode.SESSION_LOST);
+            return Response.of(ErrorCode.SESSION_LOST);
         }
         if (kind.equals(CLOSE)) {
             sessions.remove(session);
             key = key != null && key.session().equals(session) ? null : key;
         }
-        return kind.equals(TAKE) ? put(exchange, session) : new Answer(200, "{}");
+        return kind.equals(TAKE) ? put(exchange, session) : new Response(200, "{}");
     }
 
-    private Answer put(HttpExchange exchange, String session) throws IOException {
+    private Response put(HttpExchange exchange, String session) throws IOException {
         String expected = exchange.getRequestHeaders().getFirst("If-Match");
         if (key == null ? expected != null : !etag().equals(expected)) {
-            return Answer.of(ErrorCode.CONDITION_FAILED);
+            return Response.of(ErrorCode.CONDITION_FAILED);
         }
         lastValue = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         key = new Key(lastValue, session, ++revision);
-        return shown(exchange);
+        return keyResponse(exchange);
     }
 
-    private Answer shown(HttpExchange exchange) {
+    private Response keyResponse(HttpExchange exchange) {
         exchange.getResponseHeaders().set("ETag", etag());
         exchange.getResponseHeaders().set(SessionApi.SESSION, key.session());
-        return new Answer(200, key.value());
+        return new Response(200, key.value());
     }
 
     private String etag() {

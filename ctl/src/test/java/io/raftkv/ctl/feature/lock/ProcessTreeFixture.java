@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A command with grandchildren that are hard to find: one has left its session, the other its group and its environment. */
+/**
+ * A command with two descendants that are hard to find. One runs in a new session, and the other runs in a new process
+ * group with a cleared environment.
+ */
 final class ProcessTreeFixture implements AutoCloseable {
     static final Duration SOON = Duration.ofSeconds(30);
 
@@ -20,7 +23,7 @@ final class ProcessTreeFixture implements AutoCloseable {
             until [ "$(cat pids 2>/dev/null | wc -l)" = 2 ]; do sleep 0.02; done
             echo $$ >>pids
             """;
-    private static final int SIZE = 3;
+    private static final int PROCESS_COUNT = 3;
 
     private final Path directory;
     private final List<ProcessIdentity> processes = new ArrayList<>();
@@ -29,10 +32,12 @@ final class ProcessTreeFixture implements AutoCloseable {
         this.directory = Files.createTempDirectory(home, "brood");
     }
 
-    /** The arguments of {@code sh}. It goes on for two minutes, after {@code first}. */
-    List<String> arguments(String first) {
+    /**
+     * Returns the arguments for {@code sh}. The script runs {@code prelude} first and then runs for about two minutes.
+     */
+    List<String> arguments(String prelude) {
         String rest = "for i in $(seq 2400); do sleep 0.05; done 2>/dev/null";
-        return List.of("-c", first + "\n" + SCRIPT + rest, "sh", directory.toString());
+        return List.of("-c", prelude + "\n" + SCRIPT + rest, "sh", directory.toString());
     }
 
     Path file(String name) {
@@ -41,15 +46,17 @@ final class ProcessTreeFixture implements AutoCloseable {
 
     void awaitStart() throws IOException, InterruptedException {
         Await.that(
-                "the command runs", SOON, () -> Files.readAllLines(file("pids")).size() == SIZE);
+                "the command has started",
+                SOON,
+                () -> Files.readAllLines(file("pids")).size() == PROCESS_COUNT);
         for (String pid : Files.readAllLines(file("pids"))) {
             processes.add(ProcessIdentity.of(Long.parseLong(pid)).orElseThrow());
         }
     }
 
-    /** Of the command itself. */
+    /** Returns the PID of the command's own shell. */
     long pid() {
-        return processes.get(SIZE - 1).pid();
+        return processes.get(PROCESS_COUNT - 1).pid();
     }
 
     List<Long> living() throws IOException {
@@ -61,7 +68,7 @@ final class ProcessTreeFixture implements AutoCloseable {
     }
 
     void awaitEnd() throws InterruptedException {
-        Await.that("all processes of the command have ended", SOON, () -> living().isEmpty());
+        Await.that("all processes of the command have exited", SOON, () -> living().isEmpty());
     }
 
     @Override

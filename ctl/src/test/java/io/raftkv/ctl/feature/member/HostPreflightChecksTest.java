@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a new machine has to have, with this machine in its place. */
+/** Tests the preflight checks for a new node's host, using the local machine as that host. */
 final class HostPreflightChecksTest {
     private final HostConnector hosts = new HostConnector(Map.of(), node -> Optional.empty());
 
@@ -31,21 +31,24 @@ final class HostPreflightChecksTest {
 
     @Test
     void shouldReportMissingOrUntrustedCertificateOnNewNode() throws Exception {
-        assertThatThrownBy(() -> require("node4"))
+        assertThatThrownBy(() -> checkCertificates("node4"))
                 .hasMessage("node4: there is no " + directory + "/node.crt, which node1 uses as tls.certificate");
 
         openssl("req -x509 -newkey rsa:2048 -nodes -keyout node.key -out node.crt -subj /CN=node4");
         Files.copy(directory.resolve("node.crt"), directory.resolve("ca.crt"));
-        require("node4");
-        assertThatThrownBy(() -> require("node5"))
+        checkCertificates("node4");
+        assertThatThrownBy(() -> checkCertificates("node5"))
                 .hasMessage("node4: the certificate in " + directory + "/node.crt is for node4, not for node5");
 
         openssl("req -x509 -newkey rsa:2048 -nodes -keyout other.key -out ca.crt -subj /CN=other");
-        assertThatThrownBy(() -> require("node4")).hasMessageContaining("is not signed by any CA that node1 trusts");
+        assertThatThrownBy(() -> checkCertificates("node4"))
+                .hasMessageContaining("is not signed by any CA that node1 trusts");
     }
 
-    /** @param name under which the new node would be reached */
-    private void require(String name) throws Exception {
+    /**
+     * @param name the host name at which the new node would be reached
+     */
+    private void checkCertificates(String name) throws Exception {
         String text = """
                 tls:
                   enabled: true

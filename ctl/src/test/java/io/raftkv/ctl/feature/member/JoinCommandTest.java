@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands that add members and votes, and move leadership. */
+/** Tests the {@code join}, {@code promote} and {@code leader transfer} commands. */
 final class JoinCommandTest {
     @TempDir
     private Path home;
@@ -72,7 +72,7 @@ final class JoinCommandTest {
                 .isEqualTo("node4 joined, Nonvoter\n");
     }
 
-    /** Whoever let a removed node in again has yet to start it, perhaps with the next line of a script. */
+    /** An operator who re-adds a removed node still has to start it, possibly in the next line of a script. */
     @Test
     void shouldTimeOutWhenNewNodeIsNotRunning() {
         cluster.node(3).stop();
@@ -160,12 +160,12 @@ final class JoinCommandTest {
 
     @Test
     void shouldRejectInvalidAddressWithoutSendingRequest() {
-        for (String wrong : new String[] {"node4:port", "node4:", " "}) {
-            CtlRun run = setup().run("join", "node4", wrong, "--yes");
+        for (String invalidAddress : new String[] {"node4:port", "node4:", " "}) {
+            CtlRun run = setup().run("join", "node4", invalidAddress, "--yes");
 
-            assertThat(run.code()).as(wrong).isEqualTo(ExitCode.USAGE);
+            assertThat(run.code()).as(invalidAddress).isEqualTo(ExitCode.USAGE);
             assertThat(run.err())
-                    .contains("'" + wrong + "' is not a Raft address")
+                    .contains("'" + invalidAddress + "' is not a Raft address")
                     .contains("HOST:PORT");
         }
         assertThat(requests("POST /cluster/join")).isZero();

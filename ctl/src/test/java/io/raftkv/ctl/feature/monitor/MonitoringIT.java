@@ -39,20 +39,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real Prometheus watches a real cluster with the files that {@code monitor generate} writes. */
+/** Runs a real Prometheus against a real cluster, with the files that {@code monitor generate} writes. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class MonitoringIT {
     private static final Path MONITORING =
             Path.of("../packaging/monitoring").toAbsolutePath().normalize();
     private static final List<String> RULE_FILES = List.of("raftkv_alerts.yml", "raftkv_more_alerts.yml");
-    private static final Duration DATA_MAX = Duration.ofMinutes(1);
-    /** Members that are down are missing soon, too; and who reads what is not there never reads it from the cache. */
-    private static final Set<String> FOLLOWING = Set.of("RaftMembersDown", "LowCacheHitRate");
-    /** The alerts look at shares of the requests, so a few between two scrapes are enough. */
-    private static final long BETWEEN_READS_MILLIS = 100;
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    /**
+     * Alerts that the injected faults may trigger as side effects. Nodes that are down eventually count as missing
+     * members, and reads of a nonexistent key never hit the cache.
+     */
+    private static final Set<String> SIDE_EFFECT_ALERTS = Set.of("RaftMembersDown", "LowCacheHitRate");
+    /** The alerts evaluate ratios of requests, so a few requests per scrape interval are enough. */
+    private static final long READ_INTERVAL_MILLIS = 100;
 
-    /** Of an alerting rule: how often and how long it looks. */
-    private static final Pattern TIME = Pattern.compile("(?<=for: |interval: |\\[)\\d+[smh]");
+    /** Matches the durations in a rule file: evaluation intervals, {@code for} clauses and range selectors. */
+    private static final Pattern RULE_DURATION = Pattern.compile("(?<=for: |interval: |\\[)\\d+[smh]");
 
     @TempDir
     Path home;
@@ -90,10 +93,10 @@ final class MonitoringIT {
         }
 
         try (PrometheusServer server = PrometheusServer.start(configuration, home);
-                PrometheusClient prometheus = new PrometheusClient(server.url(), ClientTlsFiles.NONE, DATA_MAX)) {
+                PrometheusClient prometheus = new PrometheusClient(server.url(), ClientTlsFiles.NONE, TIMEOUT)) {
             Await.that(
                     "every node is scraped",
-                    DATA_MAX,
+                    TIMEOUT,
                     () -> prometheus.targets().stream()
                                     .filter(target ->
                                             "up".equals(target.path("health").asText()))
@@ -109,7 +112,7 @@ final class MonitoringIT {
 
             for (String name : List.of("overview", "storage", "cluster")) {
                 for (String expression : expressions(name)) {
-                    Await.that(name + ": " + expression, DATA_MAX, () -> hasData(prometheus.query(expression)));
+                    Await.that(name + ": " + expression, TIMEOUT, () -> hasData(prometheus.query(expression)));
                 }
             }
             CtlRun check = ctl("monitor", "check", "--prometheus", server.url(), "--context", "playground");
@@ -119,17 +122,17 @@ final class MonitoringIT {
             succeed("playground", "kill", "node2");
             Await.that(
                     "the target is down",
-                    DATA_MAX,
+                    TIMEOUT,
                     () -> ctl("monitor", "check", "--prometheus", server.url(), "--context", "playground")
                             .out()
                             .contains("node2 is a target, but the scrape fails"));
 
-            String known = Files.readString(configuration);
-            Files.writeString(configuration, known.replace("job_name: 'raftkv'", "job_name: 'kv'"));
+            String original = Files.readString(configuration);
+            Files.writeString(configuration, original.replace("job_name: 'raftkv'", "job_name: 'kv'"));
             server.reload();
             Await.that(
-                    "the alerts do not see the node",
-                    DATA_MAX,
+                    "the check reports the unmatched job name",
+                    TIMEOUT,
                     () -> ctl("monitor", "check", "--prometheus", server.url(), "--context", "playground")
                             .out()
                             .contains("node1 has a job name that the alert rules do not match: kv"));
@@ -140,7 +143,7 @@ final class MonitoringIT {
     private static void awaitNoAlert(PrometheusClient prometheus) throws Exception {
         AtomicReference<List<JsonNode>> active = new AtomicReference<>();
         try {
-            Await.that("every rule has been evaluated without an alert", DATA_MAX, () -> {
+            Await.that("every rule has been evaluated without an alert", TIMEOUT, () -> {
                 active.set(prometheus.alertingRules().stream()
                         .filter(rule -> !rule.path("health").asText().equals("ok") || isUnexpectedAlert(rule))
                         .toList());
@@ -157,7 +160,7 @@ final class MonitoringIT {
                 && !rule.path("name").asText().matches(".*(Slow|Latency|DataDiskFills).*");
     }
 
-    /** In a thirtieth of the time: what has to last for a minute lasts for two seconds. */
+    /** Divides all durations in the rules by 30, so that a condition that must hold for a minute needs two seconds. */
     @Test
     @Tag("weekly-processes")
     void shouldFireAlertsDuringRealFault() throws Exception {
@@ -167,20 +170,21 @@ final class MonitoringIT {
             Path file = configuration.resolveSibling(rules);
             Files.writeString(
                     file,
-                    TIME.matcher(Files.readString(file))
+                    RULE_DURATION
+                            .matcher(Files.readString(file))
                             .replaceAll(
                                     time -> Duration.parse("PT" + time.group()).toSeconds() / 30 + "s")
                             .replace("4 * 3600", "4 * 3600 / 30"));
         }
 
         try (PrometheusServer server = PrometheusServer.start(configuration, home);
-                PrometheusClient prometheus = new PrometheusClient(server.url(), ClientTlsFiles.NONE, DATA_MAX)) {
+                PrometheusClient prometheus = new PrometheusClient(server.url(), ClientTlsFiles.NONE, TIMEOUT)) {
             succeed("playground", "kill", "node3");
             awaitFiring(prometheus, "ServiceDown", "RaftQuorumAtRisk");
             succeed("playground", "kill", "node2");
             ScheduledExecutorService client = Executors.newSingleThreadScheduledExecutor();
             Future<?> reading = client.scheduleWithFixedDelay(
-                    readWhatIsNotThere(prometheus), 0, BETWEEN_READS_MILLIS, TimeUnit.MILLISECONDS);
+                    missingKeyReader(prometheus), 0, READ_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
             try {
                 awaitFiring(prometheus, "ServiceDown", "RaftNoLeader", "HighErrorRate");
                 succeed("node", "start", "node2", "--context", "playground");
@@ -189,7 +193,7 @@ final class MonitoringIT {
             } finally {
                 reading.cancel(false);
                 client.shutdown();
-                client.awaitTermination(DATA_MAX.toSeconds(), TimeUnit.SECONDS);
+                client.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
 
             Path nodes = home.resolve(".local/state/raftkvctl/playgrounds/playground");
@@ -204,21 +208,22 @@ final class MonitoringIT {
             succeed("snapshot", "create", "--node", "node2", "--context", "playground");
             awaitFiring(prometheus);
 
-            // Another cluster is watched under the name of this one.
-            String ours = Files.readString(configuration);
-            Files.writeString(configuration, ours.replaceFirst(" +- '127", "          - '" + startTwin() + "'\n$0"));
+            // Scrape a node of another cluster under this cluster's name.
+            String original = Files.readString(configuration);
+            Files.writeString(
+                    configuration, original.replaceFirst(" +- '127", "          - '" + startSecondCluster() + "'\n$0"));
             server.reload();
             awaitFiring(prometheus, "RaftSplitBrain");
-            Files.writeString(configuration, ours);
+            Files.writeString(configuration, original);
             server.reload();
             awaitFiring(prometheus);
 
-            endByLostBytes("node3", nodes.resolve("node3/data/state"), prometheus);
+            crashByCorruptingState("node3", nodes.resolve("node3/data/state"), prometheus);
             succeed("node", "start", "node3", "--context", "playground");
             awaitFiring(prometheus, "WalErrors");
 
-            // A node looks once a second who leads, so a fast machine makes many changes for each that is counted.
-            Await.that("FrequentLeaderChanges fires", DATA_MAX, () -> {
+            // A node samples the leader once per second, so a fast machine needs many transfers per counted change.
+            Await.that("FrequentLeaderChanges fires", TIMEOUT, () -> {
                 succeed("leader", "transfer", "--context", "playground", "--yes");
                 return firing(prometheus).contains("FrequentLeaderChanges");
             });
@@ -226,23 +231,23 @@ final class MonitoringIT {
         }
     }
 
-    /** @return host and port of a node that is a cluster of its own */
-    private String startTwin() {
+    /** Starts a separate single-node cluster and returns the node's host and port. */
+    private String startSecondCluster() {
         String started =
                 succeed("playground", "start", "--nodes", "1", "--name", "twin").out();
         return started.replaceFirst("(?s).*http://([0-9.:]+).*", "$1");
     }
 
-    /** Its disk gives back other bytes than it was given, and the node ends when it reads them. */
-    private void endByLostBytes(String node, Path state, PrometheusClient prometheus) throws Exception {
+    /** Corrupts the node's newest SST files, and triggers a read of them, which makes the node exit. */
+    private void crashByCorruptingState(String node, Path state, PrometheusClient prometheus) throws Exception {
         succeed("snapshot", "create", "--node", node, "--context", "playground");
-        List<Path> before = tables(state);
-        // Of a short key that was written lately, a node knows all that the next write needs, and reads nothing.
+        List<Path> before = sstFiles(state);
+        // Use a long key. A node caches the metadata of recently written short keys, so overwriting one reads nothing.
         String key = "long".repeat(20);
         succeed("kv", "put", key, "before", "--context", "playground");
         succeed("snapshot", "create", "--node", node, "--context", "playground");
-        // The older tables stay whole: the next start needs the snapshot that has only those.
-        List<Path> written = new ArrayList<>(tables(state));
+        // Keep the older SST files intact, because the next start needs the snapshot that contains only those files.
+        List<Path> written = new ArrayList<>(sstFiles(state));
         written.removeAll(before);
         for (Path table : written) {
             try (FileChannel channel = FileChannel.open(table, StandardOpenOption.WRITE)) {
@@ -251,33 +256,32 @@ final class MonitoringIT {
         }
         succeed("kv", "put", key, "after", "--context", "playground");
         Await.that(
-                node + " has ended",
-                DATA_MAX,
+                node + " has exited",
+                TIMEOUT,
                 () -> prometheus.targets().stream()
                         .anyMatch(target -> "down".equals(target.path("health").asText())));
     }
 
-    private static List<Path> tables(Path state) throws IOException {
+    private static List<Path> sstFiles(Path state) throws IOException {
         return LiveFiles.walk(state)
                 .filter(file -> file.toString().endsWith(".sst"))
                 .toList();
     }
 
-    /** From every agent, whatever it answers. */
-    private static Runnable readWhatIsNotThere(PrometheusClient prometheus) {
+    /** Returns a task that reads a nonexistent key from every agent and ignores the responses. */
+    private static Runnable missingKeyReader(PrometheusClient prometheus) {
         HttpClient client = HttpClient.newHttpClient();
         List<HttpRequest> requests = prometheus.targets().stream()
                 .map(target -> target.path("scrapeUrl").asText().replace("/metrics", "/keys/none"))
-                .map(key -> HttpRequest.newBuilder(URI.create(key))
-                        .timeout(DATA_MAX)
-                        .build())
+                .map(key ->
+                        HttpRequest.newBuilder(URI.create(key)).timeout(TIMEOUT).build())
                 .toList();
         return () -> {
             for (HttpRequest request : requests) {
                 try {
                     client.send(request, BodyHandlers.discarding());
                 } catch (IOException down) {
-                    // The others are asked next.
+                    // The agent is down, so continue with the next one.
                 } catch (InterruptedException e) {
                     throw new AssertionError(e);
                 }
@@ -285,19 +289,22 @@ final class MonitoringIT {
         };
     }
 
-    /** These and no others, except for what follows from them sooner or later. */
+    /**
+     * Waits until exactly the given alerts fire. {@link #SIDE_EFFECT_ALERTS} are tolerated unless no alert is expected.
+     */
     private static void awaitFiring(PrometheusClient prometheus, String... alerts) throws Exception {
-        Set<String> wanted = Set.of(alerts);
+        Set<String> expected = Set.of(alerts);
         AtomicReference<Set<String>> firing = new AtomicReference<>();
         try {
-            Await.that("only these fire: " + wanted, DATA_MAX, () -> {
+            Await.that("exactly these alerts fire: " + expected, TIMEOUT, () -> {
                 firing.set(firing(prometheus).stream()
-                        .filter(name -> wanted.isEmpty() || wanted.contains(name) || !FOLLOWING.contains(name))
+                        .filter(name ->
+                                expected.isEmpty() || expected.contains(name) || !SIDE_EFFECT_ALERTS.contains(name))
                         .collect(Collectors.toSet()));
-                return firing.get().equals(wanted);
+                return firing.get().equals(expected);
             });
         } catch (AssertionError e) {
-            throw new AssertionError(e.getMessage() + ", but at the end these did: " + firing, e);
+            throw new AssertionError(e.getMessage() + ", but these alerts were firing: " + firing, e);
         }
     }
 
@@ -308,7 +315,7 @@ final class MonitoringIT {
                 .collect(Collectors.toSet());
     }
 
-    /** The configuration of a Prometheus that looks each second, and asks nobody but the agents of this test. */
+    /** Generates a Prometheus configuration that scrapes only this test's agents, once per second. */
     private Path generate() throws IOException {
         Path files = home.resolve("monitoring");
         succeed("monitor", "generate", files.toString(), "--context", "playground");
@@ -326,7 +333,7 @@ final class MonitoringIT {
                 .anyMatch(value -> !value.equals("NaN"));
     }
 
-    /** With the variables filled in as Grafana does for all nodes. */
+    /** Returns the dashboard's queries, with the variables replaced as Grafana does when all nodes are selected. */
     private static List<String> expressions(String dashboard) throws Exception {
         List<String> expressions = new ArrayList<>();
         Json.mapper()

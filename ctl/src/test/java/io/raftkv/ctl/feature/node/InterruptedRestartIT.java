@@ -30,19 +30,20 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three real agents, restarted one after another by a real raftkvctl that is killed with -9 after records of its
- * journal (a sample of them in the default build, each under torture), while a client writes: resumed, every node was
- * restarted once and serves; aborted, every node serves. Nothing that was acknowledged is lost, and the client never
- * waits for long.
+ * Runs a rolling restart of three real agents while a client writes, and kills raftkvctl with SIGKILL after journal
+ * records. The default build samples the records, and the torture tier uses all of them.
+ *
+ * <p>After a resume, every node must have restarted exactly once and must be serving. After an abort, every node must
+ * be serving. No acknowledged write may be lost, and the client's longest wait must stay within a limit.
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 @Tag("seeded")
 final class InterruptedRestartIT {
     private static final int STRIDE_MAX = 2;
     private static final int ABORT_STRIDE_MAX = 4;
-    /** Under torture until a restart came to its end. */
+    /** The number of aborted restarts. The torture tier continues until a restart completes before the kill. */
     private static final int ABORTS = 2;
-    /** Some hand-overs and a few elections, on a machine that does much else. */
+    /** Allows for several leadership transfers and elections on a heavily loaded machine. */
     private static final long GAP_MILLIS_MAX = 15_000;
 
     private static final String[] RESTART = {"node", "restart", "--all", "--context", "playground", "--yes"};
@@ -51,20 +52,20 @@ final class InterruptedRestartIT {
     private Path home;
 
     private Random random;
-    private KillableCtl program;
+    private KillableCtl cli;
 
     @BeforeEach
     void startPlayground() {
         long seed = Campaign.of("restart killed", 1, 1).firstSeed();
-        System.out.println("restart to be interrupted, seed " + seed);
+        System.out.println("interrupted restart, seed " + seed);
         random = new Random(seed);
-        program = new KillableCtl(home, random);
-        program.succeed("playground", "start", "--nodes", "3");
+        cli = new KillableCtl(home, random);
+        cli.succeed("playground", "start", "--nodes", "3");
     }
 
     @AfterEach
     void stopPlayground() {
-        program.ctl("playground", "stop");
+        cli.ctl("playground", "stop");
     }
 
     @Test
@@ -73,23 +74,23 @@ final class InterruptedRestartIT {
         Map<String, Long> before = bootCounts();
         int kills = 0;
         try (ContinuousWriter writer = ContinuousWriter.start(urls())) {
-            Process process = program.start(RESTART);
-            String id = program.awaitOperation(process);
+            Process process = cli.start(RESTART);
+            String id = cli.awaitOperation(process);
             int records = 0;
-            while (program.killAfterRecords(process, id, records + stride(STRIDE_MAX))) {
+            while (cli.killAfterRecords(process, id, records + stride(STRIDE_MAX))) {
                 kills++;
-                records = program.recordsOf(id);
-                process = program.start("op", "resume", id);
-                records++; // that of the resumption
+                records = cli.recordsOf(id);
+                process = cli.start("op", "resume", id);
+                records++; // counts the record that the resume adds
             }
             process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
-            if (!program.stateOf(id).equals("done")) {
-                program.succeed("op", "resume", id);
+            if (!cli.stateOf(id).equals("done")) {
+                cli.succeed("op", "resume", id);
             }
 
-            assertThat(program.stateOf(id)).as(output()).isEqualTo("done");
-            assertThat(program.succeed("op", "resume", id, "-o", "json").out()).contains("\"kind\" : \"Restarted\"");
-            requireServingAndNothingLost(writer);
+            assertThat(cli.stateOf(id)).as(output()).isEqualTo("done");
+            assertThat(cli.succeed("op", "resume", id, "-o", "json").out()).contains("\"kind\" : \"Restarted\"");
+            assertServingWithoutLostWrites(writer);
         }
         String output = output();
         assertThat(bootCounts())
@@ -97,7 +98,7 @@ final class InterruptedRestartIT {
                         .as("starts of %s; %s", node, output)
                         .isEqualTo(1));
         assertThat(kills).isGreaterThan(2);
-        System.out.println("restart resumed after " + kills + " times kill -9");
+        System.out.println("restart resumed after " + kills + " kills");
     }
 
     @Test
@@ -109,97 +110,100 @@ final class InterruptedRestartIT {
                     aborted < Campaign.scaled(ABORTS, Integer.MAX_VALUE);
                     kill += stride(ABORT_STRIDE_MAX)) {
                 Map<String, Long> before = bootCounts();
-                Process process = program.start(RESTART);
-                String id = program.awaitOperation(process);
-                if (!program.killAfterRecords(process, id, kill)) {
+                Process process = cli.start(RESTART);
+                String id = cli.awaitOperation(process);
+                if (!cli.killAfterRecords(process, id, kill)) {
                     process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
                     break;
                 }
-                Process abort = program.start("op", "abort", id, "--yes");
-                if (aborted % 2 == 0) { // the abort, too, is killed on its way, and repeated
-                    program.killAfterRecords(abort, id, program.recordsOf(id) + 1 + random.nextInt(3));
+                Process abort = cli.start("op", "abort", id, "--yes");
+                if (aborted % 2 == 0) { // Also kill the abort while it runs. It is repeated below.
+                    cli.killAfterRecords(abort, id, cli.recordsOf(id) + 1 + random.nextInt(3));
                 }
                 abort.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
-                program.succeed("op", "abort", id, "--yes");
+                cli.succeed("op", "abort", id, "--yes");
 
-                assertThat(program.stateOf(id)).isEqualTo("aborted");
-                requireServingAndNothingLost(writer);
+                assertThat(cli.stateOf(id)).isEqualTo("aborted");
+                assertServingWithoutLostWrites(writer);
                 assertThat(bootCounts())
                         .allSatisfy((node, boots) -> assertThat(boots - before.get(node))
                                 .as("starts of %s", node)
                                 .isLessThanOrEqualTo(1));
                 aborted++;
             }
-            requireServingAndNothingLost(writer);
+            assertServingWithoutLostWrites(writer);
         }
         assertThat(aborted).isGreaterThan(0);
-        System.out.println("restart aborted after kill -9 behind " + aborted + " records");
+        System.out.println("restart killed and aborted " + aborted + " times");
     }
 
     @Test
     @Tag("weekly-processes")
     void shouldStopAtNodeThatFailsToStartAndResumeAfterRepair() throws Exception {
         Path config = home.resolve(".local/state/raftkvctl/playgrounds/playground/node2/config.yaml");
-        String good = Files.readString(config);
+        String validConfig = Files.readString(config);
         String leader = status().path("leader").asText();
         if (leader.equals("node2")) {
-            program.succeed("leader", "transfer", "--to", "node1", "--context", "playground");
+            cli.succeed("leader", "transfer", "--to", "node1", "--context", "playground");
         }
         Map<String, Long> before = bootCounts();
         try (ContinuousWriter writer = ContinuousWriter.start(urls())) {
-            Files.writeString(config, good + "\nno_such_section:\n  x: 1\n");
+            Files.writeString(config, validConfig + "\nno_such_section:\n  x: 1\n");
 
-            CtlRun run = program.ctl("node", "restart", "node2", "--context", "playground", "--yes");
+            CtlRun run = cli.ctl("node", "restart", "node2", "--context", "playground", "--yes");
             assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.FAILURE);
             assertThat(run.err()).contains("node2 exited during startup", "no_such_section", "raftkvctl op resume");
-            String id = program.operations().get(0);
-            assertThat(program.ctl(RESTART).code())
-                    .as("another restart beside the unfinished one")
+            String id = cli.operations().get(0);
+            assertThat(cli.ctl(RESTART).code())
+                    .as("a second restart is rejected while the first is unfinished")
                     .isEqualTo(ExitCode.REFUSED);
-            assertThat(program.ctl("op", "abort", id, "--yes").code())
-                    .as("a node that cannot be started cannot be brought back")
+            assertThat(cli.ctl("op", "abort", id, "--yes").code())
+                    .as("the abort fails while the node cannot start")
                     .isEqualTo(ExitCode.FAILURE);
 
-            Files.writeString(config, good);
-            program.succeed("op", "abort", id, "--yes");
-            requireServingAndNothingLost(writer);
+            Files.writeString(config, validConfig);
+            cli.succeed("op", "abort", id, "--yes");
+            assertServingWithoutLostWrites(writer);
         }
         Map<String, Long> after = bootCounts();
         assertThat(after.get("node1")).isEqualTo(before.get("node1"));
         assertThat(after.get("node3")).isEqualTo(before.get("node3"));
     }
 
-    /** A seeded step to the record of the next kill; each record under torture. */
-    private int stride(int most) {
-        return Campaign.scaled(1 + random.nextInt(most), 1);
+    /** Returns a random number of journal records until the next kill. The torture tier always uses 1. */
+    private int stride(int max) {
+        return Campaign.scaled(1 + random.nextInt(max), 1);
     }
 
-    private void requireServingAndNothingLost(ContinuousWriter writer) throws Exception {
-        program.succeed("wait", "--for=healthy", "--context", "playground");
+    private void assertServingWithoutLostWrites(ContinuousWriter writer) throws Exception {
+        cli.succeed("wait", "--for=healthy", "--context", "playground");
         for (JsonNode node : status().path("nodes")) {
             assertThat(node.path("state").asText()).as(node.toString()).isEqualTo("up");
         }
-        List<String> there = program.succeed("kv", "list", "written/", "-o", "name", "--context", "playground")
+        List<String> listed = cli.succeed("kv", "list", "written/", "-o", "name", "--context", "playground")
                 .outLines();
-        // As sets: there may be a million of them.
-        Set<String> lost = new TreeSet<>(writtenBefore(writer, there));
-        lost.removeAll(new HashSet<>(there));
-        assertThat(lost).as("acknowledged and not there").isEmpty();
-        System.out.println("restart: " + there.size() + " keys written meanwhile, longest gap "
+        // Use sets, because there can be a million keys.
+        Set<String> lost = new TreeSet<>(writtenBefore(writer, listed));
+        lost.removeAll(new HashSet<>(listed));
+        assertThat(lost).as("acknowledged writes that are missing").isEmpty();
+        System.out.println("restart: " + listed.size() + " keys written meanwhile, longest gap "
                 + writer.longestGapMillis() + " ms");
         assertThat(writer.longestGapMillis()).isLessThan(GAP_MILLIS_MAX);
     }
 
-    /** The list is of one moment, and the writer goes on: only what is not younger than its last key must be in it. */
-    private static List<String> writtenBefore(ContinuousWriter writer, List<String> there) {
-        return there.isEmpty()
+    /**
+     * Returns the acknowledged keys up to the last listed key. The writer keeps running after the listing, so later
+     * keys cannot be expected in it.
+     */
+    private static List<String> writtenBefore(ContinuousWriter writer, List<String> listed) {
+        return listed.isEmpty()
                 ? List.of()
-                : List.copyOf(writer.acknowledged().headSet(there.get(there.size() - 1), true));
+                : List.copyOf(writer.acknowledged().headSet(listed.get(listed.size() - 1), true));
     }
 
     private JsonNode status() throws IOException {
         return Json.mapper()
-                .readTree(program.succeed("status", "--context", "playground", "-o", "json")
+                .readTree(cli.succeed("status", "--context", "playground", "-o", "json")
                         .out());
     }
 
@@ -209,7 +213,7 @@ final class InterruptedRestartIT {
         return urls;
     }
 
-    /** How often each node was started on its data directory: the upper part of its boot id. */
+    /** Returns each node's number of starts on its data directory, which is stored in the boot ID's upper bits. */
     private Map<String, Long> bootCounts() throws IOException {
         Map<String, Long> counts = new TreeMap<>();
         for (JsonNode node : status().path("nodes")) {
@@ -225,6 +229,6 @@ final class InterruptedRestartIT {
     }
 
     private String output() throws IOException {
-        return program.output();
+        return cli.output();
     }
 }

@@ -16,41 +16,41 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The demonstration that README.md promises, run as a newcomer runs it, but without the build. */
+/** Runs the demo from README.md as a new user would, except that the build step is skipped. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("release-processes")
 final class DemoIT {
     private static final Path SCRIPT =
             Path.of("../packaging/demo/run").toAbsolutePath().normalize();
     private static final int FILES = 200;
-    /** The client goes on until a write has followed the leader's death, however long that takes. */
+    /** The minimum traffic duration. The client always continues until a write succeeds after the leader is killed. */
     private static final int TRAFFIC_SECONDS = 1;
 
-    private static final int INTERRUPTED = 130;
+    private static final int SIGINT_EXIT_CODE = 130;
 
-    /** Everything temporary of the script is below this. */
+    /** The script's {@code TMPDIR}, which contains all of its temporary files. */
     @TempDir
     Path temporary;
 
-    private Process demonstration;
+    private Process demo;
 
     @AfterEach
-    void endDemonstration() throws Exception {
-        if (demonstration.isAlive()) {
-            demonstration.destroy();
-            demonstration.waitFor();
+    void stopDemo() throws Exception {
+        if (demo.isAlive()) {
+            demo.destroy();
+            demo.waitFor();
         }
     }
 
     @Test
     void shouldRestoreEveryFileAndReportSuccess() throws Exception {
-        demonstration = start();
+        demo = start();
         List<String> lines = new ArrayList<>();
-        try (BufferedReader output = demonstration.inputReader()) {
+        try (BufferedReader output = demo.inputReader()) {
             output.lines().peek(System.out::println).forEach(lines::add);
         }
 
-        assertThat(demonstration.waitFor()).isZero();
+        assertThat(demo.waitFor()).isZero();
         assertThat(lines).anyMatch(line -> line.startsWith("✓ PASSED"));
         assertNothingIsLeft();
     }
@@ -58,24 +58,25 @@ final class DemoIT {
     @ParameterizedTest
     @ValueSource(strings = {"Import every file", "Restore the cluster"})
     void shouldLeaveNothingBehindWhenItIsInterrupted(String step) throws Exception {
-        demonstration = start();
-        try (BufferedReader output = demonstration.inputReader()) {
+        demo = start();
+        try (BufferedReader output = demo.inputReader()) {
             String line = output.readLine();
             while (line != null && !line.contains(step)) {
                 line = output.readLine();
             }
-            assertThat(line).as("the line of the step").isNotNull();
+            assertThat(line).as("the output line that announces the step").isNotNull();
 
             pressControlC();
             output.lines().forEach(rest -> {});
         }
 
-        assertThat(demonstration.waitFor()).isEqualTo(INTERRUPTED);
+        assertThat(demo.waitFor()).isEqualTo(SIGINT_EXIT_CODE);
         assertNothingIsLeft();
     }
 
     private Process start() throws IOException {
-        // as at a prompt: it leads a process group, and Ctrl-C is not ignored as it is for a job in the background
+        // Start the script as an interactive shell would: as a process group leader, and without ignoring SIGINT as a
+        // background job does.
         ProcessBuilder builder = new ProcessBuilder(
                         "env",
                         "--default-signal=INT",
@@ -91,9 +92,9 @@ final class DemoIT {
         return builder.start();
     }
 
-    /** As a terminal does: the signal goes to every process of the group, not to the script alone. */
+    /** Sends SIGINT to the script's whole process group, as a terminal does. */
     private void pressControlC() throws Exception {
-        String group = "-" + demonstration.pid();
+        String group = "-" + demo.pid();
         assertThat(new ProcessBuilder("sh", "-c", "kill -s INT -- \"$1\"", "sh", group)
                         .start()
                         .waitFor())

@@ -11,23 +11,24 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * A restored cluster begins with the one node whose own configuration makes it found: any other would wait for ever.
+ * Tests that a restored cluster starts with the node that is configured to bootstrap. Any other node would wait
+ * indefinitely for a cluster to join.
  */
 final class BootstrapNodeSelectorTest {
-    private static NodeJoinSettings joiner(String node, String... asks) {
-        return new NodeJoinSettings(node, url(node), List.of(asks), "/etc/raftkv/config.yaml");
+    private static NodeJoinSettings joinSettings(String node, String... joinAddresses) {
+        return new NodeJoinSettings(node, url(node), List.of(joinAddresses), "/etc/raftkv/config.yaml");
     }
 
     private static String url(String node) {
         return "http://" + node + ":8080";
     }
 
-    private static BootstrapCandidate founder(String node, String... asks) {
-        return new BootstrapCandidate(joiner(node, asks), Optional.of(true), Optional.of(true));
+    private static BootstrapCandidate bootstrapNode(String node, String... joinAddresses) {
+        return new BootstrapCandidate(joinSettings(node, joinAddresses), Optional.of(true), Optional.of(true));
     }
 
-    private static BootstrapCandidate other(String node, String... asks) {
-        return new BootstrapCandidate(joiner(node, asks), Optional.of(true), Optional.of(false));
+    private static BootstrapCandidate joiningNode(String node, String... joinAddresses) {
+        return new BootstrapCandidate(joinSettings(node, joinAddresses), Optional.of(true), Optional.of(false));
     }
 
     private static List<String> order(BootstrapCandidate... nodes) {
@@ -45,35 +46,43 @@ final class BootstrapNodeSelectorTest {
 
     @Test
     void shouldOrderBootstrapNodeFirst() {
-        assertThat(order(other("a", url("b")), other("b", url("c")), founder("c", url("a"))))
+        assertThat(order(joiningNode("a", url("b")), joiningNode("b", url("c")), bootstrapNode("c", url("a"))))
                 .containsExactly("c", "a", "b");
     }
 
     @Test
     void shouldTreatNodeWithRaftDisabledAsStandaloneBootstrapNode() {
-        BootstrapCandidate alone = new BootstrapCandidate(joiner("a"), Optional.of(false), Optional.of(false));
+        BootstrapCandidate standalone =
+                new BootstrapCandidate(joinSettings("a"), Optional.of(false), Optional.of(false));
 
-        assertThat(order(alone)).containsExactly("a");
+        assertThat(order(standalone)).containsExactly("a");
         assertRefused(
                 "a would not join the others",
                 "on a, in /etc/raftkv/config.yaml: raft.enabled: true",
-                alone,
-                founder("b"));
-        assertRefused("a would not join the others", "raft.enabled: true", founder("b"), alone);
+                standalone,
+                bootstrapNode("b"));
+        assertRefused("a would not join the others", "raft.enabled: true", bootstrapNode("b"), standalone);
     }
 
     @Test
     void shouldRefuseWithoutBootstrapNode() {
-        assertRefused("no node is configured to bootstrap", "on a, in", other("a", url("b")), other("b", url("a")));
+        assertRefused(
+                "no node is configured to bootstrap",
+                "on a, in",
+                joiningNode("a", url("b")),
+                joiningNode("b", url("a")));
     }
 
-    /** What it lacks it will say itself when it starts; what is known of the others still counts. */
+    /**
+     * A node with an unreadable configuration reports any problem when it starts. A node that is known to bootstrap is
+     * still preferred.
+     */
     @Test
     void shouldFallBackToNodeWithUnreadableConfiguration() {
-        BootstrapCandidate unread = new BootstrapCandidate(
+        BootstrapCandidate unreadable = new BootstrapCandidate(
                 new NodeJoinSettings("b", url("b"), null, "its configuration"), Optional.empty(), Optional.empty());
 
-        assertThat(order(other("a", url("b")), unread)).containsExactly("b", "a");
-        assertThat(order(unread, founder("a"))).containsExactly("a", "b");
+        assertThat(order(joiningNode("a", url("b")), unreadable)).containsExactly("b", "a");
+        assertThat(order(unreadable, bootstrapNode("a"))).containsExactly("a", "b");
     }
 }

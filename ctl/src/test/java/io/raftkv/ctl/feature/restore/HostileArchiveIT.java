@@ -31,15 +31,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What an operator sees of an archive that is not what it should be: the reason and exit code 11, and nothing written.
+ * Tests that the commands reject a malicious or malformed archive with a specific reason and exit code 11, and write
+ * nothing.
  */
 @Tag("weekly-processes")
 @Tag("seeded")
 final class HostileArchiveIT {
-    private static final String PROGRAM =
+    private static final String LAUNCHER =
             Path.of("target/dist/bin/raftkvctl").toAbsolutePath().toString();
-    /** Enough for an honest archive of any size, and for nothing that is kept in memory. */
-    private static final String LITTLE_MEMORY = "-Xmx40m";
+    /** This heap is enough to stream a valid archive of any size, but too small to buffer a large one. */
+    private static final String SMALL_HEAP = "-Xmx40m";
 
     @TempDir
     private Path directory;
@@ -47,35 +48,36 @@ final class HostileArchiveIT {
     private Path hostile;
     private Path data;
     private MaliciousArchives archives;
-    /** Of archives that hold nothing but the log after another one. */
-    private MaliciousArchives continuations;
+    /** Generates malicious variants of an incremental backup, which contains only log entries. */
+    private MaliciousArchives incrementalArchives;
 
     @BeforeEach
-    void makeHonestArchive() throws IOException {
+    void createValidArchives() throws IOException {
         Path node = directory.resolve("node");
-        Path honest = directory.resolve("honest.tar.gz");
+        Path valid = directory.resolve("honest.tar.gz");
         hostile = directory.resolve("hostile.tar.gz");
         data = directory.resolve("target/data");
         DataDirectoryFixture.create(node, 60, 400);
         Files.createDirectories(data.resolve("snapshots"));
         Files.writeString(data.resolve("snapshots/precious"), "of the node");
         new BackupWriter(new LocalDisk(), Clock.systemUTC())
-                .write(DataDirectoryFixture.source(node, 60, 400), honest, BackupProgressListener.NONE);
-        archives = new MaliciousArchives(honest);
+                .write(DataDirectoryFixture.source(node, 60, 400), valid, BackupProgressListener.NONE);
+        archives = new MaliciousArchives(valid);
         BackupManifest before = new BackupVerifier(new LocalDisk())
-                .verify(honest, BackupProgressListener.NONE)
+                .verify(valid, BackupProgressListener.NONE)
                 .manifest()
                 .orElseThrow();
-        Path continued = directory.resolve("continued.tar.gz");
+        Path incremental = directory.resolve("continued.tar.gz");
         DataDirectoryFixture.create(node, 60, 700);
-        BackupSource more = new BackupSource(
+        BackupSource incrementalSource = new BackupSource(
                 new BackupStart.Continuation(
                         "honest", before.clusterId(), before.epoch(), before.last(), before.lastStampMillis()),
                 node,
                 DataDirectoryFixture.source(node, 60, 700).end(),
                 "node1 test");
-        new BackupWriter(new LocalDisk(), Clock.systemUTC()).write(more, continued, BackupProgressListener.NONE);
-        continuations = new MaliciousArchives(continued);
+        new BackupWriter(new LocalDisk(), Clock.systemUTC())
+                .write(incrementalSource, incremental, BackupProgressListener.NONE);
+        incrementalArchives = new MaliciousArchives(incremental);
     }
 
     @Test
@@ -83,56 +85,59 @@ final class HostileArchiveIT {
         Campaign.of("hostile archives", Harm.values().length, 1_000).forEachSeed(seed -> {
             Harm harm = Harm.values()[(int) (seed % Harm.values().length)];
             Random random = new Random(seed);
-            (random.nextInt(4) == 0 ? continuations : archives).write(harm, random, hostile);
-            List<String> before = everything();
+            (random.nextInt(4) == 0 ? incrementalArchives : archives).write(harm, random, hostile);
+            List<String> before = fileSystemState();
 
-            requireRefused(harm, run("backup", "verify", hostile.toString()));
-            requireRefused(harm, run("restore", "run", hostile.toString(), "--data-dir", data.toString(), "--yes"));
+            assertRejected(harm, run("backup", "verify", hostile.toString()));
+            assertRejected(harm, run("restore", "run", hostile.toString(), "--data-dir", data.toString(), "--yes"));
 
-            assertThat(everything()).isEqualTo(before);
+            assertThat(fileSystemState()).isEqualTo(before);
         });
     }
 
-    /** Those that seem to be large or many. What a process of its own adds to the test above is its small heap. */
+    /** Repeats the oversized and high-count cases of the previous test in a separate process with a small heap. */
     @ParameterizedTest
     @EnumSource(names = {"HUGE_FILE", "HUGE_HEADER", "MANY_MEMBERS", "MANY_ENTRIES"})
     void shouldRejectArchiveWithBoundedMemory(Harm harm) throws Exception {
         archives.write(harm, new Random(harm.ordinal()), hostile);
-        List<String> before = everything();
+        List<String> before = fileSystemState();
 
-        ProcessBuilder program = new ProcessBuilder(
-                PROGRAM, "restore", "run", hostile.toString(), "--data-dir", data.toString(), "--yes");
-        program.environment().keySet().removeIf(name -> name.startsWith("RAFTKV") || name.startsWith("XDG_"));
-        program.environment().put("HOME", directory.resolve("home").toString());
-        program.environment().put("JAVA_OPTS", LITTLE_MEMORY);
+        ProcessBuilder builder = new ProcessBuilder(
+                LAUNCHER, "restore", "run", hostile.toString(), "--data-dir", data.toString(), "--yes");
+        builder.environment().keySet().removeIf(name -> name.startsWith("RAFTKV") || name.startsWith("XDG_"));
+        builder.environment().put("HOME", directory.resolve("home").toString());
+        builder.environment().put("JAVA_OPTS", SMALL_HEAP);
         Process process =
-                program.redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+                builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
         String output = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
 
-        requireRefused(harm, process.waitFor(), output);
-        assertThat(everything()).isEqualTo(before);
+        assertRejected(harm, process.waitFor(), output);
+        assertThat(fileSystemState()).isEqualTo(before);
     }
 
     private CtlRun run(String... arguments) {
         return CtlRun.with(directory.resolve("home")).run(arguments);
     }
 
-    private static void requireRefused(Harm harm, CtlRun run) {
+    private static void assertRejected(Harm harm, CtlRun run) {
         assertThat(run.out()).isEmpty();
-        requireRefused(harm, run.code().value(), run.err());
+        assertRejected(harm, run.code().value(), run.err());
     }
 
-    private static void requireRefused(Harm harm, int code, String output) {
+    private static void assertRejected(Harm harm, int code, String output) {
         assertThat(code).as(output).isEqualTo(ExitCode.DAMAGED.value());
-        assertThat(output).matches(text -> harm.isToldBy(text), harm + " is told");
-        // On a busy machine lines of progress stand before it.
+        assertThat(output).matches(text -> harm.isToldBy(text), harm + " is reported");
+        // On a busy machine, progress lines can precede the error.
         assertThat(output.lines().dropWhile(line -> !line.startsWith("error: ")).filter(line -> !line.isBlank()))
                 .as("one error, without a stack trace: %s", output)
                 .hasSizeBetween(1, 2);
     }
 
-    /** Every directory, every file with its size and time, and what would appear where the hostile names lead. */
-    private List<String> everything() throws IOException {
+    /**
+     * Lists every directory, every file with its size and modification time, and any file that exists at a target of
+     * the archives' path traversals.
+     */
+    private List<String> fileSystemState() throws IOException {
         Path home = directory.resolve("home");
         try (Stream<Path> files = Files.walk(directory)) {
             Stream<String> outside = Stream.of(Path.of("/tmp/evil"), Path.of("/evil"), directory.resolveSibling("evil"))
@@ -142,12 +147,12 @@ final class HostileArchiveIT {
                             outside,
                             files.filter(file -> !file.startsWith(home))
                                     .sorted()
-                                    .map(HostileArchiveIT::words))
+                                    .map(HostileArchiveIT::describe))
                     .toList();
         }
     }
 
-    private static String words(Path file) {
+    private static String describe(Path file) {
         try {
             return Files.isDirectory(file)
                     ? file.toString()

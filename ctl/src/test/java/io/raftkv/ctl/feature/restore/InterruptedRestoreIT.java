@@ -24,14 +24,16 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A restore of a real cluster, by a real raftkvctl that is killed with -9 after records of its journal, a sample of
- * them in the default build: resumed it ends as one that was let be, also when agents were killed and a client never
- * stops writing; aborted the cluster is as it was.
+ * Restores a real cluster and kills raftkvctl with SIGKILL after journal records. The default build samples the
+ * records.
+ *
+ * <p>A resumed restore must have the same result as an uninterrupted one, even if agents are also killed and a client
+ * writes continuously. An aborted restore must leave the cluster unchanged.
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 @Tag("seeded")
 final class InterruptedRestoreIT {
-    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int WRITES = Campaign.scaled(15, 50);
 
     @TempDir
@@ -39,146 +41,148 @@ final class InterruptedRestoreIT {
 
     private Path archive;
     private Random random;
-    private KillableCtl program;
+    private KillableCtl cli;
 
-    private void backUp(int nodes, long seed) {
-        System.out.println("restore to be interrupted, seed " + seed);
+    private void startClusterAndBackUp(int nodes, long seed) {
+        System.out.println("interrupted restore, seed " + seed);
         random = new Random(seed);
-        program = new KillableCtl(home, random);
+        cli = new KillableCtl(home, random);
         archive = home.resolve("before.tar.gz");
-        program.succeed("playground", "start", "--nodes", Integer.toString(nodes));
-        program.succeed("kv", "put", "backed-up", "1", "--context", "playground");
-        program.succeed("backup", "create", archive.toString(), "--context", "playground");
-        program.succeed("kv", "put", "later", "2", "--context", "playground");
+        cli.succeed("playground", "start", "--nodes", Integer.toString(nodes));
+        cli.succeed("kv", "put", "backed-up", "1", "--context", "playground");
+        cli.succeed("backup", "create", archive.toString(), "--context", "playground");
+        cli.succeed("kv", "put", "later", "2", "--context", "playground");
     }
 
     @AfterEach
     void stopPlayground() {
-        program.ctl("playground", "stop");
+        cli.ctl("playground", "stop");
     }
 
     @Test
     void shouldCompleteWhenKilledAfterEachRecordAndResumed() throws Exception {
         int nodes = Campaign.scaled(2, 3);
-        backUp(nodes, seed());
-        List<String> agents = List.copyOf(program.agents().keySet());
+        startClusterAndBackUp(nodes, seed());
+        List<String> agents = List.copyOf(cli.agents().keySet());
         try (ContinuousWriter writer =
-                ContinuousWriter.start(List.copyOf(program.agents().values()))) {
-            Await.that("writes", SOON, () -> writer.acknowledged().size() > WRITES);
+                ContinuousWriter.start(List.copyOf(cli.agents().values()))) {
+            Await.that("writes", TIMEOUT, () -> writer.acknowledged().size() > WRITES);
             TreeSet<String> lost = writer.acknowledged();
-            restoreThroughKills(nodes, agents);
-            int untilRestored = writer.acknowledged().size();
+            restoreWithKills(nodes, agents);
+            int writesBeforeCompletion = writer.acknowledged().size();
             Await.that(
                     "writes after the restore",
-                    SOON,
-                    () -> writer.acknowledged().size() > untilRestored + WRITES);
-            requireNotMixed(lost, writer.acknowledged());
+                    TIMEOUT,
+                    () -> writer.acknowledged().size() > writesBeforeCompletion + WRITES);
+            assertSingleCutoverPoint(lost, writer.acknowledged());
         }
     }
 
-    /** What was written after the backup is gone up to some moment, and from then on all of it is there. */
-    private void requireNotMixed(TreeSet<String> lost, TreeSet<String> acknowledged) {
-        TreeSet<String> gone = new TreeSet<>(acknowledged);
-        program.succeed("kv", "list", "written/", "-o", "name", "--context", "playground")
+    /**
+     * Asserts that all writes after the backup are lost up to a single point, and that all later writes are present.
+     */
+    private void assertSingleCutoverPoint(TreeSet<String> lost, TreeSet<String> acknowledged) {
+        TreeSet<String> missing = new TreeSet<>(acknowledged);
+        cli.succeed("kv", "list", "written/", "-o", "name", "--context", "playground")
                 .outLines()
-                .forEach(gone::remove);
-        assertThat(gone).as("written before the restore").containsAll(lost);
-        assertThat(gone)
-                .as("acknowledged, and not there")
-                .containsExactlyElementsOf(acknowledged.headSet(gone.last(), true));
+                .forEach(missing::remove);
+        assertThat(missing)
+                .as("missing keys include all writes from before the restore")
+                .containsAll(lost);
+        assertThat(missing)
+                .as("missing keys form a prefix of the acknowledged writes")
+                .containsExactlyElementsOf(acknowledged.headSet(missing.last(), true));
     }
 
-    private void restoreThroughKills(int nodes, List<String> agents) throws Exception {
+    private void restoreWithKills(int nodes, List<String> agents) throws Exception {
         int records = 0;
         int kills = 0;
-        Process process = program.start("restore", "run", archive.toString(), "--context", "playground", "--yes");
-        String id = program.awaitOperation(process);
-        while (program.killAfterRecords(process, id, records + stride(6))) {
+        Process process = cli.start("restore", "run", archive.toString(), "--context", "playground", "--yes");
+        String id = cli.awaitOperation(process);
+        while (cli.killAfterRecords(process, id, records + stride(6))) {
             kills++;
-            records = program.recordsOf(id);
-            assertThat(program.stateOf(id)).isEqualTo("interrupted");
-            assertThat(program.ctl("restore", "run", archive.toString(), "--context", "playground", "--yes")
+            records = cli.recordsOf(id);
+            assertThat(cli.stateOf(id)).isEqualTo("interrupted");
+            assertThat(cli.ctl("restore", "run", archive.toString(), "--context", "playground", "--yes")
                             .code())
-                    .as("a second restore beside the unfinished one")
+                    .as("a second restore is rejected while the first is unfinished")
                     .isEqualTo(ExitCode.REFUSED);
-            program.killAnAgentPerhaps(agents);
-            process = program.start("op", "resume", id);
-            records++; // that of the resumption
+            cli.killAnAgentPerhaps(agents);
+            process = cli.start("op", "resume", id);
+            records++; // counts the record that the resume adds
         }
 
-        assertThat(process.exitValue()).as(program.output()).isIn(0, KillableCtl.KILLED);
-        assertThat(program.stateOf(id)).isEqualTo("done");
+        assertThat(process.exitValue()).as(cli.output()).isIn(0, KillableCtl.KILLED);
+        assertThat(cli.stateOf(id)).isEqualTo("done");
         assertThat(keys()).containsExactly("backed-up");
-        assertThat(besideTheData("backup.")).hasSize(nodes);
-        assertThat(program.succeed("op", "resume", id, "-o", "json").out()).contains("\"kind\" : \"Restored\"");
-        assertThat(besideTheData("restoring"))
-                .as("also when the last kill came before it was tidied")
+        assertThat(dataDirectorySiblings("backup.")).hasSize(nodes);
+        assertThat(cli.succeed("op", "resume", id, "-o", "json").out()).contains("\"kind\" : \"Restored\"");
+        assertThat(dataDirectorySiblings("restoring"))
+                .as("staging directories are removed even if the last kill preceded the cleanup")
                 .isEmpty();
-        System.out.println("restore resumed after " + kills + " times kill -9, of " + records + " records");
+        System.out.println("restore resumed after " + kills + " kills and " + records + " records");
     }
 
     @Test
     void shouldRollBackWhenKilledInEachStepAndAborted() throws Exception {
-        backUp(Campaign.scaled(1, 3), seed());
+        startClusterAndBackUp(Campaign.scaled(1, 3), seed());
         int aborted = 0;
         for (int kill = stride(5); ; kill += stride(5)) {
-            program.succeed("kv", "put", "round", Integer.toString(kill), "--context", "playground");
-            Process process = program.start("restore", "run", archive.toString(), "--context", "playground", "--yes");
-            String id = program.awaitOperation(process);
-            if (!program.killAfterRecords(process, id, kill)) {
+            cli.succeed("kv", "put", "round", Integer.toString(kill), "--context", "playground");
+            Process process = cli.start("restore", "run", archive.toString(), "--context", "playground", "--yes");
+            String id = cli.awaitOperation(process);
+            if (!cli.killAfterRecords(process, id, kill)) {
                 break;
             }
-            Process abort = program.start("op", "abort", id, "--yes");
-            if (kill % 2 == 0) { // the abort, too, is killed on its way, and repeated
-                program.killAfterRecords(abort, id, program.recordsOf(id) + 1 + kill % 3);
+            Process abort = cli.start("op", "abort", id, "--yes");
+            if (kill % 2 == 0) { // Also kill the abort while it runs. It is repeated below.
+                cli.killAfterRecords(abort, id, cli.recordsOf(id) + 1 + kill % 3);
             }
             abort.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
-            program.succeed("op", "abort", id, "--yes");
+            cli.succeed("op", "abort", id, "--yes");
 
-            assertThat(program.stateOf(id)).isEqualTo("aborted");
-            program.succeed("wait", "--for=healthy", "--context", "playground");
+            assertThat(cli.stateOf(id)).isEqualTo("aborted");
+            cli.succeed("wait", "--for=healthy", "--context", "playground");
             assertThat(keys()).containsExactly("backed-up", "later", "round");
-            assertThat(program.succeed("kv", "get", "round", "--context", "playground")
+            assertThat(cli.succeed("kv", "get", "round", "--context", "playground")
                             .out())
                     .startsWith(Integer.toString(kill));
-            assertThat(besideTheData("restoring")).isEmpty();
-            assertThat(besideTheData("backup.")).isEmpty();
+            assertThat(dataDirectorySiblings("restoring")).isEmpty();
+            assertThat(dataDirectorySiblings("backup.")).isEmpty();
             aborted++;
         }
 
         assertThat(keys()).containsExactly("backed-up");
         assertThat(aborted).isGreaterThan(Campaign.scaled(1, 5));
-        System.out.println("restore aborted after a kill -9 behind " + aborted + " records");
+        System.out.println("restore killed and aborted " + aborted + " times");
     }
 
     @Test
     @Tag("weekly-processes")
     void shouldStopBetweenTwoStepsWhenControlCIsPressed() throws Exception {
-        backUp(2, seed());
-        Process process = program.start("restore", "run", archive.toString(), "--context", "playground", "--yes");
-        String id = program.awaitOperation(process);
-        program.awaitRecords(process, id, 12); // the second node is being started: everything has to be taken back
+        startClusterAndBackUp(2, seed());
+        Process process = cli.start("restore", "run", archive.toString(), "--context", "playground", "--yes");
+        String id = cli.awaitOperation(process);
+        cli.awaitRecords(process, id, 12); // the second node is starting, so a full rollback is needed
 
         KillableCtl.signal("INT", process);
 
         assertThat(process.waitFor()).isEqualTo(130);
-        assertThat(program.output()).contains("stopping after this step", "raftkvctl op resume " + id);
-        List<String> types = program.recordTypes(id);
+        assertThat(cli.output()).contains("stopping after this step", "raftkvctl op resume " + id);
+        List<String> types = cli.recordTypes(id);
         assertThat(types.get(types.size() - 1)).isEqualTo("done");
-        program.succeed("op", "abort", id, "--yes");
-        program.succeed("wait", "--for=healthy", "--context", "playground");
+        cli.succeed("op", "abort", id, "--yes");
+        cli.succeed("wait", "--for=healthy", "--context", "playground");
         assertThat(keys()).containsExactly("backed-up", "later");
     }
 
-    /**
-     * Also where a real SSH session would leave them: nothing in the journal is secret, and only its owner reads it.
-     */
+    /** The journal must not contain the token, and only its owner may access it. */
     @Test
     @Tag("weekly-processes")
     void shouldKeepNoSecretInTheJournal() throws Exception {
-        backUp(1, seed());
+        startClusterAndBackUp(1, seed());
         Files.writeString(home.resolve("token"), "secret-token");
-        program.succeed(
+        cli.succeed(
                 "restore",
                 "run",
                 archive.toString(),
@@ -188,14 +192,14 @@ final class InterruptedRestoreIT {
                 "--token-file",
                 home.resolve("token").toString());
 
-        String id = program.operations().get(0);
-        assertThat(Files.readString(program.journal(id))).doesNotContain("secret");
-        assertThat(Files.getPosixFilePermissions(program.journal(id))).hasSize(2);
+        String id = cli.operations().get(0);
+        assertThat(Files.readString(cli.journal(id))).doesNotContain("secret");
+        assertThat(Files.getPosixFilePermissions(cli.journal(id))).hasSize(2);
     }
 
-    /** To the record of the next kill: a sample in the default build, each under torture. */
-    private int stride(int most) {
-        return Campaign.scaled(1 + random.nextInt(most), 1);
+    /** Returns a random number of journal records until the next kill. The torture tier always uses 1. */
+    private int stride(int max) {
+        return Campaign.scaled(1 + random.nextInt(max), 1);
     }
 
     private static long seed() {
@@ -203,12 +207,12 @@ final class InterruptedRestoreIT {
     }
 
     private List<String> keys() {
-        return program.succeed("kv", "list", "-o", "name", "--context", "playground").outLines().stream()
+        return cli.succeed("kv", "list", "-o", "name", "--context", "playground").outLines().stream()
                 .filter(key -> !key.startsWith("written/"))
                 .toList();
     }
 
-    private List<String> besideTheData(String infix) throws IOException {
+    private List<String> dataDirectorySiblings(String infix) throws IOException {
         Path playground = home.resolve(".local/state/raftkvctl/playgrounds/playground");
         try (Stream<Path> files = Files.walk(playground, 2)) {
             return files.map(file -> file.getFileName().toString())

@@ -29,17 +29,17 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a restore of a cluster that is down would lose, read from the logs of its nodes on this machine. */
+/** Tests how the data loss from restoring a stopped cluster is calculated from the WALs of its local nodes. */
 final class ReplacedStateTest {
     private static final UUID CLUSTER = UUID.fromString("7f3a0000-0000-4000-8000-000000000001");
-    private static final ClusterStatus SILENT =
+    private static final ClusterStatus UNREACHABLE_CLUSTER =
             new ClusterStatus("prod", null, null, ClusterVerdict.UNREACHABLE, "", null, 0, 0, List.of(), List.of());
 
     @TempDir
     private Path home;
 
-    /** Each entry a group commit of two puts by clients and one record of the cluster's own. */
-    private Path log(String name, long epoch, long lastIndex) throws IOException {
+    /** Writes a WAL in which each entry is a group commit of two client puts and one system put. */
+    private Path writeLog(String name, long epoch, long lastIndex) throws IOException {
         Mutation put = new Mutation.Put(Bytes.utf8("key"), Bytes.utf8("value"));
         CommandGroup group = new CommandGroup(
                 1_700_000_000_000L,
@@ -63,25 +63,27 @@ final class ReplacedStateTest {
         return new RestorePreview(List.of(), point, 1, new RestoreCost(0, 0, 0, 0), Optional.empty());
     }
 
-    private static Optional<ReplacedState> of(Map<String, Path> local) {
-        return ReplacedState.ofCluster(SILENT, local, 100, Instant.EPOCH);
+    private static Optional<ReplacedState> replacedState(Map<String, Path> dataDirectories) {
+        return ReplacedState.ofCluster(UNREACHABLE_CLUSTER, dataDirectories, 100, Instant.EPOCH);
     }
 
     @Test
     void shouldCountLostOperationsFromLongestLog() throws IOException {
-        Map<String, Path> local = Map.of(
-                "node1", log("node1", 1, 120),
-                "node2", log("node2", 1, 130),
+        Map<String, Path> dataDirectories = Map.of(
+                "node1", writeLog("node1", 1, 120),
+                "node2", writeLog("node2", 1, 130),
                 "node3", home.resolve("none"));
 
-        assertThat(of(local).orElseThrow().describeLoss(backupUpTo(100)))
+        assertThat(replacedState(dataDirectories).orElseThrow().describeLoss(backupUpTo(100)))
                 .containsExactly("LOST: 60 operations in 30 entries in the log; the log of node2 ends with entry 130,"
                         + " 2023-11-14T22:13:20Z");
     }
 
     @Test
     void shouldNotCompareIndexesAcrossEpochs() throws IOException {
-        assertThat(of(Map.of("node1", log("node1", 2, 120))).orElseThrow().describeLoss(backupUpTo(100)))
+        assertThat(replacedState(Map.of("node1", writeLog("node1", 2, 120)))
+                        .orElseThrow()
+                        .describeLoss(backupUpTo(100)))
                 .singleElement()
                 .asString()
                 .startsWith("LOST: everything written after ")
@@ -90,6 +92,6 @@ final class ReplacedStateTest {
 
     @Test
     void shouldReturnEmptyWithoutData() {
-        assertThat(of(Map.of("node1", home.resolve("none")))).isEmpty();
+        assertThat(replacedState(Map.of("node1", home.resolve("none")))).isEmpty();
     }
 }

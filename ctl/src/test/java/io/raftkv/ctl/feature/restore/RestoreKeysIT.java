@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Somebody deletes and damages some keys while others go on writing. */
+/** Tests restoring selected keys after they were deleted or overwritten, while another client continues to write. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class RestoreKeysIT {
     @TempDir
@@ -39,41 +39,41 @@ final class RestoreKeysIT {
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private KillableCtl program;
+    private KillableCtl cli;
 
     @AfterEach
     void stopPlayground() {
-        program.ctl("playground", "stop");
+        cli.ctl("playground", "stop");
     }
 
     @Test
     void shouldRestoreOnlySelectedKeys() throws Exception {
-        program = new KillableCtl(home, new Random());
-        program.succeed("playground", "start", "--nodes", "1");
-        program.succeed("context", "use", "playground");
-        program.succeed("repo", "init", home.resolve("repository").toString(), "--name", "main");
+        cli = new KillableCtl(home, new Random());
+        cli.succeed("playground", "start", "--nodes", "1");
+        cli.succeed("context", "use", "playground");
+        cli.succeed("repo", "init", home.resolve("repository").toString(), "--name", "main");
         for (String key : List.of("app/gone", "app/changed", "app/same", "application", "other/gone")) {
-            program.succeed("kv", "put", key, "before");
+            cli.succeed("kv", "put", key, "before");
         }
-        program.succeed("backup", "create", "--repo", "main");
-        program.succeed("kv", "put", "app/late é", "after the backup");
-        String then = Instant.now().toString();
+        cli.succeed("backup", "create", "--repo", "main");
+        cli.succeed("kv", "put", "app/late é", "after the backup");
+        String restoreTime = Instant.now().toString();
         for (String key : List.of("app/gone", "app/late é", "other/gone")) {
-            program.succeed("kv", "delete", key, "--yes");
+            cli.succeed("kv", "delete", key, "--yes");
         }
-        program.succeed("kv", "put", "app/changed", "now");
-        program.succeed("kv", "put", "app/new", "now");
+        cli.succeed("kv", "put", "app/changed", "now");
+        cli.succeed("kv", "put", "app/new", "now");
 
         try (ContinuousWriter writer =
-                ContinuousWriter.start(List.copyOf(program.agents().values()))) {
-            CtlRun look = program.succeed("restore", "keys", "--prefix", "app/", "--to-time", then, "--dry-run");
-            assertThat(look.out())
+                ContinuousWriter.start(List.copyOf(cli.agents().values()))) {
+            CtlRun dryRun = cli.succeed("restore", "keys", "--prefix", "app/", "--to-time", restoreTime, "--dry-run");
+            assertThat(dryRun.out())
                     .contains("restore 2 deleted keys: app/gone, app/late é")
                     .contains("skipped without --overwrite: 1 changed key: app/changed")
                     .contains("skipped without --delete-new: 1 new key: app/new");
             assertThat(value("app/gone")).isEmpty();
 
-            program.succeed("restore", "keys", "--prefix", "app/", "--to-time", then, "--yes");
+            cli.succeed("restore", "keys", "--prefix", "app/", "--to-time", restoreTime, "--yes");
 
             assertThat(value("app/gone")).isEqualTo("before");
             assertThat(value("app/late é")).isEqualTo("after the backup");
@@ -82,14 +82,14 @@ final class RestoreKeysIT {
             assertThat(value("other/gone")).isEmpty();
 
             JsonNode all = Json.mapper()
-                    .readTree(program.succeed(
+                    .readTree(cli.succeed(
                                     "restore",
                                     "keys",
                                     "--prefix",
                                     "app/",
                                     "other/gone",
                                     "--to-time",
-                                    then,
+                                    restoreTime,
                                     "--overwrite",
                                     "--delete-new",
                                     "--yes",
@@ -101,28 +101,36 @@ final class RestoreKeysIT {
             assertThat(value("app/new")).isEmpty();
             assertThat(value("other/gone")).isEqualTo("before");
 
-            assertThat(program.succeed("restore", "keys", "--prefix", "app/", "--to-time", then, "--overwrite", "--yes")
+            assertThat(cli.succeed(
+                                    "restore",
+                                    "keys",
+                                    "--prefix",
+                                    "app/",
+                                    "--to-time",
+                                    restoreTime,
+                                    "--overwrite",
+                                    "--yes")
                             .out())
                     .contains("nothing was written");
             assertThat(writer.failures()).isZero();
         }
-        shouldUndoTheLastChangeFromKeyHistory();
-        shouldUndoADeployAndKeepLaterWrites();
-        shouldShowLargeValuesInKeyHistory();
-        shouldLeaveEveryLockWithItsHolder();
-        assertThat(program.ctl("restore", "keys", "--prefix", "app/", "--to-time", "365d ago", "--yes")
+        verifyUndoOfLastChangeFromKeyHistory();
+        verifyUndoOfDeployKeepsLaterWrites();
+        verifyKeyHistoryShowsLargeValues();
+        verifyLocksKeepTheirHolders();
+        assertThat(cli.ctl("restore", "keys", "--prefix", "app/", "--to-time", "365d ago", "--yes")
                         .code())
                 .isEqualTo(ExitCode.NOT_COVERED);
-        assertThat(program.ctl("restore", "keys", "--to-time", then, "--yes").code())
+        assertThat(cli.ctl("restore", "keys", "--to-time", restoreTime, "--yes").code())
                 .isEqualTo(ExitCode.USAGE);
-        shouldPreserveFlagsAndHeldKeys();
-        CtlRun acrossRestore = program.ctl("kv", "undo", "--prefix", "app/", "--since", then, "--yes");
+        verifyFlagsAndHeldKeysArePreserved();
+        CtlRun acrossRestore = cli.ctl("kv", "undo", "--prefix", "app/", "--since", restoreTime, "--yes");
         assertThat(acrossRestore.code()).isEqualTo(ExitCode.NOT_COVERED);
         assertThat(acrossRestore.err()).contains("restored or recovered");
     }
 
     /** The deploy and all later writes are only in the node's WAL. */
-    private void shouldUndoADeployAndKeepLaterWrites() throws Exception {
+    private void verifyUndoOfDeployKeepsLaterWrites() throws Exception {
         Map<String, String> expected = new TreeMap<>();
         Map<String, String> deploy = new TreeMap<>();
         IntStream.range(0, 50).forEach(i -> expected.put("cfg/" + i, "good"));
@@ -130,7 +138,7 @@ final class RestoreKeysIT {
         putAll(expected);
         putAll(deploy);
         Instant burstEnd = Instant.now().plusMillis(1_100);
-        assertThat(program.succeed("kv", "diff", "--prefix", "cfg/", "--since", "1h", "--values")
+        assertThat(cli.succeed("kv", "diff", "--prefix", "cfg/", "--since", "1h", "--values")
                         .out())
                 .contains("+bad", "55 created, 0 changed, 0 deleted");
         Await.that("the burst ends", KillableCtl.STEP_MAX, () -> Instant.now().isAfter(burstEnd));
@@ -139,8 +147,8 @@ final class RestoreKeysIT {
         expected.putAll(later);
         deploy.putAll(later);
 
-        CtlRun undo = program.ctl(suggestedUndo(
-                program.succeed("kv", "history", "--prefix", "cfg/").err()));
+        CtlRun undo = cli.ctl(
+                suggestedUndo(cli.succeed("kv", "history", "--prefix", "cfg/").err()));
 
         assertThat(undo.code()).as(undo.err()).isEqualTo(ExitCode.PARTIAL);
         assertThat(undo.out()).contains("49 reverted, 0 restored, 5 deleted", "1 conflicting key: cfg/7");
@@ -149,15 +157,15 @@ final class RestoreKeysIT {
         call("PUT", "/keys/cfg/54");
         call("DELETE", "/keys/cfg/54");
         deploy.remove("cfg/54");
-        assertThat(program.ctl(suggestedUndo(undo.out())).out())
+        assertThat(cli.ctl(suggestedUndo(undo.out())).out())
                 .contains("49 reverted, 4 restored, 0 deleted", "1 conflicting key: cfg/54");
         assertThat(values("cfg/")).isEqualTo(deploy);
     }
 
-    private void shouldShowLargeValuesInKeyHistory() throws Exception {
+    private void verifyKeyHistoryShowsLargeValues() throws Exception {
         String large = "é".repeat(100_000);
-        program.succeed("kv", "put", "large", large);
-        CtlRun history = program.succeed("kv", "history", "large", "--values", "-o", "json");
+        cli.succeed("kv", "put", "large", large);
+        CtlRun history = cli.succeed("kv", "history", "large", "--values", "-o", "json");
         assertThat(Json.mapper().readTree(history.out()).findValuesAsText("value"))
                 .containsExactly(large);
     }
@@ -175,7 +183,7 @@ final class RestoreKeysIT {
 
     /** Writes one batch, so that a slow machine cannot split the burst. */
     private void putAll(Map<String, String> values) throws Exception {
-        Context context = Context.of("playground", List.copyOf(program.agents().values()));
+        Context context = Context.of("playground", List.copyOf(cli.agents().values()));
         try (AgentClient client = AgentClient.of(context, Optional.empty(), KillableCtl.STEP_MAX)) {
             client.batch(Json.bytes(Map.of(
                     "operations",
@@ -196,7 +204,7 @@ final class RestoreKeysIT {
     }
 
     /** The incremental backup has the Consul API's data only in its WAL. The lock's session has no TTL. */
-    private void shouldPreserveFlagsAndHeldKeys() throws Exception {
+    private void verifyFlagsAndHeldKeysArePreserved() throws Exception {
         call("PUT", "/admin/consul");
         String session = Json.mapper()
                 .readTree(call("PUT", "/v1/session/create"))
@@ -205,25 +213,25 @@ final class RestoreKeysIT {
         call("PUT", "/v1/kv/vault/lock?flags=3304740253564472344&acquire=" + session);
         call("PUT", "/keys/vault/data?flags=18446744073709551615");
         String original = call("GET", "/v1/kv/vault/?recurse");
-        assertThat(described("vault/lock").fieldNames())
+        assertThat(getAsJson("vault/lock").fieldNames())
                 .toIterable()
                 .contains("holder", "flags")
                 .doesNotContain("session", "expires_in_ms");
         String export = home.resolve("vault.ndjson").toString();
-        program.succeed("kv", "export", "--prefix", "vault/", export);
-        program.succeed("backup", "create", "--repo", "main", "--incremental");
+        cli.succeed("kv", "export", "--prefix", "vault/", export);
+        cli.succeed("backup", "create", "--repo", "main", "--incremental");
 
         call("DELETE", "/v1/kv/vault/?recurse");
-        program.succeed("kv", "import", export);
+        cli.succeed("kv", "import", export);
         assertFlagsWithoutHolder();
 
         call("DELETE", "/v1/kv/vault/lock");
         call("PUT", "/v1/kv/vault/data?flags=1");
-        program.succeed("restore", "keys", "--prefix", "vault/", "--backup", "latest", "--overwrite", "--yes");
+        cli.succeed("restore", "keys", "--prefix", "vault/", "--backup", "latest", "--overwrite", "--yes");
         assertFlagsWithoutHolder();
 
         long lostIndex = prefixIndex();
-        assertThat(program.succeed("restore", "run", "latest", "--yes").out()).contains("restored lock  vault/lock");
+        assertThat(cli.succeed("restore", "run", "latest", "--yes").out()).contains("restored lock  vault/lock");
         assertThat(call("GET", "/v1/kv/vault/?recurse")).isEqualTo(original).contains(session);
         assertThat(prefixIndex()).isGreaterThan(lostIndex);
         call("PUT", "/v1/session/destroy/" + session);
@@ -243,11 +251,11 @@ final class RestoreKeysIT {
                 .orElseThrow();
     }
 
-    /** Whoever does not know when a key was deleted asks for its history, and pastes what that names at its end. */
-    private void shouldUndoTheLastChangeFromKeyHistory() throws Exception {
-        program.succeed("kv", "delete", "app/late é", "--yes");
+    /** An operator who does not know when a key was deleted reads its history and runs the suggested undo command. */
+    private void verifyUndoOfLastChangeFromKeyHistory() throws Exception {
+        cli.succeed("kv", "delete", "app/late é", "--yes");
 
-        CtlRun history = program.succeed("kv", "history", "app/late é", "--values");
+        CtlRun history = cli.succeed("kv", "history", "app/late é", "--values");
 
         assertThat(history.outLines())
                 .as(history.out())
@@ -258,12 +266,12 @@ final class RestoreKeysIT {
                         lines -> assertThat(lines.get(3)).contains("put", "after the backup"),
                         lines -> assertThat(lines.get(4)).contains("deleted"));
         assertThat(history.err()).contains("raftkvctl kv undo 'app/late é' --since-index ");
-        program.succeed("backup", "create", "--repo", "main", "--incremental");
-        program.succeed(suggestedUndo(history.err()));
+        cli.succeed("backup", "create", "--repo", "main", "--incremental");
+        cli.succeed(suggestedUndo(history.err()));
         assertThat(value("app/late é")).isEqualTo("after the backup");
 
-        program.succeed("playground", "kill", "node1");
-        CtlRun backupsOnly = program.ctl("kv", "history", "--prefix", "app/l", "-o", "json");
+        cli.succeed("playground", "kill", "node1");
+        CtlRun backupsOnly = cli.ctl("kv", "history", "--prefix", "app/l", "-o", "json");
         assertThat(backupsOnly.code()).isEqualTo(ExitCode.PARTIAL);
         JsonNode reported = Json.mapper().readTree(backupsOnly.out());
         assertThat(reported.path("changes").findValuesAsText("change"))
@@ -271,35 +279,37 @@ final class RestoreKeysIT {
         JsonNode gap = reported.path("gaps").get(reported.path("gaps").size() - 1);
         assertThat(gap.path("to")).isEqualTo(reported.path("until"));
         assertThat(gap.path("reason").asText()).contains("no node is reachable");
-        program.succeed("playground", "start", "node1");
+        cli.succeed("playground", "start", "node1");
     }
 
-    /** One lock is held all the time, one is given up after the backup, and one is taken after it. */
-    private void shouldLeaveEveryLockWithItsHolder() throws Exception {
+    /**
+     * Uses three locks: one is held throughout, one is released after the backup, and one is acquired after the backup.
+     */
+    private void verifyLocksKeepTheirHolders() throws Exception {
         String holder = openSession();
-        String leaving = openSession();
+        String releasingSession = openSession();
         call("PUT", "/keys/run/held?session=" + holder);
-        call("PUT", "/keys/run/released?session=" + leaving);
-        program.succeed("kv", "put", "run/cached", "v", "--ttl", "1h");
-        program.succeed("backup", "create", "--repo", "main");
-        call("DELETE", "/sessions?session=" + leaving);
+        call("PUT", "/keys/run/released?session=" + releasingSession);
+        cli.succeed("kv", "put", "run/cached", "v", "--ttl", "1h");
+        cli.succeed("backup", "create", "--repo", "main");
+        call("DELETE", "/sessions?session=" + releasingSession);
         call("PUT", "/keys/run/taken?session=" + holder);
-        program.succeed("kv", "delete", "run/cached");
-        program.succeed("kv", "put", "run/new", "v");
-        List<JsonNode> locks = List.of(described("run/held"), described("run/taken"));
+        cli.succeed("kv", "delete", "run/cached");
+        cli.succeed("kv", "put", "run/new", "v");
+        List<JsonNode> locks = List.of(getAsJson("run/held"), getAsJson("run/taken"));
 
-        program.succeed("backup", "drill", "--repo", "main");
-        CtlRun restored = program.succeed(
+        cli.succeed("backup", "drill", "--repo", "main");
+        CtlRun restored = cli.succeed(
                 "restore", "keys", "--prefix", "run/", "--backup", "latest", "--overwrite", "--delete-new", "--yes");
 
         assertThat(restored.out()).contains("3 session keys are skipped: run/held, run/released, run/taken");
-        assertThat(program.succeed("kv", "list", "run/", "-o", "name").outLines())
+        assertThat(cli.succeed("kv", "list", "run/", "-o", "name").outLines())
                 .containsExactly("run/cached", "run/held", "run/taken");
-        assertThat(List.of(described("run/held"), described("run/taken")))
+        assertThat(List.of(getAsJson("run/held"), getAsJson("run/taken")))
                 .isEqualTo(locks)
                 .allSatisfy(lock -> assertThat(lock.path("session").asText()).isEqualTo(holder));
-        assertThat(described("run/cached").path("expires_in_ms").asLong()).isBetween(3_000_000L, 3_610_000L);
-        assertThat(program.succeed("restore", "plan", "latest").out()).contains("may be granted to a second holder");
+        assertThat(getAsJson("run/cached").path("expires_in_ms").asLong()).isBetween(3_000_000L, 3_610_000L);
+        assertThat(cli.succeed("restore", "plan", "latest").out()).contains("may be granted to a second holder");
     }
 
     private String openSession() throws Exception {
@@ -314,7 +324,7 @@ final class RestoreKeysIT {
     }
 
     private HttpResponse<String> send(String method, String target) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(program.agents().get("node1") + target))
+        HttpRequest request = HttpRequest.newBuilder(URI.create(cli.agents().get("node1") + target))
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .timeout(KillableCtl.STEP_MAX)
                 .build();
@@ -323,13 +333,13 @@ final class RestoreKeysIT {
         return response;
     }
 
-    private JsonNode described(String key) throws Exception {
+    private JsonNode getAsJson(String key) throws Exception {
         return Json.mapper()
-                .readTree(program.succeed("kv", "get", key, "-o", "json").out());
+                .readTree(cli.succeed("kv", "get", key, "-o", "json").out());
     }
 
     private String value(String key) {
-        CtlRun run = program.ctl("kv", "get", key);
+        CtlRun run = cli.ctl("kv", "get", key);
         return run.code() == ExitCode.OK ? run.out().strip() : "";
     }
 }

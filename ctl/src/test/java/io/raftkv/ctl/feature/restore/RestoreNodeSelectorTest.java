@@ -26,7 +26,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What would keep a node from coming back after a restore is said while the cluster still serves. */
+/**
+ * Tests that problems that would keep a node from rejoining after a restore are reported before any node is stopped.
+ */
 final class RestoreNodeSelectorTest {
     private static final int NODES = 3;
 
@@ -35,7 +37,7 @@ final class RestoreNodeSelectorTest {
 
     private FakeCluster cluster;
     private FakeHosts hosts;
-    private final List<String> add = new ArrayList<>(List.of("context", "add", "prod"));
+    private final List<String> contextAddArguments = new ArrayList<>(List.of("context", "add", "prod"));
 
     @BeforeEach
     void start() throws Exception {
@@ -43,14 +45,14 @@ final class RestoreNodeSelectorTest {
         hosts = FakeHosts.in(home);
         for (int i = 1; i <= NODES; i++) {
             hosts.start(i, "active");
-            add.addAll(List.of(
+            contextAddArguments.addAll(List.of(
                     "--node",
                     "id=node" + i + ",http=" + cluster.node(i).url() + ",ssh=host" + i + ",data_dir=" + hosts.data(i)));
         }
-        assertThat(run(add.toArray(String[]::new)).code()).isEqualTo(ExitCode.OK);
-        isTold(1, false, 2);
-        isTold(2, true);
-        isTold(3, false, 2);
+        assertThat(run(contextAddArguments.toArray(String[]::new)).code()).isEqualTo(ExitCode.OK);
+        writeConfig(1, false, 2);
+        writeConfig(2, true);
+        writeConfig(3, false, 2);
     }
 
     @AfterEach
@@ -58,10 +60,11 @@ final class RestoreNodeSelectorTest {
         cluster.close();
     }
 
-    private void isTold(int node, boolean founds, int... asks) throws IOException {
-        StringBuilder text = new StringBuilder("raft:\n  enabled: true\n  bootstrap: " + founds + "\n  join_addr: [");
-        for (int asked : asks) {
-            text.append('"').append(cluster.node(asked).url()).append("/cluster/join\"");
+    private void writeConfig(int node, boolean bootstrap, int... joinTargets) throws IOException {
+        StringBuilder text =
+                new StringBuilder("raft:\n  enabled: true\n  bootstrap: " + bootstrap + "\n  join_addr: [");
+        for (int joinTarget : joinTargets) {
+            text.append('"').append(cluster.node(joinTarget).url()).append("/cluster/join\"");
         }
         Path file = home.resolve("host" + node + "/config.yaml");
         Files.writeString(file, text + "]\nstorage:\n  data_dir: " + hosts.data(node) + "\n");
@@ -91,7 +94,10 @@ final class RestoreNodeSelectorTest {
         return archive;
     }
 
-    /** With its keys; one that a package has just founded on new machines is in nobody's way. */
+    /**
+     * Confirmation is required only if the other cluster has keys. An empty cluster, such as one that a package has
+     * just bootstrapped on new hosts, can be replaced without it.
+     */
     @Test
     void shouldRequireClusterIdToOverwriteAnotherCluster() throws Exception {
         String archive = archiveOf(UUID.randomUUID()).toString();
@@ -111,8 +117,8 @@ final class RestoreNodeSelectorTest {
     @Test
     void shouldUseClusterIdFromContext() throws Exception {
         String archive = archiveOf(UUID.randomUUID()).toString();
-        add.addAll(List.of("--replace", "--cluster-id", DataDirectoryFixture.CLUSTER.toString()));
-        assertThat(run(add.toArray(String[]::new)).code()).isEqualTo(ExitCode.OK);
+        contextAddArguments.addAll(List.of("--replace", "--cluster-id", DataDirectoryFixture.CLUSTER.toString()));
+        assertThat(run(contextAddArguments.toArray(String[]::new)).code()).isEqualTo(ExitCode.OK);
 
         CtlRun run = run("restore", "run", archive, "--yes");
 
@@ -135,7 +141,7 @@ final class RestoreNodeSelectorTest {
 
     @Test
     void shouldPlanToEnableBootstrapIfTheBootstrapNodeIsLost() throws Exception {
-        isTold(3, false, 1);
+        writeConfig(3, false, 1);
         cluster.node(2).stop();
 
         CtlRun plan =
@@ -162,11 +168,11 @@ final class RestoreNodeSelectorTest {
 
     @Test
     void shouldReportMissingBootstrapOrJoinSettings() throws Exception {
-        isTold(2, false, 1);
+        writeConfig(2, false, 1);
         cluster.node(1).configure("raft.bootstrap", "false", "environment", true);
         assertRefused(ExitCode.REFUSED, "no node is configured to bootstrap", "raft.bootstrap: true");
-        isTold(2, true);
-        isTold(1, false);
+        writeConfig(2, true);
+        writeConfig(1, false);
         assertRefused(
                 ExitCode.REFUSED,
                 "node1 would be unable to rejoin the cluster",
@@ -200,7 +206,7 @@ final class RestoreNodeSelectorTest {
         assertRefused(ExitCode.UNREACHABLE, "host3 is unreachable over SSH", "--without node3");
     }
 
-    /** It would go on with the old data, and the restored ones would be a second cluster. */
+    /** The excluded node would keep running with the old data, and the restored nodes would form a second cluster. */
     @Test
     void shouldRefuseToExcludeRunningMember() {
         assertRefused(

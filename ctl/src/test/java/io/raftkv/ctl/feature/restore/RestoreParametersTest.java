@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** What a journal keeps has to be understood by the next version of the program, too. */
+/** Tests that restore parameters in an operation journal remain readable, including by later versions of raftkvctl. */
 final class RestoreParametersTest {
     private static final String CLUSTER = "7f3a0000-0000-4000-8000-000000000001";
     private static final RestorePointSummary POINT =

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What the backup scripts of the original runbook make, word for word but for the places and the commands that only a
- * server has, is restored by {@code raftkvctl restore run} as it is.
+ * Tests that {@code raftkvctl restore run} accepts the archives that the original runbook's backup scripts create. The
+ * scripts run verbatim, except that paths are relocated and commands that need a server are stubbed.
  */
 final class RunbookArchivesTest {
     private static final String OPTION_1 = """
@@ -56,14 +56,14 @@ final class RunbookArchivesTest {
             sudo systemctl start raftkv
             """;
 
-    /** The original ends with a copied directory. */
-    private static final String OF_A_CLUSTER = """
+    /** The original script only copies the directory. The {@code tar} command is added here. */
+    private static final String CLUSTER_BACKUP = """
             # Copy snapshots
             scp -r $FOLLOWER:/var/lib/raftkv/snapshots /backup/
             tar -czf /backup/snapshots.tar.gz -C /backup snapshots
             """;
 
-    private static final String STAND_INS = """
+    private static final String COMMAND_STUBS = """
             set -e
             curl() { :; }
             sudo() { :; }
@@ -75,15 +75,15 @@ final class RunbookArchivesTest {
     private Path root;
 
     @BeforeEach
-    void makeANode() throws IOException {
+    void createDataDirectory() throws IOException {
         DataDirectoryFixture.create(root.resolve("var/lib/raftkv"), 60, 100);
         Files.createDirectories(root.resolve("backup"));
     }
 
-    /** @return the one archive that it leaves */
+    /** Runs the script and returns the single archive that it creates. */
     private Path backUp(String script) throws Exception {
-        String here = script.replace("/backup", root + "/backup").replace("/var/lib", root + "/var/lib");
-        Process bash = new ProcessBuilder("bash", "-c", STAND_INS + here)
+        String relocated = script.replace("/backup", root + "/backup").replace("/var/lib", root + "/var/lib");
+        Process bash = new ProcessBuilder("bash", "-c", COMMAND_STUBS + relocated)
                 .redirectErrorStream(true)
                 .start();
         String output = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -96,7 +96,7 @@ final class RunbookArchivesTest {
         }
     }
 
-    private void requireRestored(Path archive, long lastIndex) throws IOException {
+    private void assertRestores(Path archive, long lastIndex) throws IOException {
         Path data = root.resolve("restored");
         CtlRun run = CtlRun.with(root.resolve("home"))
                 .environment("RAFTKV_AGENT", "/none")
@@ -104,27 +104,29 @@ final class RunbookArchivesTest {
         assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
         assertThat(run.out()).startsWith("restored to index " + lastIndex + ", ");
         assertThat(data.resolve("snapshots/snapshot-60/000012.sst")).hasContent("state at 60");
-        assertThat(data.resolve("raft")).as("the identity of the node of then").doesNotExist();
+        assertThat(data.resolve("raft"))
+                .as("the original node's identity is not restored")
+                .doesNotExist();
     }
 
     @Test
     void shouldRestoreSnapshotAndLogOfOption1() throws Exception {
-        requireRestored(backUp(OPTION_1), 100);
+        assertRestores(backUp(OPTION_1), 100);
     }
 
     @Test
     void shouldRestoreTheWholeDataDirectoryOfOption2() throws Exception {
-        requireRestored(backUp(OPTION_2), 100);
+        assertRestores(backUp(OPTION_2), 100);
     }
 
     @Test
     void shouldRestoreTheSnapshotsThatAClusterBackupCopies() throws Exception {
-        requireRestored(backUp(OF_A_CLUSTER), 60);
+        assertRestores(backUp(CLUSTER_BACKUP), 60);
     }
 
     @Test
     void shouldSuggestTarWhenGivenDirectory() throws Exception {
-        backUp(OF_A_CLUSTER);
+        backUp(CLUSTER_BACKUP);
         CtlRun run = CtlRun.with(root.resolve("home"))
                 .environment("RAFTKV_AGENT", "/none")
                 .run("restore", "run", root + "/backup/snapshots", "--data-dir", root + "/restored", "--yes");

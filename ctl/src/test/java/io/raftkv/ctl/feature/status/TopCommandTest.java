@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class TopCommandTest {
-    private static final String CLEARED = "\033[H\033[2J";
+    private static final String CLEAR_SCREEN = "\033[H\033[2J";
 
     @TempDir
     private Path home;
 
-    /** As an agent prints it that has served so many reads, nine of ten from its cache. */
-    private static String stats(long started, long reads) {
+    /** Returns the metrics of an agent that has served the given number of reads with a 90% cache hit rate. */
+    private static String metrics(long started, long reads) {
         return """
                 process_start_time_seconds %d
                 kvstore_storage_operations_total{operation="get",status="cache_hit"} %d
@@ -34,8 +34,8 @@ final class TopCommandTest {
     void shouldShowPerNodeActivitySinceLastSample() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             String endpoints = cluster.endpoints();
-            cluster.node(1).measure(stats(1, 5000), stats(1, 6000));
-            cluster.node(2).measure(stats(1, 5000), stats(2, 10)); // started again in between
+            cluster.node(1).measure(metrics(1, 5000), metrics(1, 6000));
+            cluster.node(2).measure(metrics(1, 5000), metrics(2, 10)); // restarts between the samples
             cluster.node(3).stop();
 
             CtlRun run = CtlRun.with(home)
@@ -63,7 +63,7 @@ final class TopCommandTest {
                     .run("top", "--interval", "1m", "--no-color");
 
             assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
-            List<String> screens = List.of(run.out().split(Pattern.quote(CLEARED)));
+            List<String> screens = List.of(run.out().split(Pattern.quote(CLEAR_SCREEN)));
             assertThat(screens).hasSize(5);
             assertThat(screens.get(1)).containsSubsequence("node1", "node2", "node3", "q quit");
             assertThat(screens.get(2)).containsSubsequence("node3", "node2", "node1");

@@ -34,10 +34,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code raftkvctl tls} makes, on three real agents that ask clients for certificates, with curl and Java as clients. */
+/**
+ * Tests the {@code raftkvctl tls} commands on three real agents that require client certificates, with curl and Java
+ * clients.
+ */
 final class CertificatesIT {
-    private static final Duration SOON = Duration.ofSeconds(90);
-    private static final String FILES =
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final String TLS_SETTINGS =
             "enabled: true, certificate: %1$s/node.pem, key: %1$s/node.pem, ca: %1$s/ca.pem";
 
     @TempDir
@@ -47,21 +50,21 @@ final class CertificatesIT {
     private final ScheduledExecutorService writers = Executors.newScheduledThreadPool(2);
     private final List<String> acknowledged = new CopyOnWriteArrayList<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
-    private KillableCtl program;
+    private KillableCtl cli;
     private Path ca;
     private Path client;
 
     @AfterEach
     void stop() {
         writers.shutdownNow();
-        program.ctl("playground", "stop");
+        cli.ctl("playground", "stop");
     }
 
     @Test
     void shouldRenewCertificates() throws Exception {
         startWithTls();
-        renew();
-        refuseRestartWithAnUnusableCertificate();
+        renewAndVerify();
+        assertRestartIsRefusedWithUnusableCertificate();
     }
 
     @Test
@@ -73,24 +76,31 @@ final class CertificatesIT {
         Path oldClient = Files.copy(client, home.resolve("old-client.pem"));
         keepWriting("old", oldCa);
         keepWriting("new", ca);
-        changeUntilClientsHaveTheirTurn();
-        assertThat(allServe(oldCa, oldClient))
-                .as("a client that was not changed")
+        rotateCaUntilClientsMustMigrate();
+        assertThat(allAccept(oldCa, oldClient))
+                .as("a client that still has the old CA and certificate is accepted")
                 .isTrue();
-        changeToTheEndAndGetKilled();
+        finishRotationAcrossKill();
 
         writers.shutdown();
-        assertThat(writers.awaitTermination(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(writers.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
         assertThat(failures).isEmpty();
         assertThat(acknowledged).anyMatch(key -> key.startsWith("old")).anyMatch(key -> key.startsWith("new"));
-        assertThat(program.succeed("kv", "list", "-o", "name").outLines()).containsAll(acknowledged);
+        assertThat(cli.succeed("kv", "list", "-o", "name").outLines()).containsAll(acknowledged);
         assertThat(PemFiles.certificates(ca)).hasSize(1).doesNotContainAnyElementsOf(PemFiles.certificates(oldCa));
-        assertThat(urls.values()).as("with a certificate of the old CA").noneMatch(url -> serves(url, ca, oldClient));
-        program.succeed("tls", "renew");
-        assertThat(allServe(oldCa, client)).as("with only the old CA").isTrue();
-        assertThat(allServe(ca, client)).as("with only the new CA").isTrue();
+        assertThat(urls.values())
+                .as("a client certificate from the old CA is rejected")
+                .noneMatch(url -> accepts(url, ca, oldClient));
+        cli.succeed("tls", "renew");
+        assertThat(allAccept(oldCa, client))
+                .as("a client that trusts only the old CA can connect")
+                .isTrue();
+        assertThat(allAccept(ca, client))
+                .as("a client that trusts only the new CA can connect")
+                .isTrue();
 
-        loseTheKeyAndTakeTheChangeBack();
+        replaceLostCaKeyAndAbortRotation();
     }
 
     @Test
@@ -99,53 +109,53 @@ final class CertificatesIT {
         startWithTls();
         Path oldCa = Files.copy(ca, home.resolve("old-ca.pem"));
         Path oldKey = Files.copy(ca.resolveSibling("ca.key"), home.resolve("old-ca.key"));
-        changeUntilClientsHaveTheirTurn();
+        rotateCaUntilClientsMustMigrate();
         Files.move(ca.getParent(), home.resolve("first-administrator"));
         Files.createDirectory(ca.getParent());
         Files.copy(oldCa, ca);
         Files.copy(oldKey, ca.resolveSibling("ca.key"));
-        assertThat(program.ctl("tls", "renew").err()).contains("try: continue the CA rotation");
+        assertThat(cli.ctl("tls", "renew").err()).contains("try: continue the CA rotation");
 
-        CtlRun takeover = program.ctl("tls", "renew", "--new-ca", "--yes");
+        CtlRun takeover = cli.ctl("tls", "renew", "--new-ca", "--yes");
         assertThat(takeover.code()).as(takeover.err()).isEqualTo(ExitCode.PARTIAL);
         renewClient();
-        program.succeed("tls", "renew", "--new-ca", "--clients-ready", "--yes");
+        cli.succeed("tls", "renew", "--new-ca", "--clients-ready", "--yes");
 
         for (String node : urls.keySet()) {
             assertThat(PemFiles.certificates(directory(node).resolve("tls/ca.pem")))
                     .extracting(CertificateNames::issuer)
                     .containsExactly("CA 3 of playground");
         }
-        assertThat(allServe(oldCa, client))
-                .as("a client with only the first CA")
+        assertThat(allAccept(oldCa, client))
+                .as("a client that trusts only the first CA can connect")
                 .isTrue();
     }
 
     private void startWithTls() throws Exception {
-        program = new KillableCtl(home, new Random());
-        program.succeed("playground", "start");
-        program.succeed("context", "use", "playground");
-        program.agents().forEach((id, url) -> urls.put(id, url.replace("http:", "https:")));
-        assertThat(program.succeed("status").out()).doesNotContain("unsecured:");
-        String bare = urls.get("node1").replace("https:", "http:");
-        assertThat(program.succeed("status", "--endpoints", bare).out())
-                .as("not known to be a playground")
+        cli = new KillableCtl(home, new Random());
+        cli.succeed("playground", "start");
+        cli.succeed("context", "use", "playground");
+        cli.agents().forEach((id, url) -> urls.put(id, url.replace("http:", "https:")));
+        assertThat(cli.succeed("status").out()).doesNotContain("unsecured:");
+        String plainUrl = urls.get("node1").replace("https:", "http:");
+        assertThat(cli.succeed("status", "--endpoints", plainUrl).out())
+                .as("the warning appears when the cluster is not known to be a playground")
                 .contains("NOTE unsecured: anyone who can reach port", "raftkvctl access enable");
-        ca = Path.of(program.succeed("tls", "init", "-o", "name").out().strip());
+        ca = Path.of(cli.succeed("tls", "init", "-o", "name").out().strip());
         client = home.resolve("operator.pem");
-        urls.keySet().forEach(id -> program.succeed("tls", "add", id));
+        urls.keySet().forEach(id -> cli.succeed("tls", "add", id));
         renewClient();
-        assertThat(program.succeed("tls", "show").out()).containsPattern("node1 +no TLS");
-        CtlRun unused = program.ctl("tls", "renew");
+        assertThat(cli.succeed("tls", "show").out()).containsPattern("node1 +no TLS");
+        CtlRun unused = cli.ctl("tls", "renew");
         assertThat(unused.code()).isEqualTo(ExitCode.PARTIAL);
         assertThat(unused.err()).contains("node1 does not use its new certificate: it was not started with");
 
         List<String> context = new ArrayList<>(List.of("context", "add", "playground", "--replace"));
         context.addAll(List.of("--ca=" + ca, "--cert=" + client, "--key=" + client));
         for (String id : urls.keySet()) {
-            program.succeed("playground", "kill", id);
+            cli.succeed("playground", "kill", id);
             Path file = directory(id).resolve("config.yaml");
-            String files = FILES.formatted(directory(id).resolve("tls"));
+            String files = TLS_SETTINGS.formatted(directory(id).resolve("tls"));
             Files.writeString(
                     file,
                     Files.readString(file)
@@ -157,111 +167,108 @@ final class CertificatesIT {
             context.add("--node=id=" + id + ",http=" + urls.get(id) + ",data_dir="
                     + directory(id).resolve("data"));
         }
-        program.succeed("playground", "start");
-        program.succeed(context.toArray(String[]::new));
-        program.succeed("wait", "--for=caught-up");
+        cli.succeed("playground", "start");
+        cli.succeed(context.toArray(String[]::new));
+        cli.succeed("wait", "--for=caught-up");
     }
 
-    private void renew() throws IOException {
+    private void renewAndVerify() throws IOException {
         String ready = urls.get("node1") + "/ready";
         assertThat(curl("--cacert", ca.toString(), ready))
-                .as("without a certificate")
+                .as("a request without a client certificate fails")
                 .isFalse();
         assertThat(curl("--cert", client.toString(), ready))
-                .as("without the CA")
+                .as("a request without the CA fails")
                 .isFalse();
 
-        assertThat(program.succeed("tls", "renew").out()).containsPattern("node1 +until \\S+ +yes");
+        assertThat(cli.succeed("tls", "renew").out()).containsPattern("node1 +until \\S+ +yes");
 
-        assertThat(program.succeed("tls", "show", "-o", "json").out()).contains(fingerprint("node1"));
-        assertThat(program.succeed("tls", "show").out())
+        assertThat(cli.succeed("tls", "show", "-o", "json").out()).contains(fingerprint("node1"));
+        assertThat(cli.succeed("tls", "show").out())
                 .containsPattern("node1 +both +CA of playground +\\S+ \\(in 824 days\\) +node1, ");
         assertThat(curl("--cacert", ca.toString(), "--cert", client.toString(), "--tls-max", "1.2", ready))
                 .isTrue();
     }
 
-    private void refuseRestartWithAnUnusableCertificate() throws Exception {
+    private void assertRestartIsRefusedWithUnusableCertificate() throws Exception {
         Files.writeString(directory("node2").resolve("tls/node.pem"), "");
         Await.that(
                 "node2 has rejected the file",
-                SOON,
-                () -> program.ctl("status").out().contains("NODE_DEGRADED node2"));
+                TIMEOUT,
+                () -> cli.ctl("status").out().contains("NODE_DEGRADED node2"));
 
-        CtlRun restart = program.ctl("node", "restart", "--all", "--yes");
+        CtlRun restart = cli.ctl("node", "restart", "--all", "--yes");
 
         assertThat(restart.code()).as(restart.err()).isEqualTo(ExitCode.REFUSED);
         assertThat(restart.err()).contains("node2 would not start", "node.pem");
     }
 
-    private void changeUntilClientsHaveTheirTurn() throws IOException {
-        CtlRun first = program.ctl("tls", "renew", "--new-ca", "--yes");
+    private void rotateCaUntilClientsMustMigrate() throws IOException {
+        CtlRun first = cli.ctl("tls", "renew", "--new-ca", "--yes");
 
         assertThat(first.code()).as(first.err()).isEqualTo(ExitCode.PARTIAL);
         assertThat(first.err()).contains("every client needs a certificate from the new CA", "--clients-ready");
-        assertThat(program.succeed("tls", "show").out()).containsPattern("node3 +both +CA 2 of playground");
-        assertThat(program.ctl("tls", "renew", "--new-ca", "--clients-ready", "--yes")
+        assertThat(cli.succeed("tls", "show").out()).containsPattern("node3 +both +CA 2 of playground");
+        assertThat(cli.ctl("tls", "renew", "--new-ca", "--clients-ready", "--yes")
                         .err())
                 .contains("this context's client certificate");
         renewClient();
     }
 
-    private void changeToTheEndAndGetKilled() throws Exception {
-        Process process = program.start("tls", "renew", "--new-ca", "--clients-ready", "--yes");
-        String id = program.awaitOperation(process);
-        // Its beginning, six steps that are found done, one restart, and the beginning of the second.
-        assertThat(program.killAfterRecords(process, id, 10))
-                .as(program.output())
-                .isTrue();
+    private void finishRotationAcrossKill() throws Exception {
+        Process process = cli.start("tls", "renew", "--new-ca", "--clients-ready", "--yes");
+        String id = cli.awaitOperation(process);
+        // Kill after 10 journal records: the initial record, one for each of six steps that are already complete, two
+        // for the first restart, and the start of the second restart.
+        assertThat(cli.killAfterRecords(process, id, 10)).as(cli.output()).isTrue();
 
-        assertThat(program.succeed("op", "resume", id).out()).contains("the new CA: " + ca);
+        assertThat(cli.succeed("op", "resume", id).out()).contains("the new CA: " + ca);
 
-        assertThat(Files.readString(program.journal(id))).doesNotContain("PRIVATE KEY");
+        assertThat(Files.readString(cli.journal(id))).doesNotContain("PRIVATE KEY");
         for (String node : urls.keySet()) {
             assertThat(directory(node).resolve("tls/ca.pem")).hasSameTextualContentAs(ca);
             assertThat(directory(node).resolve("tls/node.pem.before")).doesNotExist();
         }
     }
 
-    private void loseTheKeyAndTakeTheChangeBack() throws Exception {
+    private void replaceLostCaKeyAndAbortRotation() throws Exception {
         Path before = Files.copy(ca, home.resolve("before.pem"));
         String certificate = fingerprint("node1");
         Files.delete(ca.resolveSibling("ca.key"));
-        program.succeed("tls", "init", "--replace", "--yes");
+        cli.succeed("tls", "init", "--replace", "--yes");
 
-        CtlRun first = program.ctl("tls", "renew", "--new-ca", "--yes");
+        CtlRun first = cli.ctl("tls", "renew", "--new-ca", "--yes");
 
         assertThat(first.code()).as(first.err()).isEqualTo(ExitCode.PARTIAL);
         assertThat(first.err()).contains("every client needs " + ca);
-        assertThat(allServe(before, client)).isTrue();
+        assertThat(allAccept(before, client)).isTrue();
 
         renewClient();
-        assertThat(allServe(before, client))
-                .as("a certificate of the new CA, as soon as the command has ended")
+        assertThat(allAccept(before, client))
+                .as("a client certificate from the new CA is accepted as soon as the command returns")
                 .isTrue();
-        Process process = program.start("tls", "renew", "--new-ca", "--clients-ready", "--yes");
-        String id = program.awaitOperation(process);
-        assertThat(program.killAfterRecords(process, id, 7))
-                .as(program.output())
-                .isTrue();
-        program.succeed("op", "abort", id, "--yes");
+        Process process = cli.start("tls", "renew", "--new-ca", "--clients-ready", "--yes");
+        String id = cli.awaitOperation(process);
+        assertThat(cli.killAfterRecords(process, id, 7)).as(cli.output()).isTrue();
+        cli.succeed("op", "abort", id, "--yes");
 
         assertThat(fingerprint("node1")).isEqualTo(certificate);
-        assertThat(allServe(before, client)).isTrue();
+        assertThat(allAccept(before, client)).isTrue();
     }
 
     private void renewClient() throws IOException {
         Path next = home.resolve("operator.pem.new");
-        program.succeed("tls", "add", "--client", "operator", "--out", next.toString());
+        cli.succeed("tls", "add", "--client", "operator", "--out", next.toString());
         Files.move(next, client, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Each write has a client and a connection of its own, because only a handshake looks at certificates. */
+    /** Writes periodically, each time with a new client, because certificates are checked only in the TLS handshake. */
     private void keepWriting(String name, Path trusted) {
         Context context = Context.of(name, List.copyOf(urls.values()))
                 .withTls(new ClientTlsFiles(Optional.of(trusted), Optional.of(client), Optional.of(client)));
         Runnable write = () -> {
             String key = name + "/" + acknowledged.size();
-            try (AgentClient agents = AgentClient.of(context, Optional.empty(), SOON)) {
+            try (AgentClient agents = AgentClient.of(context, Optional.empty(), TIMEOUT)) {
                 agents.put(key.getBytes(StandardCharsets.UTF_8), new byte[] {1}, WriteCondition.ALWAYS);
                 acknowledged.add(key);
             } catch (RuntimeException e) {
@@ -280,12 +287,12 @@ final class CertificatesIT {
                 PemFiles.certificates(directory(id).resolve("tls/node.pem")).get(0));
     }
 
-    private boolean allServe(Path trusted, Path own) {
-        return urls.values().stream().allMatch(url -> serves(url, trusted, own));
+    private boolean allAccept(Path trusted, Path clientCertificate) {
+        return urls.values().stream().allMatch(url -> accepts(url, trusted, clientCertificate));
     }
 
-    private boolean serves(String url, Path trusted, Path own) {
-        return curl("--cacert", trusted.toString(), "--cert", own.toString(), url + "/version");
+    private boolean accepts(String url, Path trusted, Path clientCertificate) {
+        return curl("--cacert", trusted.toString(), "--cert", clientCertificate.toString(), url + "/version");
     }
 
     private boolean curl(String... arguments) {

@@ -28,11 +28,11 @@ class CapacityForecastTest {
     private static final long MIB = 1L << 20;
     private static final long GIB = 1L << 30;
     private static final long RESERVE = 512 * MIB;
-    private static final int YEAR = 365 * 24;
+    private static final int HOURS_PER_YEAR = 365 * 24;
     private static final int CASES = 60;
 
-    /** How the data grow. */
-    private enum Shape {
+    /** The growth pattern of the simulated data. */
+    private enum GrowthPattern {
         STEADY,
         WORKDAYS,
         WEEKLY_IMPORT,
@@ -40,21 +40,21 @@ class CapacityForecastTest {
         COMPOUNDING,
         SLOWING,
         WANDERING,
-        NEW_PACE
+        RATE_CHANGE
     }
 
     @Test
-    void shouldHaveTheTrueDateInItsRangeInNineOfTenSimulatedYears() {
+    void shouldIncludeActualDateInForecastRangeInNineOfTenSimulatedYears() {
         System.out.println("seed " + SEED);
         SplittableRandom random = new SplittableRandom(SEED);
         List<Outcome> all = new ArrayList<>();
-        for (Shape shape : Shape.values()) {
+        for (GrowthPattern pattern : GrowthPattern.values()) {
             List<Outcome> outcomes = IntStream.range(0, CASES)
-                    .mapToObj(i -> new Year(shape, random.split()))
+                    .mapToObj(i -> new Year(pattern, random.split()))
                     .map(year -> year.random.nextInt(3) == 0 ? year.ofMemory() : year.ofDisk())
                     .toList();
-            System.out.printf("%s: %.2f within, width %.2f%n", shape, within(outcomes), width(outcomes, 0.5));
-            assertThat(within(outcomes)).as("%s, seed %d", shape, SEED).isGreaterThan(0.75);
+            System.out.printf("%s: %.2f within, width %.2f%n", pattern, within(outcomes), width(outcomes, 0.5));
+            assertThat(within(outcomes)).as("%s, seed %d", pattern, SEED).isGreaterThan(0.75);
             all.addAll(outcomes);
         }
         System.out.printf("all: %.3f within, width %.2f, %.2f%n", within(all), width(all, 0.5), width(all, 0.75));
@@ -69,8 +69,8 @@ class CapacityForecastTest {
         SplittableRandom random = new SplittableRandom(SEED);
         long filling = IntStream.range(0, 100)
                 .mapToObj(i -> {
-                    int came = random.nextInt(30 * 24);
-                    return disk(30, hour -> GIB + random.nextLong(50 * MIB) + (hour > came ? 5 * GIB : 0));
+                    int fileCreatedHour = random.nextInt(30 * 24);
+                    return disk(30, hour -> GIB + random.nextLong(50 * MIB) + (hour > fileCreatedHour ? 5 * GIB : 0));
                 })
                 .filter(hours -> CapacityForecast.ofDisk(hours, RESERVE) instanceof Full full
                         && full.likely().isBefore(START.plus(Duration.ofDays(365))))
@@ -102,7 +102,7 @@ class CapacityForecastTest {
         assertThat(after.isSoon(now)).isFalse();
     }
 
-    /** A disk of 10 GiB. */
+    /** Returns hourly samples of a 10 GiB disk with the given usage. */
     private static List<HistorySample> disk(int days, IntToLongFunction used) {
         return IntStream.range(0, days * 24)
                 .mapToObj(hour -> HistorySample.of(
@@ -127,38 +127,43 @@ class CapacityForecastTest {
         return Quantile.of(outcomes.stream().mapToDouble(Outcome::width), quantile);
     }
 
-    /** @param width from the earliest date to the latest, as a share of the time that was really left */
+    /**
+     * @param width the length of the forecast range, as a fraction of the actual remaining time
+     */
     private record Outcome(boolean within, double width) {}
 
-    /** A year of one node. It is asked on some day, and is full two weeks to half a year later. */
+    /**
+     * One simulated year of a node. The forecast is made at a random time, and the node reaches its limit about two
+     * weeks to six months later.
+     */
     private static final class Year {
         private final SplittableRandom random;
-        private final double[] data = new double[YEAR];
+        private final double[] data = new double[HOURS_PER_YEAR];
         private final double perDay;
-        private final int asked;
+        private final int forecastHour;
         private final int end;
         private final int downFrom;
         private final int downUntil;
 
-        Year(Shape shape, SplittableRandom random) {
+        Year(GrowthPattern pattern, SplittableRandom random) {
             this.random = random;
             perDay = random.nextDouble(5, 500) * MIB;
-            asked = random.nextInt(21 * 24, YEAR / 2);
-            end = asked + random.nextInt(14 * 24, YEAR / 2);
-            downFrom = random.nextInt(asked - 6 * 24);
+            forecastHour = random.nextInt(21 * 24, HOURS_PER_YEAR / 2);
+            end = forecastHour + random.nextInt(14 * 24, HOURS_PER_YEAR / 2);
+            downFrom = random.nextInt(forecastHour - 6 * 24);
             downUntil = downFrom + random.nextInt(4 * 24);
-            int turn = random.nextInt(asked - 14 * 24);
-            double newPace = random.nextBoolean() ? 2.5 : 0.5;
-            int deletion = random.nextInt(3) == 0 ? random.nextInt(asked - 24) : -1;
+            int rateChangeHour = random.nextInt(forecastHour - 14 * 24);
+            double newRate = random.nextBoolean() ? 2.5 : 0.5;
+            int deletion = random.nextInt(3) == 0 ? random.nextInt(forecastHour - 24) : -1;
             double drift = 1;
-            double pace = 0;
+            double rate = 0;
             data[0] = 100 * perDay;
-            for (int hour = 1; hour < YEAR; hour++) {
+            for (int hour = 1; hour < HOURS_PER_YEAR; hour++) {
                 int day = hour / 24;
                 if (hour % 24 == 0) {
                     drift *= Math.exp(0.02 * random.nextGaussian());
-                    pace = (1 + 0.2 * random.nextGaussian())
-                            * switch (shape) {
+                    rate = (1 + 0.2 * random.nextGaussian())
+                            * switch (pattern) {
                                 case STEADY -> 1;
                                 case WORKDAYS -> day % 7 < 5 ? 1.4 : 0;
                                 case WEEKLY_IMPORT -> day % 7 == 3 ? 6.4 : 0.1;
@@ -166,28 +171,33 @@ class CapacityForecastTest {
                                 case COMPOUNDING -> Math.pow(2, day / 180.0);
                                 case SLOWING -> Math.pow(2, -day / 270.0);
                                 case WANDERING -> drift;
-                                case NEW_PACE -> hour < turn ? 1 : newPace;
+                                case RATE_CHANGE -> hour < rateChangeHour ? 1 : newRate;
                             };
                 }
-                double byDaylight = hour % 24 >= 8 && hour % 24 < 20 ? 1.8 : 0.2;
-                data[hour] = data[hour - 1] * (hour == deletion ? 0.6 : 1) + perDay * pace * byDaylight / 24;
+                double timeOfDayFactor = hour % 24 >= 8 && hour % 24 < 20 ? 1.8 : 0.2;
+                data[hour] = data[hour - 1] * (hour == deletion ? 0.6 : 1) + perDay * rate * timeOfDayFactor / 24;
             }
         }
 
-        /** With the log's teeth, a nightly dump, a stranger's file that came and went, and a disk that was enlarged. */
+        /**
+         * Evaluates a disk forecast with a sawtooth WAL size, a nightly dump, a temporary unrelated file and a resize.
+         */
         Outcome ofDisk() {
-            int tooth = random.nextInt(2, 10 * 24);
+            int compactionPeriod = random.nextInt(2, 10 * 24);
             double logMax = random.nextDouble(0.5, 5) * perDay;
             double dump = random.nextBoolean() ? random.nextDouble(5) * perDay : 0;
-            int fileFrom = random.nextInt(asked - 6 * 24);
+            int fileFrom = random.nextInt(forecastHour - 6 * 24);
             int fileUntil = fileFrom + random.nextInt(5 * 24);
-            int enlarged = random.nextInt(asked);
-            IntToLongFunction log = hour -> (long) (logMax * (hour % tooth) / tooth);
+            int enlarged = random.nextInt(forecastHour);
+            IntToLongFunction log = hour -> (long) (logMax * (hour % compactionPeriod) / compactionPeriod);
             IntToLongFunction used = hour -> log.applyAsLong(hour)
                     + (long) (data[hour]
                             + (hour % 24 == 2 ? dump : 0)
                             + (hour >= fileFrom && hour < fileUntil ? 40 * perDay : 0));
-            long limit = IntStream.rangeClosed(asked, end).mapToLong(used).max().orElseThrow();
+            long limit = IntStream.rangeClosed(forecastHour, end)
+                    .mapToLong(used)
+                    .max()
+                    .orElseThrow();
             List<HistorySample> hours = hoursUp()
                     .mapToObj(hour -> {
                         long size = limit + RESERVE - (hour < enlarged ? (long) (5 * perDay) : 0);
@@ -199,16 +209,21 @@ class CapacityForecastTest {
                         });
                     })
                     .toList();
-            return judge(CapacityForecast.ofDisk(hours, RESERVE), used, limit);
+            return evaluate(CapacityForecast.ofDisk(hours, RESERVE), used, limit);
         }
 
-        /** With garbage that is collected now and then, and a cache that is empty after each restart. */
+        /**
+         * Evaluates a memory forecast with periodic garbage collection and a cache that is empty after each restart.
+         */
         Outcome ofMemory() {
             int collection = random.nextInt(2, 30);
             int restart = random.nextInt(5 * 24, 60 * 24);
             double garbage = random.nextDouble(10) * perDay;
             IntToLongFunction live = hour -> (long) (data[hour] + 10 * perDay * Math.min(1, hour % restart / 4.0));
-            long limit = IntStream.rangeClosed(asked, end).mapToLong(live).max().orElseThrow();
+            long limit = IntStream.rangeClosed(forecastHour, end)
+                    .mapToLong(live)
+                    .max()
+                    .orElseThrow();
             List<HistorySample> hours = hoursUp()
                     .mapToObj(hour -> HistorySample.of(time(hour), historyMetric -> switch (historyMetric) {
                         case HEAP_MAX_BYTES -> limit;
@@ -216,15 +231,15 @@ class CapacityForecastTest {
                         default -> 0;
                     }))
                     .toList();
-            return judge(CapacityForecast.ofMemory(hours), live, limit);
+            return evaluate(CapacityForecast.ofMemory(hours), live, limit);
         }
 
         private IntStream hoursUp() {
-            return IntStream.range(0, asked).filter(hour -> hour < downFrom || hour >= downUntil);
+            return IntStream.range(0, forecastHour).filter(hour -> hour < downFrom || hour >= downUntil);
         }
 
-        private Outcome judge(CapacityForecast forecast, IntToLongFunction used, long limit) {
-            Instant truth = time(IntStream.rangeClosed(asked, end)
+        private Outcome evaluate(CapacityForecast forecast, IntToLongFunction used, long limit) {
+            Instant actual = time(IntStream.rangeClosed(forecastHour, end)
                     .filter(hour -> used.applyAsLong(hour) >= limit)
                     .findFirst()
                     .orElseThrow());
@@ -232,11 +247,11 @@ class CapacityForecastTest {
                 return new Outcome(false, Double.MAX_VALUE);
             }
             Optional<Instant> latest = full.latest();
-            double left = Duration.between(time(asked), truth).toHours() + 1;
+            double remainingHours = Duration.between(time(forecastHour), actual).toHours() + 1;
             return new Outcome(
-                    !truth.isBefore(full.earliest())
-                            && !latest.map(truth::isAfter).orElse(false),
-                    latest.map(last -> Duration.between(full.earliest(), last).toHours() / left)
+                    !actual.isBefore(full.earliest())
+                            && !latest.map(actual::isAfter).orElse(false),
+                    latest.map(last -> Duration.between(full.earliest(), last).toHours() / remainingHours)
                             .orElse(Double.MAX_VALUE));
         }
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class BackupMetricsFileTest {
-    private static final Instant MADE = Instant.parse("2026-01-01T00:00:00Z");
+    private static final Instant CREATED = Instant.parse("2026-01-01T00:00:00Z");
     private static final String LABELS = "{cluster=\"prod\",repo=\"main\",kind=\"%s\"} ";
 
     private static final RepositoryIdentity MAIN =
@@ -45,19 +45,19 @@ final class BackupMetricsFileTest {
         file.recordFailure(BackupMetricKind.FULL, 9);
         assertThat(samples()).containsExactly("last_exit_code 9", "failures_total 1");
 
-        file.recordBackup(BackupMetricKind.FULL, List.of(CatalogEntryFixtures.verified(MADE, null)), 2500);
-        List<String> stamps = List.of(
+        file.recordBackup(BackupMetricKind.FULL, List.of(CatalogEntryFixtures.verified(CREATED, null)), 2500);
+        List<String> timestamps = List.of(
                 "last_success_timestamp_seconds 1767225600.000", "last_verified_timestamp_seconds 1767225600.000");
         assertThat(samples())
-                .containsAll(stamps)
+                .containsAll(timestamps)
                 .contains("size_bytes 4", "duration_seconds 2.500", "last_exit_code 0", "failures_total 1")
                 .noneMatch(line -> line.contains("drill"));
 
         file.recordFailure(BackupMetricKind.FULL, 11);
-        assertThat(samples()).containsAll(stamps).contains("last_exit_code 11", "failures_total 2");
+        assertThat(samples()).containsAll(timestamps).contains("last_exit_code 11", "failures_total 2");
     }
 
-    /** Its schedule was installed, and no copy ever came: nobody looks there before the day when it is needed. */
+    /** If a scheduled copy never succeeds, only an alert reveals the problem before the copy is needed. */
     @Test
     void shouldExposeAlertableMetricWhenNoCopyEverSucceeded() throws IOException {
         BackupMetricsFile file = metrics(MAIN);
@@ -66,18 +66,18 @@ final class BackupMetricsFileTest {
 
         assertThat(samples()).containsExactly("last_verified_timestamp_seconds 0");
         assertThat(samples("copy")).containsExactly("last_exit_code 14", "failures_total 1");
-        file.recordBackup(BackupMetricKind.COPY, List.of(CatalogEntryFixtures.verified(MADE, null)), 2500);
+        file.recordBackup(BackupMetricKind.COPY, List.of(CatalogEntryFixtures.verified(CREATED, null)), 2500);
         file.recordFailure(BackupMetricKind.COPY, 14);
         assertThat(samples()).contains("last_verified_timestamp_seconds 1767225600.000");
     }
 
-    /** Who looks for the last backup that stands alone must not be told of the last one of any kind. */
+    /** The metrics for the last full backup must not be updated by an incremental backup. */
     @Test
     void shouldDistinguishIncrementalFromFullBackups() throws IOException {
         BackupMetricsFile file = metrics(MAIN);
-        CatalogEntry full = CatalogEntryFixtures.verified(MADE, null);
-        CatalogEntry incremental = CatalogEntryFixtures.verified(MADE.plusSeconds(60), full.id())
-                .withDrill(BackupCheckResult.good(MADE.toEpochMilli(), VerificationLevel.RESTORED));
+        CatalogEntry full = CatalogEntryFixtures.verified(CREATED, null);
+        CatalogEntry incremental = CatalogEntryFixtures.verified(CREATED.plusSeconds(60), full.id())
+                .withDrill(BackupCheckResult.good(CREATED.toEpochMilli(), VerificationLevel.RESTORED));
 
         file.recordBackup(BackupMetricKind.INCREMENTAL, List.of(full, incremental), 2500);
         file.recordFailure(BackupMetricKind.INCREMENTAL, 9);
@@ -97,7 +97,7 @@ final class BackupMetricsFileTest {
                         "last_exit_code 9",
                         "failures_total 1");
         assertThat(Files.readAllLines(directory.resolve("raftkv_backup_prod_main.prom")))
-                .as("what the format allows once for each name")
+                .as("the format allows only one TYPE line per metric")
                 .filteredOn(line -> line.startsWith("# TYPE"))
                 .doesNotHaveDuplicates();
     }
@@ -112,14 +112,15 @@ final class BackupMetricsFileTest {
                 .isEqualTo("rw-r--r--");
     }
 
-    /** Else a good backup in one of them would keep the alarm for the other quiet. */
+    /** Otherwise a successful backup in one repository would suppress the alert for the other. */
     @Test
     void shouldDistinguishRepositoriesWithSameDirectoryName() throws IOException {
         RepositoryIdentity first = new RepositoryIdentity("backups", new RepositoryAddress("/mnt/a/backups"), false);
         RepositoryIdentity second = new RepositoryIdentity("backups", new RepositoryAddress("/mnt/b/backups"), false);
         metrics(first).recordFailure(BackupMetricKind.FULL, 9);
 
-        metrics(second).recordBackup(BackupMetricKind.FULL, List.of(CatalogEntryFixtures.verified(MADE, null)), 2500);
+        metrics(second)
+                .recordBackup(BackupMetricKind.FULL, List.of(CatalogEntryFixtures.verified(CREATED, null)), 2500);
         BackupMetricsFile.ofDrills(new LocalDisk(), directory, "prod", second)
                 .recordFailure(BackupMetricKind.DRILL, 11);
         metrics(first).recordFailure(BackupMetricKind.FULL, 9);
@@ -132,7 +133,7 @@ final class BackupMetricsFileTest {
         assertThat(directory.resolve(other + ".prom")).content().contains("repo=\"" + second.uniqueName() + "\"");
     }
 
-    /** Its figures go on where they were: under another label, the old ones would grow older for ever. */
+    /** The metrics must keep their labels. With a new label, the old series would become stale and alert forever. */
     @Test
     void shouldRecognizeNamedRepositoryAfterMove() throws IOException {
         metrics(MAIN).recordFailure(BackupMetricKind.FULL, 9);

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A repository in a directory of this machine. */
+/** Runs the repository contract on a local directory, and tests file ownership and permissions. */
 final class DirectoryStorageTest extends RepositoryContract {
     @TempDir
     private Path directory;
@@ -26,7 +26,7 @@ final class DirectoryStorageTest extends RepositoryContract {
         return new DirectoryStorage(new LocalDisk(), directory.resolve("repo"));
     }
 
-    /** As by a timer of the machine, for a repository that an operator made. */
+    /** Simulates a timer that runs as root and backs up into a repository that an operator owns. */
     @Test
     void shouldAssignFilesToRepositoryOwner() throws Exception {
         boolean root = System.getProperty("user.name").equals("root");
@@ -75,14 +75,14 @@ final class DirectoryStorageTest extends RepositoryContract {
         Files.writeString(partial, "half");
     }
 
-    /** A share that gives its files this mode, whatever they were created with. */
-    private DirectoryStorage share(String mode, boolean refuses, List<String> warnings) {
+    /** Simulates a network share that forces this mode on all files, and optionally rejects {@code chmod}. */
+    private DirectoryStorage share(String mode, boolean rejectsChmod, List<String> warnings) {
         return new DirectoryStorage(
                 new LocalDisk(),
                 directory.resolve("repo"),
                 (path, wanted) -> {
                     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
-                    if (refuses) {
+                    if (rejectsChmod) {
                         throw new FileSystemException(path.toString(), null, "Operation not supported");
                     }
                 },

@@ -14,51 +14,54 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is left in a directory of a backup whose maker was killed. */
+/** Tests the cleanup of files that a killed backup process left in a repository directory. */
 final class IncomingBackupTest {
-    private static final Instant BEGUN = Instant.parse("2026-11-22T02:00:01Z");
+    private static final Instant STARTED = Instant.parse("2026-11-22T02:00:01Z");
 
     @TempDir
     private Path directory;
 
-    private Path place;
+    private Path root;
     private DirectoryStorage storage;
     private Repository repository;
 
     @BeforeEach
     void init() throws IOException {
-        place = directory.resolve("repo");
-        storage = new DirectoryStorage(new LocalDisk(), place);
-        Repository.init(storage, Optional.empty(), Optional.empty(), BEGUN);
+        root = directory.resolve("repo");
+        storage = new DirectoryStorage(new LocalDisk(), root);
+        Repository.init(storage, Optional.empty(), Optional.empty(), STARTED);
         repository = Repository.open(storage);
     }
 
     @Test
     void shouldDeleteOnlyAbandonedPartialFiles() throws IOException {
-        Repository ofTheDead = Repository.open(new CrashingStorage(storage, Integer.MAX_VALUE));
-        BackupId dead;
-        try (RepositoryLock lock = ofTheDead.lockShared("backup create", ignored -> {})) {
-            dead = ofTheDead.begin(lock, BEGUN, false, Optional.empty()).id();
+        Repository killedProcess = Repository.open(new CrashingStorage(storage, Integer.MAX_VALUE));
+        BackupId abandoned;
+        try (RepositoryLock lock = killedProcess.lockShared("backup create", ignored -> {})) {
+            abandoned =
+                    killedProcess.begin(lock, STARTED, false, Optional.empty()).id();
         }
         try (RepositoryLock lock = repository.lockShared("backup create", ignored -> {});
-                IncomingBackup alive = repository.begin(lock, BEGUN, false, Optional.empty())) {
-            Files.writeString(alive.file(), "half");
-            Files.writeString(place.resolve("incoming/." + dead + ".tar.gz.unverified"), "half");
-            Files.writeString(place.resolve("incoming/.." + dead + ".tar.gz.unverified.partial"), "half");
-            Files.writeString(place.resolve("catalogue-notes"), "of somebody");
-            Path cut = Files.createDirectories(place.resolve("catalogue")).resolve(".b-1.json.x.new");
-            Files.writeString(cut, "cut");
-            Files.writeString(place.resolve(".last-run.json.y.new"), "being written");
-            Files.setLastModifiedTime(cut, FileTime.from(Instant.now().minus(Duration.ofDays(1))));
+                IncomingBackup inProgress = repository.begin(lock, STARTED, false, Optional.empty())) {
+            Files.writeString(inProgress.file(), "half");
+            Files.writeString(root.resolve("incoming/." + abandoned + ".tar.gz.unverified"), "half");
+            Files.writeString(root.resolve("incoming/.." + abandoned + ".tar.gz.unverified.partial"), "half");
+            Files.writeString(root.resolve("catalogue-notes"), "of somebody");
+            Path staleTemporary =
+                    Files.createDirectories(root.resolve("catalogue")).resolve(".b-1.json.x.new");
+            Files.writeString(staleTemporary, "cut");
+            Files.writeString(root.resolve(".last-run.json.y.new"), "being written");
+            Files.setLastModifiedTime(
+                    staleTemporary, FileTime.from(Instant.now().minus(Duration.ofDays(1))));
 
-            assertThat(repository.cleanUpAbandoned(lock)).containsExactly(dead);
+            assertThat(repository.cleanUpAbandoned(lock)).containsExactly(abandoned);
 
             assertThat(storage.list("incoming"))
                     .extracting(StorageItem::name)
-                    .containsExactlyInAnyOrder(alive.id() + ".json", alive.id() + ".tar.gz");
-            assertThat(cut).doesNotExist();
-            assertThat(place.resolve(".last-run.json.y.new")).exists();
-            assertThat(place.resolve("catalogue-notes")).exists();
+                    .containsExactlyInAnyOrder(inProgress.id() + ".json", inProgress.id() + ".tar.gz");
+            assertThat(staleTemporary).doesNotExist();
+            assertThat(root.resolve(".last-run.json.y.new")).exists();
+            assertThat(root.resolve("catalogue-notes")).exists();
         }
     }
 }

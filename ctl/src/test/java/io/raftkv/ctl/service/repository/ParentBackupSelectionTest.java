@@ -13,12 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the next backup continues; {@code IncrementalBackupTest} has the reasons that come from damage. */
+/** Tests how the next backup's parent is selected. {@code IncrementalBackupTest} covers the cases with corruption. */
 final class ParentBackupSelectionTest {
     private static final Instant START = Instant.parse("2026-01-01T02:30:00Z");
     private static final BackupChainLimit DAILY = new BackupChainLimit(Duration.ofDays(1));
 
-    /** One full backup, and one every minute after it. */
+    /** Returns a full backup followed by incremental backups at one-minute intervals. */
     private static List<CatalogEntry> chain(int length) {
         List<CatalogEntry> chain = new ArrayList<>();
         for (int i = 0; i < length; i++) {
@@ -28,9 +28,9 @@ final class ParentBackupSelectionTest {
         return chain;
     }
 
-    private static ParentBackupSelection choose(List<CatalogEntry> entries, long epoch, Duration later) {
+    private static ParentBackupSelection choose(List<CatalogEntry> entries, long epoch, Duration elapsed) {
         return ParentBackupSelection.of(entries, HistoryPoint.startOfEpoch("one", epoch))
-                .within(DAILY, START.plus(later));
+                .within(DAILY, START.plus(elapsed));
     }
 
     @Test
@@ -50,25 +50,25 @@ final class ParentBackupSelectionTest {
                 .isEmpty();
     }
 
-    /** Otherwise there would be no full backup until that date. */
+    /** Otherwise no full backup would be created until that date. */
     @Test
     void shouldNotExtendFutureDatedFullBackup() {
         assertThat(choose(chain(2), 1, Duration.ofDays(-3)).reason()).contains("is dated in the future");
     }
 
-    /** The chain began at 03:30 in Berlin. */
+    /** The chain's full backup was created at 03:30 Berlin time. */
     @Test
     void shouldStartNewChainAfterDailyTimeEvenIfMissed() {
         ZoneId berlin = ZoneId.of("Europe/Berlin");
         BackupChainLimit at = BackupChainLimit.fullAt(LocalTime.of(2, 30), berlin);
         List<CatalogEntry> chain = chain(2);
 
-        for (String still : List.of("2026-01-01T04:00", "2026-01-02T02:29")) {
-            Instant now = LocalDateTime.parse(still).atZone(berlin).toInstant();
+        for (String notYetDue : List.of("2026-01-01T04:00", "2026-01-02T02:29")) {
+            Instant now = LocalDateTime.parse(notYetDue).atZone(berlin).toInstant();
             assertThat(ParentBackupSelection.of(chain, HistoryPoint.startOfEpoch("one", 1))
                             .within(at, now)
                             .parent())
-                    .as(still)
+                    .as(notYetDue)
                     .isPresent();
         }
         for (String due : List.of("2026-01-02T02:30", "2026-01-02T09:15", "2026-01-05T01:00")) {
@@ -84,7 +84,7 @@ final class ParentBackupSelectionTest {
     @Test
     void shouldLimitChainAgeAndLength() {
         assertThat(choose(chain(2), 1, Duration.ofDays(1).minusMinutes(9)).reason())
-                .as("a timer is not exact")
+                .as("a full backup is due slightly early because timers are imprecise")
                 .startsWith("a full backup is due every 1d, and the last one was b-20260101T023000Z");
         assertThat(choose(chain(BackupChainLimit.LENGTH_MAX - 1), 1, Duration.ofHours(4))
                         .parent())

@@ -34,20 +34,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What holds for a repository wherever it is: several use it at the same time, and some of them are killed. The
- * promises of its storage come with it.
+ * Tests the repository behavior that must hold on every storage backend, with concurrent processes and kills. Also
+ * inherits the storage contract's tests.
  */
 @Tag("seeded")
 public abstract class RepositoryContract extends RepositoryStorageContract {
     static final Instant BEGUN = Instant.parse("2026-11-22T02:00:01Z");
-    /** More than a backup, or the pruning of a chain, ever changes. */
+    /** An upper bound on the number of storage changes in one backup or in the pruning of one chain. */
     private static final int CHANGES_MAX = 40;
 
-    private static final int RIVALS = 5;
+    private static final int CONTENDERS = 5;
     private static final int ROUNDS = 3;
     private static final int PAIRS = 3;
     private static final int TORTURE_PAIRS = 50;
-    private static final BackupRetentionPolicy ONE = new BackupRetentionPolicy(1, 0, 0, 0, 0);
+    private static final BackupRetentionPolicy KEEP_LAST_ONE = new BackupRetentionPolicy(1, 0, 0, 0, 0);
 
     @TempDir
     private Path data;
@@ -60,7 +60,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         return Repository.open(storage);
     }
 
-    private Repository another() throws Exception {
+    private Repository openAsNewClient() throws Exception {
         return Repository.open(user());
     }
 
@@ -68,14 +68,14 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         return repository.lockShared("backup create", ignored -> {});
     }
 
-    private static void assertLocked(Callable<RepositoryLock> take) {
-        assertThatThrownBy(take::call)
+    private static void assertLocked(Callable<RepositoryLock> acquire) {
+        assertThatThrownBy(acquire::call)
                 .isInstanceOfSatisfying(
                         CtlException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.LOCKED));
     }
 
     /** Writes a real archive, reads it back, and publishes it. */
-    private CatalogEntry fill(IncomingBackup incoming) throws IOException {
+    private CatalogEntry writeAndPublish(IncomingBackup incoming) throws IOException {
         synchronized (data) {
             if (!Files.exists(data.resolve("snapshots"))) {
                 DataDirectoryFixture.create(data, 60, 100);
@@ -92,11 +92,11 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
     CatalogEntry backUp(Repository repository, Instant begun) throws IOException {
         try (RepositoryLock lock = sharedLock(repository);
                 IncomingBackup incoming = repository.begin(lock, begun, false, Optional.empty())) {
-            return fill(incoming);
+            return writeAndPublish(incoming);
         }
     }
 
-    /** An entry whose archive is one in name only, made at that hour. */
+    /** Adds a catalog entry with a dummy archive, dated {@code hour} hours after {@link #BEGUN}, and returns its ID. */
     private static String add(Repository repository, int hour, String parent) throws IOException {
         CatalogEntry entry = CatalogEntryFixtures.verified(BEGUN.plus(Duration.ofHours(hour)), parent);
         add(repository.storage(), entry.archive(), bytes("four"));
@@ -111,22 +111,22 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
     private static void prune(Repository repository) throws IOException {
         try (RepositoryLock lock = repository.lockExclusive("backup prune", ignored -> {})) {
             BackupPruner prune = new BackupPruner(repository, lock, Clock.systemUTC());
-            prune.execute(prune.decide(ONE, Set.of(), Optional.empty()), ignored -> {});
+            prune.execute(prune.decide(KEEP_LAST_ONE, Set.of(), Optional.empty()), ignored -> {});
         }
     }
 
     @Test
     void shouldAllowManySharedLocksOrOneExclusiveLock() throws Exception {
         Repository repository = init();
-        Repository other = another();
+        Repository other = openAsNewClient();
         try (RepositoryLock one = sharedLock(repository);
                 RepositoryLock two = sharedLock(other)) {
             one.requireHeld();
             two.requireHeld();
             assertLocked(() -> other.lockExclusive("backup prune", ignored -> {}));
         }
-        try (RepositoryLock alone = repository.lockExclusive("backup prune", ignored -> {})) {
-            alone.requireHeld();
+        try (RepositoryLock exclusive = repository.lockExclusive("backup prune", ignored -> {})) {
+            exclusive.requireHeld();
             assertLocked(() -> sharedLock(other));
         }
         assertThat(repository.holders()).isEmpty();
@@ -135,19 +135,19 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
     @Test
     void shouldNeverGrantTwoExclusiveLocks() throws Exception {
         init();
-        AtomicInteger inside = new AtomicInteger();
-        AtomicInteger entered = new AtomicInteger();
-        ExecutorService threads = Executors.newFixedThreadPool(RIVALS);
+        AtomicInteger activeHolders = new AtomicInteger();
+        AtomicInteger acquisitions = new AtomicInteger();
+        ExecutorService threads = Executors.newFixedThreadPool(CONTENDERS);
         List<Future<?>> all = new ArrayList<>();
-        for (int rival = 0; rival < RIVALS; rival++) {
-            Repository own = another();
+        for (int contender = 0; contender < CONTENDERS; contender++) {
+            Repository clientRepository = openAsNewClient();
             all.add(threads.submit(() -> {
                 for (int round = 0; round < ROUNDS; round++) {
-                    try (RepositoryLock lock = own.lockExclusive("backup prune", ignored -> {})) {
-                        assertThat(inside.incrementAndGet()).isEqualTo(1);
+                    try (RepositoryLock lock = clientRepository.lockExclusive("backup prune", ignored -> {})) {
+                        assertThat(activeHolders.incrementAndGet()).isEqualTo(1);
                         lock.requireHeld();
-                        entered.incrementAndGet();
-                        inside.decrementAndGet();
+                        acquisitions.incrementAndGet();
+                        activeHolders.decrementAndGet();
                     } catch (CtlException e) {
                         assertThat(e.exitCode()).isEqualTo(ExitCode.LOCKED);
                     }
@@ -159,13 +159,13 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
             each.get();
         }
         threads.shutdown();
-        assertThat(entered).hasPositiveValue();
+        assertThat(acquisitions).hasPositiveValue();
     }
 
     @Test
     void shouldDetectRemovedLock() throws Exception {
         Repository repository = init();
-        Repository other = another();
+        Repository other = openAsNewClient();
         try (RepositoryLock lock = sharedLock(repository)) {
             RepositoryLockFile repositoryLockFile = other.holders().get(0);
             assertThat(repositoryLockFile.stale()).isFalse();
@@ -183,10 +183,10 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         Repository repository = init();
         try (RepositoryLock lock = sharedLock(repository);
                 IncomingBackup incoming = repository.begin(lock, BEGUN, false, Optional.empty())) {
-            Repository other = another();
+            Repository other = openAsNewClient();
             other.removeLock(other.holders().get(0));
 
-            assertThatThrownBy(() -> fill(incoming))
+            assertThatThrownBy(() -> writeAndPublish(incoming))
                     .isInstanceOfSatisfying(
                             CtlException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.LOCKED));
         }
@@ -199,19 +199,19 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
     void shouldAcceptBackupsStartedInSameSecond() throws Exception {
         init();
         ExecutorService threads = Executors.newFixedThreadPool(2);
-        List<Future<CatalogEntry>> made = new ArrayList<>();
-        for (int maker = 0; maker < 2; maker++) {
-            Repository own = another();
-            made.add(threads.submit(() -> backUp(own, BEGUN)));
+        List<Future<CatalogEntry>> backups = new ArrayList<>();
+        for (int client = 0; client < 2; client++) {
+            Repository clientRepository = openAsNewClient();
+            backups.add(threads.submit(() -> backUp(clientRepository, BEGUN)));
         }
         List<String> ids = new ArrayList<>();
-        for (Future<CatalogEntry> each : made) {
+        for (Future<CatalogEntry> each : backups) {
             ids.add(each.get().id());
         }
         threads.shutdown();
 
-        assertThat(ids(another())).hasSize(2).containsExactlyInAnyOrderElementsOf(ids);
-        assertThat(new CatalogConsistencyCheck(another()).run()).isEmpty();
+        assertThat(ids(openAsNewClient())).hasSize(2).containsExactlyInAnyOrderElementsOf(ids);
+        assertThat(new CatalogConsistencyCheck(openAsNewClient()).run()).isEmpty();
     }
 
     @Test
@@ -219,18 +219,18 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         Repository repository = init();
         String old = add(repository, 0, null);
         String newest = add(repository, 1, null);
-        try (RepositoryLock making = sharedLock(repository);
-                IncomingBackup incoming = repository.begin(making, BEGUN, false, Optional.of(old))) {
-            Repository other = another();
+        try (RepositoryLock backupLock = sharedLock(repository);
+                IncomingBackup incoming = repository.begin(backupLock, BEGUN, false, Optional.of(old))) {
+            Repository other = openAsNewClient();
             assertLocked(() -> other.lockExclusive("backup prune", ignored -> {}));
-            // The mark alone protects it then.
+            // Without the lock, only the backup's marker in incoming/ protects the parent.
             other.removeLock(other.holders().get(0));
 
             prune(other);
 
             assertThat(ids(other)).containsExactly(old, newest);
             assertThat(other.storage().list("incoming")).hasSize(1);
-            assertThatThrownBy(() -> fill(incoming)).hasMessageContaining("was lost");
+            assertThatThrownBy(() -> writeAndPublish(incoming)).hasMessageContaining("was lost");
         }
     }
 
@@ -240,23 +240,23 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         boolean killed = true;
         for (int changes = 0; killed; changes++) {
             assertThat(changes).isLessThan(CHANGES_MAX);
-            CrashingStorage mortal = new CrashingStorage(user(), changes);
+            CrashingStorage crashing = new CrashingStorage(user(), changes);
             try {
-                backUp(Repository.open(mortal), BEGUN.plusSeconds(changes));
+                backUp(Repository.open(crashing), BEGUN.plusSeconds(changes));
             } catch (IOException | CtlException e) {
                 assertThat(e).hasMessageContaining("killed");
             }
-            killed = mortal.isDead();
+            killed = crashing.isDead();
 
-            Repository next = another();
+            Repository next = openAsNewClient();
             assertThat(new CatalogConsistencyCheck(next).run())
                     .as("killed after %s changes", changes)
                     .noneMatch(each -> each.kind().isProblem());
             try (RepositoryLock lock = sharedLock(next)) {
                 next.cleanUpAbandoned(lock);
-                RepositoryVerifier proof = new RepositoryVerifier(next, lock, new LocalDisk(), Clock.systemUTC());
+                RepositoryVerifier verifier = new RepositoryVerifier(next, lock, new LocalDisk(), Clock.systemUTC());
                 for (CatalogEntry entry : next.catalog().entries()) {
-                    proof.verifyBytes(entry, BackupProgressListener.NONE);
+                    verifier.verifyBytes(entry, BackupProgressListener.NONE);
                 }
             }
             assertThat(new CatalogConsistencyCheck(next).run())
@@ -265,8 +265,8 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
             assertThat(next.storage().list("incoming")).isEmpty();
             assertThat(next.holders()).isEmpty();
         }
-        assertThat(ids(another()))
-                .as("those that had their names, and the last one")
+        assertThat(ids(openAsNewClient()))
+                .as("the backups that were published before a kill, and the last backup")
                 .hasSizeGreaterThan(1);
     }
 
@@ -275,41 +275,41 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         backUp(init(), BEGUN);
 
         Campaign.of("two machines, " + getClass().getSimpleName(), PAIRS, TORTURE_PAIRS)
-                .forEachSeed(this::backUpAndPruneAtOnce);
+                .forEachSeed(this::backUpAndPruneConcurrently);
     }
 
-    private void backUpAndPruneAtOnce(long seed) throws Exception {
+    private void backUpAndPruneConcurrently(long seed) throws Exception {
         Instant begun = BEGUN.plusSeconds(++pairs);
         List<Callable<Integer>> machines = new ArrayList<>();
         for (int machine = 0; machine < 2; machine++) {
-            Repository own = another();
+            Repository clientRepository = openAsNewClient();
             Random random = new Random(seed * 2 + machine);
-            machines.add(() -> backUpAndPrune(own, begun, random));
+            machines.add(() -> backUpAndPrune(clientRepository, begun, random));
         }
 
         atOnce(machines);
 
-        Repository next = another();
+        Repository next = openAsNewClient();
         assertThat(new CatalogConsistencyCheck(next).run()).isEmpty();
         assertThat(next.storage().list("incoming")).isEmpty();
         assertThat(ids(next)).isNotEmpty();
         try (RepositoryLock lock = sharedLock(next)) {
-            RepositoryVerifier proof = new RepositoryVerifier(next, lock, new LocalDisk(), Clock.systemUTC());
+            RepositoryVerifier verifier = new RepositoryVerifier(next, lock, new LocalDisk(), Clock.systemUTC());
             for (CatalogEntry entry : next.catalog().entries()) {
-                proof.verifyBytes(entry, BackupProgressListener.NONE);
+                verifier.verifyBytes(entry, BackupProgressListener.NONE);
             }
         }
     }
 
-    /** @return how often the other one was in the way */
-    private int backUpAndPrune(Repository own, Instant begun, Random random) throws IOException {
+    /** Runs two random backups or prunes, and returns how many of them failed because the repository was locked. */
+    private int backUpAndPrune(Repository clientRepository, Instant begun, Random random) throws IOException {
         int refused = 0;
         for (int turn = 0; turn < 2; turn++) {
             try {
                 if (random.nextBoolean()) {
-                    backUp(own, begun);
+                    backUp(clientRepository, begun);
                 } else {
-                    prune(own);
+                    prune(clientRepository);
                 }
             } catch (CtlException e) {
                 assertThat(e.exitCode()).as(e.getMessage()).isEqualTo(ExitCode.LOCKED);
@@ -324,11 +324,11 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         Repository repository = init();
         String id = add(repository, 0, null);
         repository.storage().delete(id + ".tar.gz");
-        Repository other = another();
+        Repository other = openAsNewClient();
         try (RepositoryLock lock = sharedLock(other)) {
-            RepositoryVerifier proof = new RepositoryVerifier(other, lock, new LocalDisk(), Clock.systemUTC());
+            RepositoryVerifier verifier = new RepositoryVerifier(other, lock, new LocalDisk(), Clock.systemUTC());
 
-            assertThatThrownBy(() -> proof.verifyBytes(other.require(id), BackupProgressListener.NONE))
+            assertThatThrownBy(() -> verifier.verifyBytes(other.require(id), BackupProgressListener.NONE))
                     .isInstanceOf(BackupInvalidException.class)
                     .hasMessageContaining(id + ".tar.gz")
                     .hasMessageContaining("it is missing");
@@ -347,7 +347,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
             assertThat(failure.remedy().orElseThrow()).contains("repo check --rebuild --repo " + full.location());
         });
 
-        Repository next = another();
+        Repository next = openAsNewClient();
         assertThat(names(next.storage(), "")).contains(ARCHIVE);
         try (RepositoryLock lock = sharedLock(next)) {
             next.cleanUpAbandoned(lock);
@@ -356,7 +356,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         assertThat(next.storage().list("incoming")).isEmpty();
     }
 
-    /** Its deletion is announced in the entry before the archive goes: nobody takes it for one that was lost. */
+    /** A deletion is recorded in the catalog entry first, so that the deleted archive is not reported as missing. */
     @Test
     void shouldLeaveNoBrokenChainWhenPruneIsKilledAtAnyPoint() throws Exception {
         Repository repository = init();
@@ -366,15 +366,15 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
             String first = add(repository, 0, null);
             add(repository, 1, first);
             String newest = add(repository, 50, null);
-            CrashingStorage mortal = new CrashingStorage(user(), changes);
+            CrashingStorage crashing = new CrashingStorage(user(), changes);
             try {
-                prune(Repository.open(mortal));
-            } catch (IOException killedThere) {
-                assertThat(killedThere).hasMessage("killed");
+                prune(Repository.open(crashing));
+            } catch (IOException e) {
+                assertThat(e).hasMessage("killed");
             }
-            killed = mortal.isDead();
+            killed = crashing.isDead();
 
-            Repository next = another();
+            Repository next = openAsNewClient();
             assertThat(new CatalogConsistencyCheck(next).run())
                     .as("killed after %s changes", changes)
                     .noneMatch(each -> each.kind().isProblem());

@@ -20,24 +20,24 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** What every kind of place promises to a repository. */
+/** Tests the behavior that every {@link RepositoryStorage} backend must provide. */
 public abstract class RepositoryStorageContract {
     protected static final String ARCHIVE = "b-20261122T020001Z.tar.gz";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String LOCK = "locks/one.json";
-    private static final int USERS = 6;
+    private static final int CLIENTS = 6;
     private static final int ROUNDS = 8;
-    /** More than any place takes in one piece. */
+    /** Larger than the chunk size of any backend. */
     private static final int LARGE_BYTES = 9_000_001;
 
-    /** The place of this test, empty at first, as one more process would use it. */
+    /** Opens this test's storage as a new, independent client. The storage is initially empty. */
     protected abstract RepositoryStorage user() throws Exception;
 
-    /** Leaves there what a process leaves that is killed while it brings this archive. */
+    /** Creates the leftovers of a process that was killed while it uploaded this archive. */
     protected abstract void killWhileBringing(String archive) throws Exception;
 
-    /** An archive of these bytes, from the first one to its name. */
+    /** Stages, uploads and publishes an archive with the given content. */
     static void add(RepositoryStorage storage, String archive, byte[] bytes) throws IOException {
         Files.write(storage.stage(archive), bytes);
         storage.uploadStaged(archive);
@@ -102,30 +102,31 @@ public abstract class RepositoryStorageContract {
 
     @Test
     void shouldLetAtMostOneConcurrentCreateSucceed() throws Exception {
-        List<RepositoryStorage> users = new ArrayList<>();
-        for (int user = 0; user < USERS; user++) {
-            users.add(user());
+        List<RepositoryStorage> clients = new ArrayList<>();
+        for (int user = 0; user < CLIENTS; user++) {
+            clients.add(user());
         }
-        int given = 0;
+        int roundsWithWinner = 0;
         for (int round = 0; round < ROUNDS; round++) {
             String name = "incoming/b-" + round + ".json";
             List<Callable<String>> attempts = new ArrayList<>();
-            for (int user = 0; user < USERS; user++) {
-                String own = "user " + user;
-                RepositoryStorage storage = users.get(user);
-                attempts.add(() -> storage.create(name, bytes(own)) ? own : "");
+            for (int user = 0; user < CLIENTS; user++) {
+                String content = "user " + user;
+                RepositoryStorage storage = clients.get(user);
+                attempts.add(() -> storage.create(name, bytes(content)) ? content : "");
             }
-            List<String> winners =
-                    atOnce(attempts).stream().filter(own -> !own.isEmpty()).toList();
+            List<String> winners = atOnce(attempts).stream()
+                    .filter(content -> !content.isEmpty())
+                    .toList();
 
             assertThat(winners).as("round %s", round).hasSizeLessThanOrEqualTo(1);
             if (!winners.isEmpty()) {
-                given++;
-                assertThat(users.get(0).create(name, bytes("late"))).isFalse();
-                assertThat(users.get(1).read(name)).contains(bytes(winners.get(0)));
+                roundsWithWinner++;
+                assertThat(clients.get(0).create(name, bytes("late"))).isFalse();
+                assertThat(clients.get(1).read(name)).contains(bytes(winners.get(0)));
             }
         }
-        assertThat(given).isPositive();
+        assertThat(roundsWithWinner).isPositive();
     }
 
     @Test
@@ -134,14 +135,14 @@ public abstract class RepositoryStorageContract {
         storage.create(LOCK, bytes("held"));
         Instant first = modified(storage);
 
-        Await.that("the clock of the place to go on", TIMEOUT, () -> {
+        Await.that("the storage's clock to advance", TIMEOUT, () -> {
             assertThat(storage.refresh(LOCK, bytes("held"))).isTrue();
             return modified(storage).isAfter(first);
         });
         assertThat(storage.read(LOCK)).contains(bytes("held"));
     }
 
-    /** Whoever lost a lock must hear of it, and whoever took it away must not see it again. */
+    /** The holder must detect that its lock was revoked, and a refresh must not recreate the lock. */
     @Test
     void shouldNotRecreateRevokedLockOnRefresh() throws Exception {
         RepositoryStorage holder = user();

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Random catalogues, held to rules that are written down here a second time, in another way. */
+/** Compares the retention decisions for random catalogs with an independent implementation of the rules. */
 @Tag("seeded")
 final class RetentionEvaluatorTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
@@ -31,15 +31,15 @@ final class RetentionEvaluatorTest {
     void shouldMatchReferenceRetentionModel() {
         Campaign.of("retention", 300, 20_000).forEachSeed(seed -> {
             Random random = new Random(seed);
-            List<CatalogEntry> entries = catalogue(random);
+            List<CatalogEntry> entries = randomCatalog(random);
             BackupRetentionPolicy policy = policy(random);
-            Set<String> continued = entries.isEmpty() || random.nextBoolean()
+            Set<String> parentsInUse = entries.isEmpty() || random.nextBoolean()
                     ? Set.of("b-20200101T000000Z")
                     : Set.of(entries.get(random.nextInt(entries.size())).id());
             List<CatalogEntry> shuffled = new ArrayList<>(entries);
             Collections.shuffle(shuffled, random);
 
-            Map<String, String> held = continued.stream().collect(Collectors.toMap(id -> id, id -> "held"));
+            Map<String, String> held = parentsInUse.stream().collect(Collectors.toMap(id -> id, id -> "held"));
             int missingShare = random.nextInt(2) * 15;
             List<CatalogEntry> present = entries.stream()
                     .filter(entry -> missingShare == 0 || random.nextInt(missingShare) > 0)
@@ -53,12 +53,12 @@ final class RetentionEvaluatorTest {
                     .map(decision -> decision.entry().id())
                     .collect(Collectors.toSet());
             assertThat(decisions).hasSameSizeAs(entries);
-            assertThat(kept).isEqualTo(expected(entries, present, policy, continued));
+            assertThat(kept).isEqualTo(expected(entries, present, policy, parentsInUse));
             assertThat(decisions).allMatch(decision -> !decision.reasons().isEmpty());
         });
     }
 
-    private static List<CatalogEntry> catalogue(Random random) {
+    private static List<CatalogEntry> randomCatalog(Random random) {
         List<CatalogEntry> entries = new ArrayList<>();
         Instant at = START;
         int count = random.nextInt(60);
@@ -66,12 +66,13 @@ final class RetentionEvaluatorTest {
         for (int i = 0; i < count; i++) {
             at = at.plus(Duration.ofMinutes(1 + (long) Math.pow(10, random.nextDouble() * 4.5)));
             String cluster = random.nextInt(5) == 0 ? "two" : "one";
-            List<CatalogEntry> same = entries.stream()
+            List<CatalogEntry> sameCluster = entries.stream()
                     .filter(entry -> entry.clusterId().equals(cluster))
                     .toList();
-            String parent = same.isEmpty() || random.nextBoolean()
+            String parent = sameCluster.isEmpty() || random.nextBoolean()
                     ? null
-                    : same.get(same.size() - 1 - random.nextInt(Math.min(3, same.size())))
+                    : sameCluster
+                            .get(sameCluster.size() - 1 - random.nextInt(Math.min(3, sameCluster.size())))
                             .id();
             entries.add(
                     CatalogEntryFixtures.of(BackupId.of(at, 1), at, cluster, parent, outcome(random, badShare, at)));
@@ -99,21 +100,23 @@ final class RetentionEvaluatorTest {
             List<CatalogEntry> entries,
             List<CatalogEntry> present,
             BackupRetentionPolicy policy,
-            Set<String> continued) {
+            Set<String> parentsInUse) {
         Set<String> kept = new HashSet<>();
         for (String cluster : List.of("one", "two")) {
-            List<CatalogEntry> own = present.stream()
+            List<CatalogEntry> clusterEntries = present.stream()
                     .filter(entry -> entry.clusterId().equals(cluster))
                     .toList();
-            List<CatalogEntry> verified =
-                    own.stream().filter(entry -> isVerified(entry, own)).toList();
+            List<CatalogEntry> verified = clusterEntries.stream()
+                    .filter(entry -> isVerified(entry, clusterEntries))
+                    .toList();
             if (verified.isEmpty()) {
-                own.forEach(entry -> kept.add(entry.id()));
+                clusterEntries.forEach(entry -> kept.add(entry.id()));
                 continue;
             }
             kept.add(verified.get(verified.size() - 1).id());
-            List<CatalogEntry> usable =
-                    own.stream().filter(entry -> isRestorable(entry, own)).toList();
+            List<CatalogEntry> usable = clusterEntries.stream()
+                    .filter(entry -> isRestorable(entry, clusterEntries))
+                    .toList();
             kept.addAll(newestOf(usable, CatalogEntry::createdMillis, policy.last()));
             kept.addAll(newestOf(usable, entry -> entry.createdMillis() / 3_600_000, policy.hourly()));
             kept.addAll(newestOf(usable, entry -> entry.createdMillis() / 86_400_000, policy.daily()));
@@ -125,10 +128,12 @@ final class RetentionEvaluatorTest {
                     policy.weekly()));
             kept.addAll(newestOf(usable, entry -> date(entry).withDayOfMonth(1).toEpochDay(), policy.monthly()));
         }
-        continued.stream()
+        parentsInUse.stream()
                 .filter(id -> entries.stream().anyMatch(entry -> entry.id().equals(id)))
                 .forEach(kept::add);
-        entries.stream().filter(entry -> waits(entry, entries, present)).forEach(entry -> kept.add(entry.id()));
+        entries.stream()
+                .filter(entry -> hasMissingArchive(entry, entries, present))
+                .forEach(entry -> kept.add(entry.id()));
         boolean grew = true;
         while (grew) {
             grew = false;
@@ -141,24 +146,31 @@ final class RetentionEvaluatorTest {
         return kept;
     }
 
-    /** For its own archive, or for one that it continues. */
-    private static boolean waits(CatalogEntry entry, List<CatalogEntry> entries, List<CatalogEntry> present) {
+    /** Returns whether the archive of the backup, or of any of its ancestors, is missing. */
+    private static boolean hasMissingArchive(
+            CatalogEntry entry, List<CatalogEntry> entries, List<CatalogEntry> present) {
         return !present.contains(entry)
-                || entries.stream().anyMatch(each -> each.id().equals(entry.parent()) && waits(each, entries, present));
+                || entries.stream()
+                        .anyMatch(
+                                each -> each.id().equals(entry.parent()) && hasMissingArchive(each, entries, present));
     }
 
-    private static boolean isVerified(CatalogEntry entry, List<CatalogEntry> own) {
+    private static boolean isVerified(CatalogEntry entry, List<CatalogEntry> clusterEntries) {
         return entry.verification() != null
                 && entry.verification().good()
                 && (entry.parent() == null
-                        || own.stream().anyMatch(each -> each.id().equals(entry.parent()) && isVerified(each, own)));
+                        || clusterEntries.stream()
+                                .anyMatch(
+                                        each -> each.id().equals(entry.parent()) && isVerified(each, clusterEntries)));
     }
 
-    private static boolean isRestorable(CatalogEntry entry, List<CatalogEntry> own) {
+    private static boolean isRestorable(CatalogEntry entry, List<CatalogEntry> clusterEntries) {
         boolean good = entry.verification() == null || entry.verification().good();
         return good
                 && (entry.parent() == null
-                        || own.stream().anyMatch(each -> each.id().equals(entry.parent()) && isRestorable(each, own)));
+                        || clusterEntries.stream()
+                                .anyMatch(each ->
+                                        each.id().equals(entry.parent()) && isRestorable(each, clusterEntries)));
     }
 
     private static LocalDate date(CatalogEntry entry) {
@@ -167,7 +179,7 @@ final class RetentionEvaluatorTest {
                 .toLocalDate();
     }
 
-    /** The last of each group, of the {@code count} highest groups. */
+    /** Returns the ID of the newest entry in each of the {@code count} most recent groups. */
     private static Set<String> newestOf(List<CatalogEntry> entries, Function<CatalogEntry, Long> group, int count) {
         return entries.stream().collect(Collectors.groupingBy(group)).entrySet().stream()
                 .sorted((one, two) -> Long.compare(two.getKey(), one.getKey()))
@@ -179,9 +191,7 @@ final class RetentionEvaluatorTest {
                 .collect(Collectors.toSet());
     }
 
-    /**
-     * What continues a backup that could not be restored cannot be restored either, however good its own archive is.
-     */
+    /** If a backup cannot be restored, neither can its incremental backups, even if their own archives are intact. */
     @Test
     void shouldKeepAnOlderBackupWhenTheDrillOfAParentFailed() {
         CatalogEntry older = CatalogEntryFixtures.verified(START, null);

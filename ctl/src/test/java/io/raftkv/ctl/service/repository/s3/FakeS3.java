@@ -36,20 +36,20 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A store in memory that behaves as badly as a test wants. It believes every signature, and has one bucket. */
+/** An in-memory S3 server with one bucket and fault injection. It does not verify signatures. */
 public final class FakeS3 implements Closeable {
-    private static final Pattern UNTIL = Pattern.compile("<RetainUntilDate>(.*)</RetainUntilDate>");
+    private static final Pattern RETAIN_UNTIL = Pattern.compile("<RetainUntilDate>(.*)</RetainUntilDate>");
 
     private final HttpServer server;
     private final Queue<String> requests = new ConcurrentLinkedQueue<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Map<String, byte[]> objects = new ConcurrentSkipListMap<>();
     private final Map<String, Map<Integer, byte[]>> uploads = new ConcurrentSkipListMap<>();
-    /** Newest first, as stores list them. */
+    /** All object versions, newest first, which is the order in which S3 lists them. */
     private final List<Version> versions = new CopyOnWriteArrayList<>();
 
     private final AtomicInteger written = new AtomicInteger();
-    /** Until when they are kept, by the ids of versions. */
+    /** The Object Lock retain-until dates, keyed by version ID. */
     private final Map<String, Instant> locks = new ConcurrentHashMap<>();
 
     private volatile Trouble trouble = request -> null;
@@ -61,7 +61,9 @@ public final class FakeS3 implements Closeable {
         this(HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50));
     }
 
-    /** @param server that is not started yet, and may speak TLS */
+    /**
+     * @param server an HTTP or HTTPS server that has not been started
+     */
     FakeS3(HttpServer server) {
         this.server = server;
         server.setExecutor(threads);
@@ -69,7 +71,9 @@ public final class FakeS3 implements Closeable {
         server.start();
     }
 
-    /** @param content {@code null} for a deletion */
+    /**
+     * @param content the object's content, or {@code null} for a delete marker
+     */
     private record Version(String key, String id, byte[] content, Instant written) {}
 
     private Version current(String key) {
@@ -79,7 +83,7 @@ public final class FakeS3 implements Closeable {
                 .orElseThrow();
     }
 
-    private void lock(HttpExchange exchange, Request request, byte[] body) throws IOException {
+    private void handleRetention(HttpExchange exchange, Request request, byte[] body) throws IOException {
         String id =
                 request.query().getOrDefault("versionId", current(request.key()).id());
         if (request.method().equals("GET")) {
@@ -94,15 +98,21 @@ public final class FakeS3 implements Closeable {
             send(exchange, 400, xml("Error", "<Code>InvalidRequest</Code><Message>Missing Content-MD5</Message>"));
             return;
         }
-        Matcher until = UNTIL.matcher(new String(body, StandardCharsets.UTF_8));
-        boolean longer = until.find() && !Instant.parse(until.group(1)).isBefore(locks.getOrDefault(id, Instant.MIN));
-        if (longer) {
+        Matcher until = RETAIN_UNTIL.matcher(new String(body, StandardCharsets.UTF_8));
+        boolean extendsRetention =
+                until.find() && !Instant.parse(until.group(1)).isBefore(locks.getOrDefault(id, Instant.MIN));
+        if (extendsRetention) {
             locks.put(id, Instant.parse(until.group(1)));
         }
-        send(exchange, longer ? 200 : 403, longer ? new byte[0] : xml("Error", "<Code>AccessDenied</Code>"));
+        send(
+                exchange,
+                extendsRetention ? 200 : 403,
+                extendsRetention ? new byte[0] : xml("Error", "<Code>AccessDenied</Code>"));
     }
 
-    /** What somebody does who has all rights: everything goes that nothing protects, and the rest is hidden. */
+    /**
+     * Simulates an attacker with full permissions: deletes all unlocked versions and adds delete markers for the rest.
+     */
     void destroy() {
         versions.removeIf(
                 version -> locks.getOrDefault(version.id(), Instant.MIN).isBefore(Instant.now()));
@@ -110,7 +120,7 @@ public final class FakeS3 implements Closeable {
         versions.stream().map(Version::key).distinct().toList().forEach(key -> keep(key, null));
     }
 
-    /** As when their time has passed. */
+    /** Expires all Object Lock retention periods. */
     void endLocks() {
         locks.replaceAll((version, until) -> Instant.now().minusSeconds(1));
     }
@@ -124,25 +134,29 @@ public final class FakeS3 implements Closeable {
         }
     }
 
-    /** @param key of the object, without the bucket; {@code ""} for the bucket itself */
+    /**
+     * @param key the object's key without the bucket name, or {@code ""} for a request to the bucket
+     */
     record Request(String method, String key, Map<String, String> query) {
         boolean completes() {
             return method.equals("POST") && query.containsKey("uploadId");
         }
 
-        boolean bringsPart() {
+        boolean uploadsPart() {
             return method.equals("PUT") && query.containsKey("partNumber");
         }
     }
 
-    /** @param status 0 cuts the connection */
+    /**
+     * @param status the HTTP status, or 0 to close the connection without a response
+     */
     record Answer(int status, String body) {
         static Answer error(int status, String code, String message) {
             return new Answer(status, "<Error><Code>" + code + "</Code><Message>" + message + "</Message></Error>");
         }
     }
 
-    /** What is answered instead of the truth; {@code null} for the truth. */
+    /** Returns a response that replaces the normal one, or {@code null} to handle the request normally. */
     interface Trouble {
         Answer instead(Request request) throws IOException;
     }
@@ -184,7 +198,7 @@ public final class FakeS3 implements Closeable {
                             : request.method() + " " + request.key());
             Answer instead = trouble.instead(request);
             if (instead == null) {
-                answer(exchange, request, body);
+                respond(exchange, request, body);
             } else if (instead.status() != 0) {
                 send(exchange, instead.status(), instead.body().getBytes(StandardCharsets.UTF_8));
             }
@@ -202,16 +216,16 @@ public final class FakeS3 implements Closeable {
         return new Request(exchange.getRequestMethod(), path.length < 3 ? "" : path[2], query);
     }
 
-    private void answer(HttpExchange exchange, Request request, byte[] body) throws IOException {
+    private void respond(HttpExchange exchange, Request request, byte[] body) throws IOException {
         String key = request.key();
         String id = request.query().getOrDefault("uploadId", "");
         if (request.query().containsKey("retention")) {
-            lock(exchange, request, body);
+            handleRetention(exchange, request, body);
             return;
         }
         switch (request.method()) {
             case "PUT" -> {
-                if (request.bringsPart()) {
+                if (request.uploadsPart()) {
                     uploads.get(id).put(Integer.valueOf(request.query().get("partNumber")), body);
                 } else {
                     keep(key, body);
@@ -223,9 +237,9 @@ public final class FakeS3 implements Closeable {
             }
             case "POST" -> {
                 if (id.isEmpty()) {
-                    String made = key + "-" + uploads.size();
-                    uploads.put(made, new TreeMap<>());
-                    send(exchange, 200, xml("InitiateMultipartUploadResult", "<UploadId>" + made + "</UploadId>"));
+                    String uploadId = key + "-" + uploads.size();
+                    uploads.put(uploadId, new TreeMap<>());
+                    send(exchange, 200, xml("InitiateMultipartUploadResult", "<UploadId>" + uploadId + "</UploadId>"));
                 } else {
                     complete(key, id);
                     send(exchange, 200, xml("CompleteMultipartUploadResult", "<Key>" + key + "</Key>"));
@@ -307,7 +321,7 @@ public final class FakeS3 implements Closeable {
         keep(key, whole.toByteArray());
     }
 
-    /** No digest that anybody could compute, as with keys of the store's own. */
+    /** Returns an opaque ETag that is not the content's MD5 digest, as with SSE-KMS encryption. */
     private static String eTag(byte[] content) {
         return "\"k-" + FileHasher.sha256(content).substring(0, 30) + "\"";
     }
@@ -372,8 +386,8 @@ public final class FakeS3 implements Closeable {
             send(exchange, 200, content);
             return;
         }
-        String[] ends = range.substring("bytes=".length()).split("-");
-        send(exchange, 206, Arrays.copyOfRange(content, Integer.parseInt(ends[0]), Integer.parseInt(ends[1]) + 1));
+        String[] bounds = range.substring("bytes=".length()).split("-");
+        send(exchange, 206, Arrays.copyOfRange(content, Integer.parseInt(bounds[0]), Integer.parseInt(bounds[1]) + 1));
     }
 
     private static void send(HttpExchange exchange, int status, byte[] body) throws IOException {

@@ -42,14 +42,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a store does wrong, and what its user is told. */
+/** Tests how S3 failures are handled and reported to the user. */
 @Tag("slow")
 final class S3FailuresTest {
     private static final String ARCHIVE = "b-20261122T020001Z.tar.gz";
     private static final String LOCK = "locks/one.json";
     private static final String PASSWORD = "changeit";
-    /** Two parts. */
-    private static final int BYTES = 20_000_000;
+    /** An archive size that requires a multipart upload with two parts. */
+    private static final int ARCHIVE_BYTES = 20_000_000;
 
     @TempDir
     private Path home;
@@ -78,8 +78,8 @@ final class S3FailuresTest {
         return run("s3://backups/raftkv", "repo", "init");
     }
 
-    private static void assertTold(CtlRun run, ExitCode code, String... words) {
-        assertThat(run.err()).contains(words).doesNotContain("Exception", "software.amazon", "secret,");
+    private static void assertFailed(CtlRun run, ExitCode code, String... expectedText) {
+        assertThat(run.err()).contains(expectedText).doesNotContain("Exception", "software.amazon", "secret,");
         assertThat(run.code()).as(run.err()).isEqualTo(code);
     }
 
@@ -105,21 +105,22 @@ final class S3FailuresTest {
                 "501 | NotImplemented | no | FAILURE | HTTP 501 NotImplemented | try again later",
                 "400 | SomethingElse | in its own words | FAILURE | SomethingElse: in its own words | ''"
             })
-    void shouldExplainS3Errors(int status, String error, String message, ExitCode code, String words, String remedy) {
+    void shouldExplainS3Errors(
+            int status, String error, String message, ExitCode code, String expectedText, String remedy) {
         store.trouble(request -> Answer.error(status, error, message));
 
-        assertTold(init(), code, words, remedy);
+        assertFailed(init(), code, expectedText, remedy);
     }
 
     @Test
     void shouldReportMissingPermissions() {
         store.trouble(
                 request -> request.method().equals("PUT") ? Answer.error(403, "AccessDenied", "Access Denied") : null);
-        assertTold(init(), ExitCode.NOT_WRITABLE, "lack permission to write to s3://backups/raftkv/", "s3:PutObject");
+        assertFailed(init(), ExitCode.NOT_WRITABLE, "lack permission to write to s3://backups/raftkv/", "s3:PutObject");
 
         store.trouble(request ->
                 request.method().equals("PUT") ? Answer.error(403, "QuotaExceeded", "Quota exceeded") : null);
-        assertTold(init(), ExitCode.NO_ROOM, "no space left in bucket backups", "backup prune");
+        assertFailed(init(), ExitCode.NO_ROOM, "no space left in bucket backups", "backup prune");
     }
 
     @ParameterizedTest
@@ -130,7 +131,7 @@ final class S3FailuresTest {
                 "400 | ExpiredToken | ACCESS_DENIED | have expired",
                 "403 | AccessDenied | NOT_WRITABLE | allow s3:PutObject"
             })
-    void shouldLeaveNoObjectsWhenUploadIsRejected(int status, String error, ExitCode code, String words)
+    void shouldLeaveNoObjectsWhenUploadIsRejected(int status, String error, ExitCode code, String expectedText)
             throws Exception {
         assertThat(init().code()).isEqualTo(ExitCode.OK);
         Set<String> before = Set.copyOf(store.objects().keySet());
@@ -139,9 +140,9 @@ final class S3FailuresTest {
             cluster.node(1).backupOf(home.resolve("data"), 60);
             cluster.node(1).applied(100);
             String[] backUp = {"backup", "create", "--endpoints", cluster.endpoints(), "--repo"};
-            store.trouble(request -> request.bringsPart() ? Answer.error(status, error, error) : null);
+            store.trouble(request -> request.uploadsPart() ? Answer.error(status, error, error) : null);
 
-            assertTold(run("s3://backups/raftkv", backUp), code, words);
+            assertFailed(run("s3://backups/raftkv", backUp), code, expectedText);
 
             assertThat(store.uploads()).isZero();
             assertThat(store.objects().keySet())
@@ -155,26 +156,26 @@ final class S3FailuresTest {
     @Test
     void shouldDetectNonS3Endpoint() {
         store.trouble(request -> new Answer(200, "<!DOCTYPE html><html><body>Sign in<br></body></html>"));
-        assertTold(init(), ExitCode.USAGE, "does not appear to be an S3 endpoint", "not the web console");
+        assertFailed(init(), ExitCode.USAGE, "does not appear to be an S3 endpoint", "not the web console");
 
         store.trouble(request -> new Answer(405, "<html><body>Method not allowed</body></html>"));
-        assertTold(init(), ExitCode.USAGE, "does not appear to be an S3 endpoint");
+        assertFailed(init(), ExitCode.USAGE, "does not appear to be an S3 endpoint");
     }
 
     @Test
     void shouldExplainConnectionFailures() throws Exception {
         store.trouble(request -> new Answer(0, ""));
-        assertTold(init(), ExitCode.FAILURE, "sent an incomplete response", "run the command again");
+        assertFailed(init(), ExitCode.FAILURE, "sent an incomplete response", "run the command again");
 
         CtlRun closed = run(
                 "s3://backups?endpoint=http://127.0.0.1:"
                         + FreePortFinder.choose(1).get(0),
                 "repo",
                 "init");
-        assertTold(closed, ExitCode.FAILURE, "is unreachable: Connection refused");
+        assertFailed(closed, ExitCode.FAILURE, "is unreachable: Connection refused");
     }
 
-    /** What most servers without TLS do. */
+    /** Most plain HTTP servers respond to a TLS handshake with 400 Bad Request. */
     @Test
     void shouldReportEndpointWithoutTls() throws Exception {
         try (ServerSocket plain = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
@@ -192,7 +193,7 @@ final class S3FailuresTest {
 
             CtlRun secure = run("s3://backups?endpoint=127.0.0.1:" + plain.getLocalPort(), "repo", "init");
 
-            assertTold(
+            assertFailed(
                     secure,
                     ExitCode.FAILURE,
                     "cannot establish a TLS connection to https://127.0.0.1",
@@ -203,17 +204,18 @@ final class S3FailuresTest {
     @Test
     void shouldTrustOnlyCaGivenInAddress() throws Exception {
         HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10);
-        server.setHttpsConfigurator(new HttpsConfigurator(ownCertificate()));
+        server.setHttpsConfigurator(new HttpsConfigurator(selfSignedContext()));
         try (FakeS3 secure = new FakeS3(server)) {
             CtlRun unknown = run("s3://backups?endpoint=" + secure.url(), "repo", "init");
-            assertTold(unknown, ExitCode.FAILURE, "the certificate of https://127.0.0.1", "is not trusted", "ca_file=");
+            assertFailed(
+                    unknown, ExitCode.FAILURE, "the certificate of https://127.0.0.1", "is not trusted", "ca_file=");
 
             String address = "s3://backups?endpoint=" + secure.url() + "&ca_file=" + home.resolve("ca.pem");
             assertThat(run(address, "repo", "init").code()).isEqualTo(ExitCode.OK);
         }
     }
 
-    private SSLContext ownCertificate() throws Exception {
+    private SSLContext selfSignedContext() throws Exception {
         keytool("-genkeypair -keyalg EC -alias s3 -dname CN=s3 -ext SAN=ip:127.0.0.1");
         keytool("-exportcert -rfc -alias s3 -file ca.pem");
         KeyStore keys = KeyStore.getInstance(home.resolve("s3.p12").toFile(), PASSWORD.toCharArray());
@@ -236,15 +238,15 @@ final class S3FailuresTest {
     @Test
     void shouldReportMissingCredentialsAndInvalidSettings() {
         CtlRun none = CtlRun.with(home).run("repo", "init", "s3://backups?endpoint=" + store.url());
-        assertTold(none, ExitCode.ACCESS_DENIED, "no S3 credentials were found", "aws configure");
+        assertFailed(none, ExitCode.ACCESS_DENIED, "no S3 credentials were found", "aws configure");
 
-        assertTold(
+        assertFailed(
                 run("s3://backups?profile=night", "repo", "init"),
                 ExitCode.NOT_FOUND,
                 "there is no profile 'night'",
                 "aws configure --profile night");
         CtlRun secret = run("s3://backups?secret_key=hunter2", "repo", "init");
-        assertTold(secret, ExitCode.USAGE, "unknown setting 'secret_key'", "credentials belong in an AWS profile");
+        assertFailed(secret, ExitCode.USAGE, "unknown setting 'secret_key'", "credentials belong in an AWS profile");
         assertThat(secret.err()).doesNotContain("hunter2");
     }
 
@@ -256,19 +258,19 @@ final class S3FailuresTest {
                 "credential_process = /bin/false | get-caller-identity --profile night",
                 "login_session = arn:aws:iam::012345678910:user/me | export-credentials",
             })
-    void shouldReportProfileWithoutCredentials(String line, String words) throws Exception {
+    void shouldReportProfileWithoutCredentials(String line, String expectedText) throws Exception {
         Path config = Files.writeString(home.resolve("config"), "[profile night]\nregion = eu-west-1\n" + line + "\n");
 
         CtlRun named = run("s3://backups?profile=night&config_file=" + config, "repo", "init");
 
-        assertTold(named, ExitCode.ACCESS_DENIED, "profile 'night'", words);
+        assertFailed(named, ExitCode.ACCESS_DENIED, "profile 'night'", expectedText);
     }
 
-    private S3Storage user() {
-        return user("");
+    private S3Storage openStorage() {
+        return openStorage("");
     }
 
-    private S3Storage user(String settings) {
+    private S3Storage openStorage(String settings) {
         return S3Storage.open(
                 new RepositoryAddress("s3://backups/raftkv" + settings),
                 store.environment(),
@@ -277,7 +279,7 @@ final class S3FailuresTest {
     }
 
     private byte[] publish(S3Storage storage) throws Exception {
-        byte[] bytes = new byte[BYTES];
+        byte[] bytes = new byte[ARCHIVE_BYTES];
         new Random(1).nextBytes(bytes);
         Files.write(storage.stage(ARCHIVE), bytes);
         storage.uploadStaged(ARCHIVE);
@@ -288,20 +290,20 @@ final class S3FailuresTest {
     @Test
     void shouldRetryInterruptedPartUpload() throws Exception {
         AtomicInteger parts = new AtomicInteger();
-        store.trouble(request -> request.bringsPart() && parts.incrementAndGet() == 1 ? new Answer(0, "") : null);
+        store.trouble(request -> request.uploadsPart() && parts.incrementAndGet() == 1 ? new Answer(0, "") : null);
 
-        byte[] bytes = publish(user());
+        byte[] bytes = publish(openStorage());
 
         assertThat(store.objects().get("raftkv/" + ARCHIVE)).isEqualTo(bytes);
         assertThat(parts).hasValue(3);
     }
 
-    /** S3 begins its answer before it has done the work, so an error can only stand in its body. */
+    /** S3 sends the status line before it completes a multipart upload, so an error can appear in a 200 response. */
     @Test
     void shouldDetectErrorInBodyOfOkResponse() throws Exception {
         store.trouble(request ->
                 request.completes() ? Answer.error(200, "InternalError", "We encountered an internal error") : null);
-        S3Storage storage = user();
+        S3Storage storage = openStorage();
 
         assertThatThrownBy(() -> publish(storage)).isInstanceOf(RemoteStorageException.class);
 
@@ -323,18 +325,18 @@ final class S3FailuresTest {
             return Answer.error(404, "NoSuchUpload", "The specified upload does not exist");
         });
 
-        byte[] bytes = publish(user());
+        byte[] bytes = publish(openStorage());
 
         assertThat(store.objects().get("raftkv/" + ARCHIVE)).isEqualTo(bytes);
     }
 
-    /** The digest of this store says nothing, so the archive is read back. */
+    /** The fake server's ETag is not a checksum, so the upload is verified by reading the archive back. */
     @Test
     void shouldDeleteArchiveThatDiffersFromUploadedData() throws Exception {
-        S3Storage storage = user();
+        S3Storage storage = openStorage();
         store.trouble(request -> {
             if (request.method().equals("GET") && request.key().endsWith(ARCHIVE)) {
-                store.objects().get(request.key())[BYTES - 1]++;
+                store.objects().get(request.key())[ARCHIVE_BYTES - 1]++;
             }
             return null;
         });
@@ -344,21 +346,21 @@ final class S3FailuresTest {
         assertThat(store.objects()).isEmpty();
     }
 
-    /** Somebody with the credentials of the backups deleted or overwrote everything. */
+    /** Simulates an attacker who used the backup credentials to delete and overwrite objects. */
     @Test
     void shouldReadBucketAsOfEarlierTime() throws Exception {
-        S3Storage present = user();
+        S3Storage present = openStorage();
         present.put("catalogue/a.json", "first".getBytes(US_ASCII));
         byte[] bytes = publish(present);
         String then = Instant.now().toString();
         Await.that(
-                "the clock goes on", Duration.ofSeconds(5), () -> Instant.now().isAfter(Instant.parse(then)));
+                "the clock advances", Duration.ofSeconds(5), () -> Instant.now().isAfter(Instant.parse(then)));
         present.put("catalogue/a.json", "second".getBytes(US_ASCII));
         present.put("catalogue/b.json", "second".getBytes(US_ASCII));
         present.delete(ARCHIVE);
         assertThat(present.list("")).noneMatch(item -> item.name().equals(ARCHIVE));
 
-        S3Storage past = user("?as_of=" + then);
+        S3Storage past = openStorage("?as_of=" + then);
 
         assertThat(past.readAll("catalogue", name -> true)).containsOnlyKeys("a.json");
         assertThat(past.read("catalogue/a.json")).contains("first".getBytes(US_ASCII));
@@ -377,7 +379,7 @@ final class S3FailuresTest {
             store.keep(request.key(), new byte[1]);
             return Answer.error(500, "InternalError", "We encountered an internal error");
         });
-        S3Storage storage = user();
+        S3Storage storage = openStorage();
         assertThat(storage.create(LOCK, new byte[1])).isTrue();
 
         storage.delete(LOCK);
@@ -387,7 +389,7 @@ final class S3FailuresTest {
 
     @Test
     void shouldRewriteALockBeforeRelyingOnItAfterASuspension() throws Exception {
-        S3Storage storage = user();
+        S3Storage storage = openStorage();
         storage.create(LOCK, new byte[1]);
         store.takeRequests();
         store.age(Duration.ofMinutes(4));
@@ -399,10 +401,10 @@ final class S3FailuresTest {
 
     @Test
     void shouldNotConfirmARevokedLockThatADelayedWriteRecreated() throws Exception {
-        S3Storage storage = user();
+        S3Storage storage = openStorage();
         storage.create(LOCK, new byte[1]);
         Map<String, byte[]> delayed = Map.copyOf(store.objects());
-        user().revoke(LOCK);
+        openStorage().revoke(LOCK);
         delayed.forEach(store::keep);
 
         assertThat(storage.confirm(LOCK, new byte[1])).isFalse();
@@ -412,15 +414,15 @@ final class S3FailuresTest {
     void shouldNotMistakeARejectedLookupForAMissingArchive() {
         store.trouble(request -> Answer.error(400, "ExpiredToken", "expired"));
 
-        assertThatThrownBy(() -> user().size(ARCHIVE)).hasMessageContaining("have expired");
+        assertThatThrownBy(() -> openStorage().size(ARCHIVE)).hasMessageContaining("have expired");
     }
 
-    /** Otherwise a missing permission would end all backups once one was killed. */
+    /** Otherwise, after one backup is killed, the missing permission would make all later backups fail. */
     @Test
     void shouldContinueWithoutPermissionToAbortUploads() throws Exception {
         store.trouble(request ->
                 request.query().containsKey("uploads") ? Answer.error(403, "AccessDenied", "Access Denied") : null);
 
-        user().discard(ARCHIVE);
+        openStorage().discard(ARCHIVE);
     }
 }

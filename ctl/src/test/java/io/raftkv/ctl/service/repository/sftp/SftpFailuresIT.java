@@ -15,16 +15,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a person reads when a server does not take a repository. */
+/** Tests the error messages for failures to create or open a repository over SFTP. */
 @Tag("weekly-processes")
 final class SftpFailuresIT {
-    private static final String PLAIN = "exec /usr/lib/openssh/sftp-server";
+    private static final String SFTP_SERVER = "exec /usr/lib/openssh/sftp-server";
 
     @TempDir
     private static Path home;
 
     private static SshServer server;
-    private static String known;
+    private static String knownHostsFile;
 
     @TempDir
     private Path directory;
@@ -32,7 +32,7 @@ final class SftpFailuresIT {
     @BeforeAll
     static void startServer() throws Exception {
         server = SshServer.start(home, List.of("Subsystem sftp sh " + home.resolve("service")));
-        known = server.knownBy("host");
+        knownHostsFile = server.knownBy("host");
     }
 
     @AfterAll
@@ -48,14 +48,16 @@ final class SftpFailuresIT {
         return CtlRun.with(directory).run("repo", "init", address);
     }
 
-    /** @param service the script that the server starts for SFTP */
+    /**
+     * @param service the shell script that sshd runs as its SFTP subsystem
+     */
     private CtlRun initWith(String service) throws IOException {
         Files.writeString(home.resolve("service"), service + "\n");
-        return init(address("user", known, directory.resolve("repo")));
+        return init(address("user", knownHostsFile, directory.resolve("repo")));
     }
 
-    private static void assertFailed(CtlRun run, ExitCode code, String... words) {
-        assertThat(run.err()).contains(words).doesNotContain("\tat ");
+    private static void assertFailed(CtlRun run, ExitCode code, String... expectedText) {
+        assertThat(run.err()).contains(expectedText).doesNotContain("\tat ");
         assertThat(run.code()).as(run.err()).isEqualTo(code);
     }
 
@@ -66,7 +68,8 @@ final class SftpFailuresIT {
                 ExitCode.HOST_NOT_TRUSTED,
                 "the host key of node1 is not known on this machine",
                 "run ssh -F " + home);
-        assertFailed(init(address("stranger", known, directory)), ExitCode.ACCESS_DENIED, "SSH authentication to ");
+        assertFailed(
+                init(address("stranger", knownHostsFile, directory)), ExitCode.ACCESS_DENIED, "SSH authentication to ");
         assertFailed(
                 CtlRun.with(directory)
                         .run("backup", "list", "--repo", "sftp://127.0.0.1:" + SshServer.freePort() + "/srv"),
@@ -78,13 +81,16 @@ final class SftpFailuresIT {
     void shouldExplainFileTransferFailures() throws Exception {
         assertFailed(initWith("exit 127"), ExitCode.NOT_FOUND, "does not support SFTP", "Subsystem sftp internal-sftp");
         assertFailed(
-                initWith("echo Welcome to the storage host, please behave; " + PLAIN),
+                initWith("echo Welcome to the storage host, please behave; " + SFTP_SERVER),
                 ExitCode.FAILURE,
                 "the login shell prints text that interferes with SFTP: Welcome to the storage host",
                 "~/.bashrc");
-        assertFailed(initWith(PLAIN + " -R"), ExitCode.NOT_WRITABLE, "this account does not have write permission");
         assertFailed(
-                initWith("trap '' XFSZ; ulimit -f 0; " + PLAIN), ExitCode.NO_ROOM, "so a quota was probably exceeded");
+                initWith(SFTP_SERVER + " -R"), ExitCode.NOT_WRITABLE, "this account does not have write permission");
+        assertFailed(
+                initWith("trap '' XFSZ; ulimit -f 0; " + SFTP_SERVER),
+                ExitCode.NO_ROOM,
+                "so a quota was probably exceeded");
         assertThat(directory.resolve("repo")).isDirectory();
     }
 

@@ -25,18 +25,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** raftkvctl with a repository on a real sshd, from the command line. */
+/** Tests raftkvctl commands with an SFTP repository on a real sshd. */
 @Tag("seeded")
 final class SftpRepositoryIT {
     private static final int KILLS = 5;
     private static final int TORTURE_KILLS = 200;
-    /** Sent in many pieces, and proven with the shell of the host. */
+    /** Large enough that the archive is uploaded in many chunks and verified with the host's shell. */
     private static final int STATE_BYTES = 12 << 20;
 
-    private static final int ANY_MILLIS_MAX = 4_000;
+    private static final int KILL_DELAY_MILLIS_MAX = 4_000;
 
-    /** What is killed when. */
-    private enum Moment {
+    /**
+     * The backup phase in which the kill occurs. The {@code SERVER_} phases cut the connections instead of killing
+     * raftkvctl.
+     */
+    private enum KillPhase {
         SENDING,
         SERVER_SENDING,
         PUBLISHED,
@@ -47,18 +50,18 @@ final class SftpRepositoryIT {
     @TempDir
     private Path home;
 
-    private final Map<Moment, Integer> seen = new EnumMap<>(Moment.class);
+    private final Map<KillPhase, Integer> killsByPhase = new EnumMap<>(KillPhase.class);
     private SshServer server;
     private FakeCluster cluster;
-    private Path place;
+    private Path remoteDirectory;
     private String repo;
 
     @BeforeEach
     void start() throws Exception {
         server =
                 SshServer.start(Files.createDirectory(home.resolve("server")), List.of("Subsystem sftp internal-sftp"));
-        place = home.resolve("srv/raftkv");
-        repo = "sftp://node1" + place + "?ssh_config="
+        remoteDirectory = home.resolve("srv/raftkv");
+        repo = "sftp://node1" + remoteDirectory + "?ssh_config="
                 + server.clientConfiguration("user", server.knownBy("host"), server.port());
         cluster = FakeCluster.of(1);
         cluster.node(1).applied(100);
@@ -93,7 +96,9 @@ final class SftpRepositoryIT {
         succeed("repo", "init", repo, "--name", "main", "--encrypt", "--key-file", key.toString());
         long before = server.logins();
         String first = succeed("backup", "create", "-o", "name").strip();
-        assertThat(server.logins() - before).as("one connection a command").isEqualTo(1);
+        assertThat(server.logins() - before)
+                .as("each command uses one connection")
+                .isEqualTo(1);
         cluster.node(1).applied(110);
         DataDirectoryFixture.create(home.resolve("data"), 60, 110);
         succeed("backup", "create", "--incremental");
@@ -103,15 +108,15 @@ final class SftpRepositoryIT {
         String second = home.resolve("second").toString();
         succeed("repo", "init", second, "--encrypt", "--key-file", key.toString());
         succeed("backup", "copy", "--to", second);
-        try (Stream<Path> entries = Files.list(place.resolve("catalogue"))) {
+        try (Stream<Path> entries = Files.list(remoteDirectory.resolve("catalogue"))) {
             for (Path entry : entries.toList()) {
                 Files.delete(entry);
             }
         }
         succeed("repo", "check", "--rebuild", "--yes");
         assertThat(succeed("backup", "prune", "--keep-last", "1", "--yes")).contains("needed by");
-        assertThat(succeed("repo", "check", "--repo", place.toString()))
-                .as("the host itself opens the directory")
+        assertThat(succeed("repo", "check", "--repo", remoteDirectory.toString()))
+                .as("the repository is also readable as a local directory")
                 .contains("2 backups, no problems");
     }
 
@@ -122,63 +127,68 @@ final class SftpRepositoryIT {
 
         Campaign.of("backups over SFTP killed", KILLS, TORTURE_KILLS).forEachSeed(this::killOnce);
 
-        System.out.println("killed while " + seen);
-        assertThat(seen).hasSizeGreaterThanOrEqualTo(Moment.values().length - 1);
+        System.out.println("killed while " + killsByPhase);
+        assertThat(killsByPhase).hasSizeGreaterThanOrEqualTo(KillPhase.values().length - 1);
     }
 
     private void killOnce(long seed) throws Exception {
         Random random = new Random(seed);
-        Moment moment = Moment.values()[(int) (seed % Moment.values().length)];
+        KillPhase phase = KillPhase.values()[(int) (seed % KillPhase.values().length)];
         List<String> before = archives("");
         Process process = new KillableCtl(home, random)
                 .start("backup", "create", "--repo", repo, "--endpoints", cluster.endpoints());
-        long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(ANY_MILLIS_MAX));
+        long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(KILL_DELAY_MILLIS_MAX));
         int bytes = random.nextInt(STATE_BYTES);
         Await.closely(
-                () -> moment + " or the end; " + Files.readString(home.resolve("err")),
+                () -> phase + " or the process's exit; " + Files.readString(home.resolve("err")),
                 KillableCtl.STEP_MAX,
                 () -> !process.isAlive()
-                        || switch (moment) {
+                        || switch (phase) {
                             case SENDING, SERVER_SENDING -> bytesSent() > bytes;
                             case SERVER_MARKED -> !archives("incoming").isEmpty() || bytesSent() >= 0;
                             case PUBLISHED -> archives("").size() > before.size();
                             case ANY -> System.nanoTime() >= until;
                         });
         if (process.isAlive()) {
-            seen.merge(moment, 1, Integer::sum);
+            killsByPhase.merge(phase, 1, Integer::sum);
         }
-        if (moment.name().startsWith("SERVER")) {
+        if (phase.name().startsWith("SERVER")) {
             server.cutConnections();
             assertThat(process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
             assertThat(process.exitValue())
-                    .as("it goes on over another connection; %s", Files.readString(home.resolve("err")))
+                    .as("the backup continues over a new connection; %s", Files.readString(home.resolve("err")))
                     .isZero();
         } else {
             process.destroyForcibly().waitFor();
         }
 
-        assertThat(archives("")).as("%s, seed %s", moment, seed).containsAll(before);
-        succeed("repo", "check", "--read-data", "--repo", place.toString());
-        if (moment == Moment.ANY) {
+        assertThat(archives("")).as("%s, seed %s", phase, seed).containsAll(before);
+        succeed("repo", "check", "--read-data", "--repo", remoteDirectory.toString());
+        if (phase == KillPhase.ANY) {
             succeed("backup", "create", "--repo", repo);
             assertThat(archives("incoming")).isEmpty();
             assertThat(succeed("repo", "check", "--repo", repo)).contains("no problems");
         }
     }
 
-    /** @return -1 before the first one arrives */
+    /** Returns the size of the largest archive in {@code incoming/}, or -1 if there is none yet. */
     private long bytesSent() throws IOException {
         long sent = -1;
         for (String archive : archives("incoming")) {
             sent = Math.max(
-                    sent, place.resolve("incoming").resolve(archive).toFile().length());
+                    sent,
+                    remoteDirectory
+                            .resolve("incoming")
+                            .resolve(archive)
+                            .toFile()
+                            .length());
         }
         return sent;
     }
 
     private List<String> archives(String directory) throws IOException {
-        Path files = place.resolve(directory);
+        Path files = remoteDirectory.resolve(directory);
         if (!Files.exists(files)) {
             return List.of();
         }
