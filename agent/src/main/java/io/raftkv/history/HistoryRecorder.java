@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * work, so a hung or failing disk never blocks a caller.
  */
 public final class HistoryRecorder {
-    private static final Logger log = LoggerFactory.getLogger(HistoryRecorder.class);
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryRecorder.class);
 
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final String ATTEMPT_FILE = "starting";
@@ -108,7 +108,7 @@ public final class HistoryRecorder {
                 }
                 Files.writeString(marker, "");
             } catch (IOException e) {
-                log.debug("the start cannot be marked", e);
+                LOG.debug("the start cannot be marked", e);
             }
         });
     }
@@ -284,7 +284,7 @@ public final class HistoryRecorder {
             }
             historyFile.close();
         } catch (InterruptedException | IOException e) {
-            log.debug("history recording stopped", e);
+            LOG.debug("history recording stopped", e);
         }
     }
 
@@ -389,7 +389,7 @@ public final class HistoryRecorder {
         } catch (IOException | RuntimeException e) {
             if (!warned) {
                 warned = true;
-                log.warn(
+                LOG.warn(
                         "history cannot be written, the node continues without it error=\"{}\" remedy=\"{}\"",
                         e.toString(),
                         "free disk space, or make the agent's user the owner of "

@@ -73,7 +73,7 @@ import org.slf4j.LoggerFactory;
 
 /** Wires together, starts and stops the agent's components. {@link #start} shows the complete startup sequence. */
 final class Agent {
-    private static final Logger log = LoggerFactory.getLogger(Agent.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
     private static final int ROCKS_BACKGROUND_JOBS = 2;
 
     private final PortCertificateMonitor certificates;
@@ -187,7 +187,7 @@ final class Agent {
                 new MetricsSampler(node.status(), node.cluster(), metrics),
                 new ProblemSampler(http::problems, certificates::firstExpiry, node.backupPositions()::recent),
                 node.eventLog());
-        log.info(
+        LOG.info(
                 "agent started node_id={} http_port={} raft_address={} cluster={} epoch={} version={} engine={}",
                 self.nodeId(),
                 http.port(),
@@ -223,7 +223,7 @@ final class Agent {
             client.stop();
             prepared.lock().close();
         } catch (Exception e) {
-            log.warn("agent stopped, but not everything was closed cleanly error={}", e.toString());
+            LOG.warn("agent stopped, but not everything was closed cleanly error={}", e.toString());
         }
     }
 

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /** Manages the process lifecycle of an {@link Agent}: startup, signal handling and shutdown. */
 final class AgentProcess {
-    private static final Logger log = LoggerFactory.getLogger(AgentProcess.class);
+    private static final Logger LOG = LoggerFactory.getLogger(AgentProcess.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(25);
 
     /** A sentinel, not an exit code: the node is running on its own threads, and the process exits when they finish. */
@@ -62,7 +62,7 @@ final class AgentProcess {
         LogSetup.apply(config.log().format(), config.log().level());
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> fatalHandler.accept(failure));
         StopSignal.handle(this::onStopSignal);
-        loaded.warnings().forEach(warning -> log.warn("configuration: {}", warning));
+        loaded.warnings().forEach(warning -> LOG.warn("configuration: {}", warning));
         thread("raftkv-long-start", this::monitorStartup);
         historyRecorder.recordAttempt();
         try {
@@ -75,7 +75,7 @@ final class AgentProcess {
             if (stop != null) {
                 return reportExit(err, stop.startupAbortedMessage(e), stop.exitCode());
             }
-            log.debug("start failed", e);
+            LOG.debug("start failed", e);
             ExitLog.write(
                     ExitLog.causeOf(e, StopCause.UNKNOWN), config.storage().dataDir());
             return failStartup(
@@ -154,13 +154,13 @@ final class AgentProcess {
                 return;
             }
             FatalExit.logAndHalt(
-                    () -> log.warn("stopping immediately after a second signal reason=\"{}\"", signal.description()),
+                    () -> LOG.warn("stopping immediately after a second signal reason=\"{}\"", signal.description()),
                     AgentExitCode.TERMINATED);
         }
         thread("raftkv-stop-limit", () -> {
             UncheckedSleeper.sleep(STOP_TIMEOUT);
             FatalExit.logAndHalt(
-                    () -> log.warn(
+                    () -> LOG.warn(
                             "shutdown timed out after {} s, stopping immediately reason=\"{}\"",
                             STOP_TIMEOUT.toSeconds(),
                             signal.description()),
@@ -188,10 +188,10 @@ final class AgentProcess {
 
     private void stop(Agent running) {
         StopSignal signal = stopRequest.get();
-        log.info("agent stopping reason=\"{}\"", signal.description());
+        LOG.info("agent stopping reason=\"{}\"", signal.description());
         supervisor.stopping();
         running.stop(signal.description(), STOP_TIMEOUT.dividedBy(2));
-        FatalExit.logAndHalt(() -> log.info("agent stopped reason=\"{}\"", signal.description()), signal.exitCode());
+        FatalExit.logAndHalt(() -> LOG.info("agent stopped reason=\"{}\"", signal.description()), signal.exitCode());
     }
 
     private static void thread(String name, Runnable task) {

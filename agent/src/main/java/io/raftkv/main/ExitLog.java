@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /** Logs the machine-readable line that precedes the message of a refusal or a fatal exit. raftkvctl reads the line. */
 final class ExitLog {
-    private static final Logger log = LoggerFactory.getLogger(ExitLog.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ExitLog.class);
 
     private ExitLog() {}
 
@@ -21,7 +21,7 @@ final class ExitLog {
 
     /** @param dataOwner the node ID that the data directory was written with */
     static void write(StopCause cause, Object file, Optional<String> dataOwner) {
-        log.error(
+        LOG.error(
                 "agent exiting cause={}{} file={}",
                 cause,
                 dataOwner.map(id -> " data_of=" + id).orElse(""),

@@ -17,7 +17,7 @@ final class FailureMarker {
     private static final String DISK = "disk-failure";
     private static final String HANG = "hang";
 
-    private static final Logger log = LoggerFactory.getLogger(FailureMarker.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FailureMarker.class);
     /** A hung disk must not prevent the process from exiting. */
     private static final Duration WRITE_TIMEOUT = Duration.ofMillis(200);
 
@@ -52,7 +52,7 @@ final class FailureMarker {
             Files.writeString(file, "");
             Files.writeString(file, reason + "\n");
         } catch (IOException e) {
-            log.debug("the failure cannot be recorded", e);
+            LOG.debug("the failure cannot be recorded", e);
         }
     }
 

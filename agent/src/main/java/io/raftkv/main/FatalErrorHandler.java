@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * and nothing is closed. Acknowledged writes are already on disk, and unacknowledged data must not be touched.
  */
 final class FatalErrorHandler implements Consumer<Throwable> {
-    private static final Logger log = LoggerFactory.getLogger(FatalErrorHandler.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FatalErrorHandler.class);
     private static final int FRAMES = 4;
 
     /** The category of a failure, which determines the exit code and remedy. */
@@ -112,10 +112,10 @@ final class FatalErrorHandler implements Consumer<Throwable> {
             historyRecorder.recordFailure(
                     kind.exitCode, describe(cause)); // first, so that the reason is the last line of the log
             if (kind == FailureKind.HANG) {
-                ThreadDumper.capture().forEach(log::error);
+                ThreadDumper.capture().forEach(LOG::error);
             }
             ExitLog.write(ExitLog.causeOf(cause, kind.stopCause), dataDirectory);
-            log.error(
+            LOG.error(
                     "fatal error, the agent stops now error=\"{}\" remedy=\"{}\" at=\"{}\"",
                     describe(cause),
                     kind.remedy,

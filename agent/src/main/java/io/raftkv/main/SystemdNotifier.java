@@ -27,7 +27,7 @@ final class SystemdNotifier {
     static final String READY = "READY=1";
     private static final String STOPPING = "STOPPING=1";
 
-    private static final Logger log = LoggerFactory.getLogger(SystemdNotifier.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SystemdNotifier.class);
     private static final long WAIT_SECONDS = 5;
 
     private final boolean enabled;
@@ -92,10 +92,10 @@ final class SystemdNotifier {
             Process process =
                     new ProcessBuilder("systemd-notify", state).inheritIO().start();
             if (!process.waitFor(WAIT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-                log.warn("cannot notify systemd state={}", state);
+                LOG.warn("cannot notify systemd state={}", state);
             }
         } catch (IOException e) {
-            log.warn("cannot notify systemd state={} reason={}", state, e.toString());
+            LOG.warn("cannot notify systemd state={} reason={}", state, e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * backup job cannot fill the disk. Part of that WAL would be useless, because a backup chain cannot skip entries.
  */
 final class BackupLogRetention implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(BackupLogRetention.class);
+    private static final Logger LOG = LoggerFactory.getLogger(BackupLogRetention.class);
 
     /** Half the threshold of the alert on the number of segments, each of which is an open file. */
     private static final int SEGMENTS_MAX = 50;
@@ -91,7 +91,7 @@ final class BackupLogRetention implements AutoCloseable {
             recentStatus = status;
         } catch (RuntimeException e) {
             holdFrom(NOTHING);
-            log.warn("cannot retain the wal for backups, will retry error={}", e.toString());
+            LOG.warn("cannot retain the wal for backups, will retry error={}", e.toString());
         }
     }
 
@@ -188,7 +188,7 @@ final class BackupLogRetention implements AutoCloseable {
                 && recentStatus.stream()
                         .anyMatch(
                                 before -> before.retained() && before.position().equals(now.position()))) {
-            log.warn(
+            LOG.warn(
                     "wal is no longer retained for backups repository={} index={} lag_ms={} free_bytes={}",
                     now.position().name(),
                     now.position().index(),

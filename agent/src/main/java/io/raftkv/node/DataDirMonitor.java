@@ -25,7 +25,7 @@ final class DataDirMonitor {
     /** Gives members that lost their files at the same time a chance to notice. Otherwise, all would leave together. */
     private static final int CHECKS_BETWEEN_PEER_QUERIES = 3;
 
-    private static final Logger log = LoggerFactory.getLogger(DataDirMonitor.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirMonitor.class);
 
     private final String nodeId;
     private final Path directory;
@@ -77,13 +77,13 @@ final class DataDirMonitor {
         try {
             failedChecks = !engineStopped && fileCheck.pathsReferToOwnFiles() ? 0 : failedChecks + 1;
         } catch (IOException unknown) {
-            log.debug("cannot check the node's data files reason={}", unknown.toString());
+            LOG.debug("cannot check the node's data files reason={}", unknown.toString());
             return;
         }
         if (failedChecks >= CHECKS_TO_CONFIRM) {
             failedChecks = 0;
             lossConfirmed = true;
-            log.error("files deleted while the node is running directory={}", directory);
+            LOG.error("files deleted while the node is running directory={}", directory);
         }
     }
 
@@ -99,7 +99,7 @@ final class DataDirMonitor {
             if (isCausedByMissingFiles(failure)) {
                 engineStopped = true;
                 stopEngine.run();
-                log.error("raft engine stopping because its files are missing error=\"{}\"", failure.toString());
+                LOG.error("raft engine stopping because its files are missing error=\"{}\"", failure.toString());
             } else {
                 onFatalError.accept(failure);
             }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * costs one volatile read.
  */
 final class DiskReserveGuard {
-    private static final Logger log = LoggerFactory.getLogger(DiskReserveGuard.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DiskReserveGuard.class);
 
     private final String nodeId;
     private final Disk disk;
@@ -39,13 +39,13 @@ final class DiskReserveGuard {
         try {
             free = disk.usableBytes(directory);
         } catch (IOException e) {
-            log.warn("cannot measure free disk space directory={} error={}", directory, e.toString());
+            LOG.warn("cannot measure free disk space directory={} error={}", directory, e.toString());
             return;
         }
         boolean wasLow = isLow();
         freeBytes = free;
         if (isLow() != wasLow) {
-            log.warn("disk reserve low={} free_bytes={} reserve_bytes={}", isLow(), free, reserveBytes);
+            LOG.warn("disk reserve low={} free_bytes={} reserve_bytes={}", isLow(), free, reserveBytes);
         }
     }
 

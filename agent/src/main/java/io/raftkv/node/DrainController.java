@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * does not survive a restart.
  */
 final class DrainController {
-    private static final Logger log = LoggerFactory.getLogger(DrainController.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DrainController.class);
 
     private final NodeIdentity self;
     private final ServingGate gate;
@@ -42,7 +42,7 @@ final class DrainController {
     CompletableFuture<Void> begin() {
         synchronized (this) {
             if (!requested) {
-                log.info("drain started");
+                LOG.info("drain started");
             }
             requested = true;
             gate.close(
@@ -71,7 +71,7 @@ final class DrainController {
             throw new ApiException(ErrorCode.NOT_READY, self.nodeId() + " is stopping and cannot serve again");
         }
         if (requested) {
-            log.info("drain ended");
+            LOG.info("drain ended");
         }
         requested = false;
         gate.open(NotServingReason.DRAINING);
@@ -91,7 +91,7 @@ final class DrainController {
         try {
             yieldLeadership();
         } catch (ApiException e) {
-            log.warn("drain continues, but this node is still the leader reason={}", e.getMessage());
+            LOG.warn("drain continues, but this node is still the leader reason={}", e.getMessage());
         }
     }
 

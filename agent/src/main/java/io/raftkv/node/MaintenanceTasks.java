@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs the periodic tasks of every node, leader or not, on a single thread. */
 final class MaintenanceTasks implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(MaintenanceTasks.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MaintenanceTasks.class);
     private static final Duration STARTUP_POLL_INTERVAL = Duration.ofMillis(20);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -58,7 +58,7 @@ final class MaintenanceTasks implements AutoCloseable {
         if (epoch.isOpen()) {
             gate.open(NotServingReason.STARTING);
             if (gate.rejection().isEmpty()) {
-                log.info("node is serving");
+                LOG.info("node is serving");
             }
         } else if (!thread.isShutdown()) {
             thread.schedule(this::openWhenReady, STARTUP_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -75,7 +75,7 @@ final class MaintenanceTasks implements AutoCloseable {
         try {
             tasks.forEach(Runnable::run);
         } catch (RuntimeException e) {
-            log.warn("periodic maintenance failed, will retry error={}", e.toString());
+            LOG.warn("periodic maintenance failed, will retry error={}", e.toString());
         } catch (Error error) {
             onFatalError.accept(error);
         }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * components from those of the subsystems before it. This class defines the order in which they run and stop.
  */
 public final class RunningNode implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(RunningNode.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
 
     private final LocalReplica replica;
     private final RaftSubsystem raft;
@@ -140,7 +140,7 @@ public final class RunningNode implements AutoCloseable {
         try {
             raft.transferProcedure.transferToBestSuccessor();
         } catch (RuntimeException e) {
-            log.warn("could not transfer leadership before stopping reason={}", e.getMessage());
+            LOG.warn("could not transfer leadership before stopping reason={}", e.getMessage());
         }
     }
 

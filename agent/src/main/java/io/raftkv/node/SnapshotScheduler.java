@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * has filled the disk. {@link #check} is called about once per second from a single thread.
  */
 final class SnapshotScheduler {
-    private static final Logger log = LoggerFactory.getLogger(SnapshotScheduler.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotScheduler.class);
 
     /** A member that has been silent for this long is down rather than catching up. */
     static final long SILENCE_MILLIS_MAX = 10_000;
@@ -98,7 +98,7 @@ final class SnapshotScheduler {
             running = false;
             if (failure != null) {
                 listener.automaticSnapshotFailed();
-                log.warn("automatic snapshot failed, will retry error={}", failure.toString());
+                LOG.warn("automatic snapshot failed, will retry error={}", failure.toString());
             } else {
                 listener.automaticSnapshotCreated(lastEndNanos - startNanos);
             }
@@ -121,7 +121,7 @@ final class SnapshotScheduler {
                 engine.compactLog();
             }
         } catch (ExecutionException | TimeoutException e) {
-            log.info("no new snapshot for the joining member, which replays the log instead reason={}", e.toString());
+            LOG.info("no new snapshot for the joining member, which replays the log instead reason={}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

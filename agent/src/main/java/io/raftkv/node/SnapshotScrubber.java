@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * {@link #scrubIfDue} is called about once per second.
  */
 final class SnapshotScrubber implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(SnapshotScrubber.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotScrubber.class);
     /** A system property for tests that sets the initial delay and the interval, in milliseconds. */
     private static final String INTERVAL_PROPERTY = "raftkv.scrubMillis";
 
@@ -77,7 +77,7 @@ final class SnapshotScrubber implements AutoCloseable {
         try (SnapshotHold held = store.hold(snapshot)) {
             List<String> problems = SnapshotVerificationLevel.FULL.problems(disk, snapshot.directory(), throttle::read);
             for (String problem : problems) {
-                log.error(
+                LOG.error(
                         "snapshot corrupt: {}. The snapshot shares table files with the live database,"
                                 + " which may be corrupt too. Remedy, if the other members are healthy: run"
                                 + " raftkvctl replace with this node's ID path={}",
@@ -86,14 +86,14 @@ final class SnapshotScrubber implements AutoCloseable {
             }
             listener.snapshotScrubbed(throttle.bytes(), problems.size());
             if (problems.isEmpty()) {
-                log.info(
+                LOG.info(
                         "snapshot verified index={} bytes={}",
                         snapshot.manifest().index(),
                         throttle.bytes());
             }
         } catch (IOException e) {
             if (!thread.isShutdown()) {
-                log.error("snapshot cannot be read back, its disk may be failing path={}", snapshot.directory(), e);
+                LOG.error("snapshot cannot be read back, its disk may be failing path={}", snapshot.directory(), e);
                 listener.snapshotScrubbed(throttle.bytes(), 1);
             }
         }

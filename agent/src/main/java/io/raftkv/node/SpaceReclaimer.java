@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * because old snapshots and WAL segments can undo an accidental deletion.
  */
 final class SpaceReclaimer implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(SpaceReclaimer.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
     private static final Duration PAUSE_MIN = Duration.ofSeconds(5);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(30);
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
@@ -103,7 +103,7 @@ final class SpaceReclaimer implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             nextRunNanos = System.nanoTime() + PAUSE_AFTER_FAILURE.toNanos();
             if (!thread.isShutdown()) {
-                log.warn("automatic compaction failed, will retry error={}", e.getMessage());
+                LOG.warn("automatic compaction failed, will retry error={}", e.getMessage());
             }
         }
     }
@@ -136,7 +136,7 @@ final class SpaceReclaimer implements AutoCloseable {
             CompactResponse result = compaction.run();
             // The compaction's own pruning advances the revision, which must not trigger another run.
             compactedRevision = compaction.startRevision();
-            log.info(
+            LOG.info(
                     "data compacted free_bytes_before={} free_bytes_after={} duration_ms={}",
                     result.freeBytesBefore(),
                     result.freeBytesAfter(),

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * be waiting for the same disk.
  */
 final class StallMonitor implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(StallMonitor.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StallMonitor.class);
     private static final Duration INTERVAL = Duration.ofMillis(500);
 
     /** Counting checks instead of time keeps a paused process from reporting a stall. */
@@ -59,7 +59,7 @@ final class StallMonitor implements AutoCloseable {
             try {
                 check();
             } catch (RuntimeException e) {
-                log.warn("stall check failed, will retry error={}", e.toString());
+                LOG.warn("stall check failed, will retry error={}", e.toString());
             } catch (Error e) {
                 onFatalError.accept(e);
             }

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /** The components that snapshot, back up, compact and monitor this node's files. */
 final class StorageSubsystem {
-    private static final Logger log = LoggerFactory.getLogger(StorageSubsystem.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StorageSubsystem.class);
     // A short replay at the next start does not justify delaying shutdown for a snapshot.
     private static final long FINAL_SNAPSHOT_OPERATIONS_MIN = 2_000;
     private static final Duration FINAL_SNAPSHOT_TIME_MIN = Duration.ofSeconds(5);
@@ -149,7 +149,7 @@ final class StorageSubsystem {
         try {
             engine.snapshot().get(remaining.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            log.warn(
+            LOG.warn(
                     "could not create a final snapshot, the next start replays the log instead reason={}",
                     e.toString());
         } catch (InterruptedException e) {

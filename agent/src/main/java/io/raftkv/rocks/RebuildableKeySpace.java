@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Only the apply thread may call {@link #commit} and {@link #replace}.
  */
 public final class RebuildableKeySpace implements CheckpointableKeySpace {
-    private static final Logger log = LoggerFactory.getLogger(RebuildableKeySpace.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RebuildableKeySpace.class);
 
     /** Allows for the RocksDB manifest, the snapshot manifest and concurrent WAL growth. */
     private static final long FLUSH_MARGIN_BYTES = 2 << 20;
@@ -85,7 +85,7 @@ public final class RebuildableKeySpace implements CheckpointableKeySpace {
         RefCountedKeySpace previous = current;
         current = next;
         previous.release();
-        log.info(
+        LOG.info(
                 "state replaced index={} from={}",
                 next.keySpace().header().applied().index(),
                 snapshot.directory());
@@ -319,7 +319,7 @@ public final class RebuildableKeySpace implements CheckpointableKeySpace {
             disk.deleteTree(generation);
         } catch (IOException e) {
             // This only costs disk space until the next start.
-            log.warn("cannot delete old state path={} reason={}", generation, e.toString());
+            LOG.warn("cannot delete old state path={} reason={}", generation, e.toString());
         }
     }
 }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * snapshot that might be pruned.
  */
 public final class SnapshotStore {
-    private static final Logger log = LoggerFactory.getLogger(SnapshotStore.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
     private static final String PREFIX = "snapshot-";
     // The leading dot keeps startup and operators from mistaking these directories for snapshots.
     private static final String STAGING_PREFIX = ".staging-";
@@ -76,7 +76,7 @@ public final class SnapshotStore {
             String name = path.getFileName().toString();
             if (name.startsWith(STAGING_PREFIX) || name.startsWith(DISCARDED_PREFIX)) {
                 disk.deleteTree(path);
-                log.info("unfinished snapshot removed path={}", path);
+                LOG.info("unfinished snapshot removed path={}", path);
             }
         }
     }
@@ -233,7 +233,7 @@ public final class SnapshotStore {
             try {
                 prune(deferredKeepCount);
             } catch (IOException e) {
-                log.warn("cannot delete old snapshots reason={}", e.toString());
+                LOG.warn("cannot delete old snapshots reason={}", e.toString());
                 fsyncFailure = FsyncFailedException.isCauseOf(e) ? e : fsyncFailure;
             }
         }
@@ -261,7 +261,7 @@ public final class SnapshotStore {
             disk.syncDirectory(directory);
             disk.deleteTree(discarded);
             deleted++;
-            log.info("old snapshot deleted path={}", snapshot.directory());
+            LOG.info("old snapshot deleted path={}", snapshot.directory());
         }
         return deleted;
     }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * election timeouts, during which a leader would have contacted this node several times.
  */
 final class BootstrapCheck {
-    private static final Logger log = LoggerFactory.getLogger(BootstrapCheck.class);
+    private static final Logger LOG = LoggerFactory.getLogger(BootstrapCheck.class);
     /** The system property that overrides the check's duration, for new playgrounds and test clusters. */
     private static final String WINDOW_PROPERTY = "raftkv.foundingMillis";
 
@@ -88,7 +88,7 @@ final class BootstrapCheck {
             if (config.raft().enabled()) {
                 throw e;
             }
-            log.warn("cannot check whether a cluster has a member at this address reason=\"{}\"", e.getMessage());
+            LOG.warn("cannot check whether a cluster has a member at this address reason=\"{}\"", e.getMessage());
             return null;
         }
     }
@@ -97,7 +97,7 @@ final class BootstrapCheck {
         Duration window = Duration.ofMillis(Long.getLong(
                 WINDOW_PROPERTY,
                 config.raft().electionTimeout().multipliedBy(ELECTION_TIMEOUTS).toMillis()));
-        log.info(
+        LOG.info(
                 "before bootstrapping, checking whether a cluster still counts this node as a member"
                         + " asked={} raft_port={} millis={}",
                 targets,

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Decides whether a waiting node may bootstrap on an operator's request. Only the first initial member may, so concurrent requests cannot create two clusters. Requests run on the startup thread between join attempts, so a node never both joins and bootstraps.
  */
 final class ClusterInitializer implements InitService {
-    private static final Logger log = LoggerFactory.getLogger(ClusterInitializer.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterInitializer.class);
     private static final String REMEDY = ". Remedy: raftkvctl runbook show containers";
 
     private final StartupContext context;
@@ -69,11 +69,11 @@ final class ClusterInitializer implements InitService {
         try {
             decision = approve(request.restored());
         } catch (ApiException e) {
-            log.warn("initialization refused reason=\"{}\"", e.getMessage());
+            LOG.warn("initialization refused reason=\"{}\"", e.getMessage());
             request.response().completeExceptionally(e);
             return Optional.empty();
         }
-        log.info("initializing the cluster text=\"{}\"", decision.text());
+        LOG.info("initializing the cluster text=\"{}\"", decision.text());
         PreparedNode node = decision.accept(executor);
         request.response().complete(status);
         return Optional.of(node);

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /** Sends this node's join requests to members. */
 final class ClusterJoiner {
-    private static final Logger log = LoggerFactory.getLogger(ClusterJoiner.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterJoiner.class);
     private static final String WAITING_ADVICE =
             ". For a new cluster, run raftkvctl cluster init. If data was lost, see raftkvctl runbook show containers";
     private static final Duration RETRY_DELAY_AFTER_REJECTION = Duration.ofSeconds(5);
@@ -115,7 +115,7 @@ final class ClusterJoiner {
                 return UUID.fromString(new String(stored.get(), StandardCharsets.US_ASCII).strip())
                         .toString();
             } catch (IllegalArgumentException corrupt) {
-                log.warn("cannot read the instance ID of an earlier attempt to join path={}", instanceIdFile.path());
+                LOG.warn("cannot read the instance ID of an earlier attempt to join path={}", instanceIdFile.path());
             }
         }
         String instanceId = context.environment().newId().toString();
@@ -138,7 +138,7 @@ final class ClusterJoiner {
     private void recordFailure(String url, String message) {
         // A waiting peer quotes its own last problem. Two such nodes would otherwise quote each other without limit.
         String reason = String.valueOf(message).replaceFirst("(?s): trying to join through .*", "");
-        log.info("cannot join yet, will retry url={} reason=\"{}\"", url, reason);
+        LOG.info("cannot join yet, will retry url={} reason=\"{}\"", url, reason);
         lastFailure = url + ": " + reason;
     }
 }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Prepares a node for startup: scans its data directory, applies the start rules, and executes the resulting decision.
  */
 public final class NodeStartup {
-    private static final Logger log = LoggerFactory.getLogger(NodeStartup.class);
+    private static final Logger LOG = LoggerFactory.getLogger(NodeStartup.class);
 
     private NodeStartup() {}
 
@@ -75,7 +75,7 @@ public final class NodeStartup {
                     incrementBootCounter(disk, directory, scan.identity().get()));
         }
         StartDecision decision = decide(context, scan);
-        log.info(
+        LOG.info(
                 "start decision={} snapshot={} text=\"{}\"",
                 decision.getClass().getSimpleName(),
                 scan.snapshot()

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /** Moves files that startup does not use to {@code set-aside/<time>/}. The agent never deletes them. */
 final class Quarantine {
-    private static final Logger log = LoggerFactory.getLogger(Quarantine.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS").withZone(ZoneOffset.UTC);
 
@@ -35,7 +35,7 @@ final class Quarantine {
             disk.rename(path, to);
             disk.syncDirectory(to.getParent());
             disk.syncDirectory(path.getParent());
-            log.warn("set aside path={} to={} reason=\"{}\"", path, to, reason);
+            LOG.warn("set aside path={} to={} reason=\"{}\"", path, to, reason);
         }
     }
 

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * the apply thread.
  */
 public final class SnapshotPublisher {
-    private static final Logger log = LoggerFactory.getLogger(SnapshotPublisher.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotPublisher.class);
     private static final String ROCKS_LOG_SUFFIX = ".log";
 
     private final Disk disk;
@@ -71,7 +71,7 @@ public final class SnapshotPublisher {
             state.checkpoint(staging);
             return store.publish(staging, manifest(state, staging, origin, syncAndHashFiles(staging)));
         });
-        log.info(
+        LOG.info(
                 "snapshot published path={} index={} term={} keys={} bytes={} millis={}",
                 published.directory(),
                 published.manifest().index(),
@@ -91,7 +91,7 @@ public final class SnapshotPublisher {
     public synchronized PublishedSnapshot adopt(CheckpointableKeySpace keySpace, Path received) throws IOException {
         SnapshotManifest manifest = SnapshotVerificationLevel.QUICK.verify(disk, received);
         PublishedSnapshot published = withStagingDirectory(staging -> adopt(keySpace, received, manifest, staging));
-        log.info("snapshot adopted path={} index={}", published.directory(), manifest.index());
+        LOG.info("snapshot adopted path={} index={}", published.directory(), manifest.index());
         return published;
     }
 
@@ -134,7 +134,7 @@ public final class SnapshotPublisher {
             try {
                 disk.deleteTree(staging);
             } catch (IOException cleanupFailure) {
-                log.warn("cannot remove unfinished snapshot path={} error={}", staging, cleanupFailure.toString());
+                LOG.warn("cannot remove unfinished snapshot path={} error={}", staging, cleanupFailure.toString());
             }
             throw e;
         }

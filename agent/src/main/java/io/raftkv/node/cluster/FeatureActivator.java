@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /** Enables a {@link GatedFeature} on its first use. */
 public final class FeatureActivator {
-    private static final Logger log = LoggerFactory.getLogger(FeatureActivator.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FeatureActivator.class);
 
     private final FeatureGate features;
     private final GatedFeature feature;
@@ -61,7 +61,7 @@ public final class FeatureActivator {
                         throw new CompletionException(explain(failure));
                     }
                     if (first) {
-                        log.info(
+                        LOG.info(
                                 "first use of {}: versions without them can no longer read this cluster caller=\"{}\"",
                                 feature.description(),
                                 caller);

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * work that a crash interrupted.
  */
 public final class LeaderExecutor implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(LeaderExecutor.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderExecutor.class);
     private static final Duration TICK = Duration.ofMillis(250);
     private static final int MAX_QUEUED_REQUESTS = 64;
 
@@ -54,7 +54,7 @@ public final class LeaderExecutor implements AutoCloseable {
         try {
             executor.execute(this::tick);
         } catch (RejectedExecutionException e) {
-            log.debug("leader tasks have ended, wake-up ignored");
+            LOG.debug("leader tasks have ended, wake-up ignored");
         }
     }
 
@@ -110,7 +110,7 @@ public final class LeaderExecutor implements AutoCloseable {
         } catch (RuntimeException failure) {
             if (!failure.toString().equals(tick.lastFailure)) {
                 tick.lastFailure = failure.toString();
-                log.warn("leader task failed, will retry error={}", tick.lastFailure);
+                LOG.warn("leader task failed, will retry error={}", tick.lastFailure);
             }
         } catch (Error error) {
             fatal.accept(error);

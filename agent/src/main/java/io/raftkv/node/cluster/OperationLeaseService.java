@@ -27,7 +27,7 @@ public final class OperationLeaseService implements LeaseService {
     static final Duration TTL_DEFAULT = Duration.ofMinutes(1);
     static final Duration TTL_MAX = Duration.ofMinutes(10);
 
-    private static final Logger log = LoggerFactory.getLogger(OperationLeaseService.class);
+    private static final Logger LOG = LoggerFactory.getLogger(OperationLeaseService.class);
     private static final int TEXT_MAX = 200;
 
     private final OperationLeaseCache record;
@@ -100,7 +100,7 @@ public final class OperationLeaseService implements LeaseService {
             }
             OperationLease next = stored.value().next(holder, operation, clockMillis.getAsLong(), ttl);
             write(stored, next);
-            log.info(
+            LOG.info(
                     "lease given lease={} holder=\"{}\" operation=\"{}\" taken_over={}",
                     next.lease(),
                     holder,
@@ -128,7 +128,7 @@ public final class OperationLeaseService implements LeaseService {
                 return stored.value().toResponse();
             }
             write(stored, stored.value().released());
-            log.info("lease released lease={}", lease);
+            LOG.info("lease released lease={}", lease);
             return stored.value().released().toResponse();
         });
     }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /** Reads records from this node's disk that the event log may lack. An unreadable file never stops the node. */
 public final class EventBacklog {
-    private static final Logger log = LoggerFactory.getLogger(EventBacklog.class);
+    private static final Logger LOG = LoggerFactory.getLogger(EventBacklog.class);
 
     /** Limits the work at each start. */
     private static final int AUDIT_LINES_MAX = 2000;
@@ -47,7 +47,7 @@ public final class EventBacklog {
             try {
                 preservedFile.delete();
             } catch (IOException e) {
-                log.warn("cannot delete the imported events file={} error={}", preservedFile.path(), e.toString());
+                LOG.warn("cannot delete the imported events file={} error={}", preservedFile.path(), e.toString());
             }
         }
     }
@@ -58,7 +58,7 @@ public final class EventBacklog {
         try {
             AuditReader.newestFirst(auditFiles, line -> lines.offerFirst(line) && lines.size() < AUDIT_LINES_MAX);
         } catch (IOException e) {
-            log.warn("cannot read earlier audit entries for the event log error={}", e.toString());
+            LOG.warn("cannot read earlier audit entries for the event log error={}", e.toString());
         }
         return lines.stream().flatMap(line -> parse(line, clusterId).stream()).toList();
     }
@@ -78,7 +78,7 @@ public final class EventBacklog {
                     ? Optional.empty()
                     : Optional.ofNullable(Json.mapper().readValue(content.get(), EventRecords.class));
         } catch (IOException e) {
-            log.warn("cannot import the events from before the restore file={} error={}", file.path(), e.toString());
+            LOG.warn("cannot import the events from before the restore file={} error={}", file.path(), e.toString());
             return Optional.empty();
         }
     }

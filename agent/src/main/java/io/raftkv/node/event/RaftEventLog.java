@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * dedicated thread sends this node's records to the leader, and keeps them for as long as there is no quorum.
  */
 public final class RaftEventLog implements EventLog, AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(RaftEventLog.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RaftEventLog.class);
 
     /** The system property overrides the interval, for tests that count every state change. */
     private static final long INTERVAL_MILLIS = Long.getLong("raftkv.eventLogMillis", 1_000);
@@ -142,7 +142,7 @@ public final class RaftEventLog implements EventLog, AutoCloseable {
             backlog.deletePreserved();
             return true;
         } catch (RuntimeException e) {
-            log.warn("cannot replicate events, will retry error={}", e.toString());
+            LOG.warn("cannot replicate events, will retry error={}", e.toString());
             return false;
         }
     }
@@ -159,7 +159,7 @@ public final class RaftEventLog implements EventLog, AutoCloseable {
             delivery.join();
             return true;
         } catch (CompletionException e) {
-            log.debug("events were not accepted, will retry reason={}", e.getMessage());
+            LOG.debug("events were not accepted, will retry reason={}", e.getMessage());
             return false;
         }
     }

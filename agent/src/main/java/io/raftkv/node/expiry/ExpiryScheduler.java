@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * stays parked while there is none.
  */
 public final class ExpiryScheduler implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(ExpiryScheduler.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ExpiryScheduler.class);
 
     static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     /**
@@ -179,10 +179,10 @@ public final class ExpiryScheduler implements AutoCloseable {
     /** Logs a persistent failure once. Expected failures, such as an election, are logged at debug level. */
     private void logFailure(Throwable cause) {
         if (cause instanceof ApiException) {
-            log.debug("expiry postponed reason=\"{}\"", cause.getMessage());
+            LOG.debug("expiry postponed reason=\"{}\"", cause.getMessage());
         } else if (!cause.toString().equals(lastFailure)) {
             lastFailure = cause.toString();
-            log.warn("expiry failed, will retry error={}", lastFailure);
+            LOG.warn("expiry failed, will retry error={}", lastFailure);
         }
     }
 }

@@ -33,7 +33,7 @@ public final class DivergenceDetector {
     /** Replicas are compared at applied indexes that are multiples of this interval. */
     public static final long INTERVAL_ENTRIES = 100_000;
 
-    private static final Logger log = LoggerFactory.getLogger(DivergenceDetector.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DivergenceDetector.class);
     private static final int RETAINED_SAMPLES = 16;
 
     private final String selfId;
@@ -152,7 +152,7 @@ public final class DivergenceDetector {
         Map<String, String> details = new TreeMap<>(Map.of("index", Long.toString(index), "hash." + selfId, localHash));
         remoteHashes.forEach((id, hash) -> details.put("hash." + id, hash));
         if (alarm == null) {
-            log.error("replicas differ index={} own_hash={} hashes={}", index, localHash, remoteHashes);
+            LOG.error("replicas differ index={} own_hash={} hashes={}", index, localHash, remoteHashes);
         }
         if (alarm == null || alarm.index() < index) {
             alarm = new Alarm(
@@ -168,7 +168,7 @@ public final class DivergenceDetector {
     private void clearAlarmIfAgreed(long index, boolean allReported) {
         if (alarm != null && allReported && index > alarm.index()) {
             alarm = null;
-            log.warn("replicas agree again index={}", index);
+            LOG.warn("replicas agree again index={}", index);
         }
     }
 
@@ -186,7 +186,7 @@ public final class DivergenceDetector {
                 && peerHashes.getOrDefault(alarm.index(), Map.of()).values().stream()
                         .allMatch(hash -> hash.equals(localSample.get(alarm.index())))) {
             alarm = null;
-            log.warn("no replica differs any more replaced={}", nodeId);
+            LOG.warn("no replica differs any more replaced={}", nodeId);
             reportDivergence(false);
         }
     }

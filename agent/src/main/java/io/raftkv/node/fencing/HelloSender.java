@@ -22,7 +22,7 @@ public final class HelloSender implements AutoCloseable {
     /** The time after which a member counts as unresponsive. Allows for two rounds and a slow response. */
     public static final Duration MAX_HELLO_AGE = Duration.ofSeconds(12);
 
-    private static final Logger log = LoggerFactory.getLogger(HelloSender.class);
+    private static final Logger LOG = LoggerFactory.getLogger(HelloSender.class);
     /** The system property that overrides the interval, because most tests wait for members to exchange hellos. */
     private static final String INTERVAL_PROPERTY = "raftkv.helloMillis";
 
@@ -70,7 +70,7 @@ public final class HelloSender implements AutoCloseable {
         try {
             sendTo(new LinkedHashSet<>(targets.get()), new ArrayList<>());
         } catch (RuntimeException e) {
-            log.warn("peer exchange failed, will retry error={}", e.toString());
+            LOG.warn("peer exchange failed, will retry error={}", e.toString());
         }
     }
 
@@ -79,7 +79,7 @@ public final class HelloSender implements AutoCloseable {
         for (String baseUrl : baseUrls) {
             responses.add(client.hello(baseUrl, hello).handle((response, failure) -> {
                 if (failure != null) {
-                    log.debug("cannot reach peer url={} reason={}", baseUrl, failure.toString());
+                    LOG.debug("cannot reach peer url={} reason={}", baseUrl, failure.toString());
                 } else {
                     responseHandler.accept(response);
                 }

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * removal of a faulty member. {@link FenceEvaluator} decides when evidence is confirmed or refuted. Thread-safe.
  */
 public final class NodeFencer {
-    private static final Logger log = LoggerFactory.getLogger(NodeFencer.class);
+    private static final Logger LOG = LoggerFactory.getLogger(NodeFencer.class);
     private static final int FOREIGN_NODES_MAX = 100;
 
     private final NodeIdentity self;
@@ -154,7 +154,7 @@ public final class NodeFencer {
                     response,
                     engine.flatMap(running -> running.status().leader())));
         } else if (foreignNodes.size() < FOREIGN_NODES_MAX && foreignNodes.add(url + response.clusterId())) {
-            log.warn(
+            LOG.warn(
                     "agent belongs to another cluster node_id={} address={} its_cluster={} ours={}",
                     response.nodeId(),
                     response.address(),
@@ -192,7 +192,7 @@ public final class NodeFencer {
         for (NotServingReason reason : problems.of(before).keySet()) {
             if (!current.containsKey(reason)) {
                 gate.open(reason);
-                log.info("node no longer {} reason={}", reason.fences() ? "fenced" : "suspended", reason);
+                LOG.info("node no longer {} reason={}", reason.fences() ? "fenced" : "suspended", reason);
             }
         }
     }
@@ -205,9 +205,9 @@ public final class NodeFencer {
         boolean changed = !gate.problems(true).contains(problem);
         gate.close(reason, problem);
         if (changed && reason.fences()) {
-            log.error("node fenced reason={} text=\"{}\"", reason, problem.text());
+            LOG.error("node fenced reason={} text=\"{}\"", reason, problem.text());
         } else if (changed) {
-            log.warn("node suspended text=\"{}\"", problem.text());
+            LOG.warn("node suspended text=\"{}\"", problem.text());
         }
     }
 

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * leader sees member records from an old epoch.
  */
 public final class EpochInitializer {
-    private static final Logger log = LoggerFactory.getLogger(EpochInitializer.class);
+    private static final Logger LOG = LoggerFactory.getLogger(EpochInitializer.class);
 
     private final NodeIdentity self;
     private final RaftEngine engine;
@@ -85,7 +85,7 @@ public final class EpochInitializer {
             Thread.currentThread().interrupt();
             throw new ApiException(ErrorCode.NOT_READY, "this node is stopping");
         }
-        log.info("epoch opened cluster={} epoch={} founder={}", self.clusterId(), self.epoch(), self.nodeId());
+        LOG.info("epoch opened cluster={} epoch={} founder={}", self.clusterId(), self.epoch(), self.nodeId());
     }
 
     /** Reports a restore or a quorum recovery. A new cluster and a sole member that has moved are neither. */

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * the leader promotes it once it has caught up. Requests are idempotent and run on the leader, one at a time.
  */
 public final class JoinProcedure {
-    private static final Logger log = LoggerFactory.getLogger(JoinProcedure.class);
+    private static final Logger LOG = LoggerFactory.getLogger(JoinProcedure.class);
     private static final int DEFAULT_HTTP_PORT = 8080;
     private static final int MAX_TRACKED_REJECTIONS = 100;
 
@@ -93,7 +93,7 @@ public final class JoinProcedure {
             lastRejections.clear();
         }
         if (!reason.equals(lastRejections.put(request.nodeId(), reason))) {
-            log.warn(
+            LOG.warn(
                     "join request rejected node_id={} address={} reason=\"{}\"",
                     request.nodeId(),
                     request.addr(),
@@ -126,7 +126,7 @@ public final class JoinProcedure {
         EngineStatus status = changes.engine().status();
         boolean member = ClusterView.contains(status, address);
         if (!member && desiredRecord.intent() != MemberIntent.PROMOTING) {
-            log.info("member joining node_id={} address={} as=nonvoter", request.nodeId(), address);
+            LOG.info("member joining node_id={} address={} as=nonvoter", request.nodeId(), address);
             beforeAdding.run();
             changes.await("adding " + request.nodeId(), changes.engine().addNonvoter(address));
         }
@@ -368,7 +368,7 @@ public final class JoinProcedure {
         conditions.add(new Condition.RevisionIs(
                 MemberRecordCache.memberKey(desiredRecord.nodeId()), existing == null ? 0 : existing.revision()));
         if (hasTombstone) {
-            log.info("tombstone removed by an operator's join node_id={}", desiredRecord.nodeId());
+            LOG.info("tombstone removed by an operator's join node_id={}", desiredRecord.nodeId());
             changes.write(
                     conditions,
                     MemberRecordCache.put(desiredRecord),

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * point clients can write again. Blocks the {@link LeaderExecutor} thread, which has no other work in the meantime.
  */
 public final class LeadershipTransferProcedure {
-    private static final Logger log = LoggerFactory.getLogger(LeadershipTransferProcedure.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransferProcedure.class);
 
     private final RaftEngine engine;
     private final ClusterView view;
@@ -76,11 +76,11 @@ public final class LeadershipTransferProcedure {
         }
         requireReachable(target);
         beforeStart.run();
-        log.info("leadership transfer started to={} term={}", view.idOf(target), before.term());
+        LOG.info("leadership transfer started to={} term={}", view.idOf(target), before.term());
         begin(target);
         EngineStatus after = awaitCommit(target, before, start, timeout);
         long durationMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-        log.info(
+        LOG.info(
                 "leadership transferred to={} term={} duration_ms={}", view.idOf(target), after.term(), durationMillis);
         return new TransferResponse(view.idOf(target), after.term(), durationMillis);
     }

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * takes at most one step per member.
  */
 public final class MembershipReconciler {
-    private static final Logger log = LoggerFactory.getLogger(MembershipReconciler.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipReconciler.class);
 
     private final NodeIdentity self;
     private final MemberRecordCache directory;
@@ -115,7 +115,7 @@ public final class MembershipReconciler {
 
     private void addIfAbsent(MemberRecord member, PeerAddress address, boolean present) {
         if (!present) {
-            log.info("member added from its record node_id={} address={} as=nonvoter", member.nodeId(), address);
+            LOG.info("member added from its record node_id={} address={} as=nonvoter", member.nodeId(), address);
             changes.await("adding " + member.nodeId(), changes.engine().addNonvoter(address));
         }
     }
@@ -151,7 +151,7 @@ public final class MembershipReconciler {
                     List.of(new Condition.RevisionIs(
                             MemberRecordCache.memberKey(member.nodeId()), existing.revision())),
                     MemberRecordCache.put(desired));
-            log.info(
+            LOG.info(
                     "member record updated node_id={} start={} version={}",
                     member.nodeId(),
                     BootIdCodec.counter(hello.bootId()),

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /** The periodic leader task that observes the members, and executes the step that {@link PlacementPolicy} chooses. */
 public final class PlacementTask implements Runnable {
-    private static final Logger log = LoggerFactory.getLogger(PlacementTask.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PlacementTask.class);
 
     private final NodeIdentity self;
     private final PlacementStore store;
@@ -193,7 +193,7 @@ public final class PlacementTask implements Runnable {
         stability.restart(target); // a return that fails is repeated only after another waiting period
         if (transfer.transferToAny(voter -> view.idOf(voter).equals(target))
                 && placement.unfinishedSwap().isEmpty()) {
-            log.info("leadership returned to the preferred zone zone={}", placement.leaderZone());
+            LOG.info("leadership returned to the preferred zone zone={}", placement.leaderZone());
             listener.leadershipReturned(target, placement.leaderZone());
         }
     }

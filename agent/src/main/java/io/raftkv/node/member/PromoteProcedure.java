@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class PromoteProcedure {
     static final long MAX_LAG_ENTRIES = 100;
 
-    private static final Logger log = LoggerFactory.getLogger(PromoteProcedure.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PromoteProcedure.class);
 
     private final MemberRecordCache directory;
     private final MembershipWriter changes;
@@ -76,7 +76,7 @@ public final class PromoteProcedure {
             writeIntent(stored, MemberIntent.PROMOTING);
         }
         if (!isVoter(address)) {
-            log.info("promoting member node_id={} address={}", member.nodeId(), address);
+            LOG.info("promoting member node_id={} address={}", member.nodeId(), address);
             changes.await("promoting " + member.nodeId(), changes.engine().addVoter(address));
         }
         VersionedRecord<MemberRecord> current = directory.contents().members().get(member.nodeId());

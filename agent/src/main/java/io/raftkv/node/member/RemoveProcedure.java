@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * run on the leader, one at a time.
  */
 public final class RemoveProcedure {
-    private static final Logger log = LoggerFactory.getLogger(RemoveProcedure.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RemoveProcedure.class);
 
     private final NodeIdentity self;
     private final MemberRecordCache directory;
@@ -99,12 +99,12 @@ public final class RemoveProcedure {
             transferLeadership(nodeId);
         }
         // Remove it even if it is not in the configuration, because its addition may be in progress.
-        log.info("removing member from the configuration node_id={} address={}", nodeId, address);
+        LOG.info("removing member from the configuration node_id={} address={}", nodeId, address);
         changes.await("removing " + nodeId, changes.engine().remove(address));
         changes.write(
                 List.of(new Condition.RevisionIs(MemberRecordCache.memberKey(nodeId), record.revision())),
                 MemberRecordCache.delete(nodeId));
-        log.info("member removed node_id={} address={}", nodeId, address);
+        LOG.info("member removed node_id={} address={}", nodeId, address);
     }
 
     private boolean isVoter(PeerAddress address) {
@@ -128,7 +128,7 @@ public final class RemoveProcedure {
     }
 
     private void transferLeadership(String nodeId) {
-        log.info("removing the leader, transferring leadership first node_id={}", nodeId);
+        LOG.info("removing the leader, transferring leadership first node_id={}", nodeId);
         transfer.transferToBestSuccessor();
         changes.requireLeadership();
         throw new ApiException(

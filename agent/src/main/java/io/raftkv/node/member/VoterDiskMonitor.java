@@ -29,7 +29,7 @@ public final class VoterDiskMonitor {
     private static final Duration TRANSFER_COOLDOWN = Duration.ofMinutes(10);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
-    private static final Logger log = LoggerFactory.getLogger(VoterDiskMonitor.class);
+    private static final Logger LOG = LoggerFactory.getLogger(VoterDiskMonitor.class);
 
     private final NodeIdentity self;
     private final Supplier<PeerStorageStatus> localStorage;
@@ -73,7 +73,7 @@ public final class VoterDiskMonitor {
         String before = shortage;
         shortage = shortage(voters).orElse(null);
         if (shortage != null && before == null) {
-            log.warn("too few voters have disk space, rejecting writes text=\"{}\"", shortage);
+            LOG.warn("too few voters have disk space, rejecting writes text=\"{}\"", shortage);
         }
         if (!localStorage.get().hasSpace()) {
             transferLeadership(voters);
@@ -122,7 +122,7 @@ public final class VoterDiskMonitor {
         if (transfer.transferToAny(
                 voter -> storage(voter).filter(PeerStorageStatus::hasAmpleSpace).isPresent())) {
             nextTryNanos = nanoClock.getAsLong() + TRANSFER_COOLDOWN.toNanos();
-            log.warn("leadership transferred because this node cannot store new writes");
+            LOG.warn("leadership transferred because this node cannot store new writes");
         }
     }
 

@@ -29,22 +29,22 @@ record VoterSwapProcedure(
         MembershipWriter changes,
         LeadershipTransferProcedure transfer,
         PlacementListener listener) {
-    private static final Logger log = LoggerFactory.getLogger(VoterSwapProcedure.class);
+    private static final Logger LOG = LoggerFactory.getLogger(VoterSwapProcedure.class);
 
     void begin(String voter, String spare, SwapCause cause) {
         changes.write(
                 List.of(), PlacementStore.put(PlacementRecords.SWAP, new VoterSwap(voter, spare, null, false, cause)));
-        log.warn("voter swap started voter={} spare={} cause={}", voter, spare, cause);
+        LOG.warn("voter swap started voter={} spare={} cause={}", voter, spare, cause);
     }
 
     /** The spare keeps its intent until the voter has left, so that {@link #cancel} can take the vote back. */
     void promoteSpare(VoterSwap swap) {
-        log.info("voter swap is promoting the spare spare={}", swap.spare());
+        LOG.info("voter swap is promoting the spare spare={}", swap.spare());
         changes.await("promoting " + swap.spare(), changes.engine().addVoter(address(swap.spare())));
     }
 
     void takeOutVoter(VoterSwap swap) {
-        log.info("voter swap is taking out the voter voter={}", swap.voter());
+        LOG.info("voter swap is taking out the voter voter={}", swap.voter());
         takeOut(swap.voter());
         exchangeIntents(member(swap.voter()), member(swap.spare()));
     }
@@ -66,7 +66,7 @@ record VoterSwapProcedure(
         mutations.add(MemberRecordCache.put(voter.value().withIntent(MemberIntent.NONVOTER)));
         mutations.add(MemberRecordCache.put(spare.value().withIntent(MemberIntent.VOTER)));
         changes.write(List.of(unchanged(voter), unchanged(spare)), mutations.toArray(Mutation[]::new));
-        log.info(
+        LOG.info(
                 "voter swap has exchanged the roles voter={} spare={}",
                 voter.value().nodeId(),
                 spare.value().nodeId());
@@ -75,7 +75,7 @@ record VoterSwapProcedure(
     void finish(VoterSwap swap) {
         VoterSwap finished = new VoterSwap(swap.voter(), swap.spare(), System.currentTimeMillis(), false, swap.cause());
         changes.write(List.of(), PlacementStore.put(PlacementRecords.SWAP, finished));
-        log.warn("voter swap finished voter={} spare={}", swap.voter(), swap.spare());
+        LOG.warn("voter swap finished voter={} spare={}", swap.voter(), swap.spare());
         listener.voterSwapped(finished);
     }
 
@@ -86,7 +86,7 @@ record VoterSwapProcedure(
             takeOut(swap.spare());
         }
         changes.write(List.of(), PlacementStore.delete(PlacementRecords.SWAP));
-        log.warn("voter swap canceled voter={} spare={} reason={}", swap.voter(), swap.spare(), step.reason());
+        LOG.warn("voter swap canceled voter={} spare={} reason={}", swap.voter(), swap.spare(), step.reason());
         listener.swapCanceled(step);
     }
 

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /** Logs and reports losses of the revision history. Repeats are suppressed, so that they do not displace other events. */
 public final class HistoryLossReporter {
-    private static final Logger log = LoggerFactory.getLogger(HistoryLossReporter.class);
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryLossReporter.class);
     private static final Duration QUIET_PERIOD = Duration.ofMinutes(1);
     /** A node that is low on disk space erases the history every few seconds, possibly for days. */
     private static final Duration LOW_DISK_QUIET_PERIOD = Duration.ofMinutes(30);
@@ -30,7 +30,7 @@ public final class HistoryLossReporter {
         Duration quiet = loss.cause() == HistoryLossCause.LOW_DISK ? LOW_DISK_QUIET_PERIOD : QUIET_PERIOD;
         quietUntilNanos.values().removeIf(until -> now - until >= 0);
         if (quietUntilNanos.putIfAbsent(loss, now + quiet.toNanos()) == null) {
-            log.info(
+            LOG.info(
                     "revision history erased cause={} member={}",
                     loss.cause(),
                     loss.member().orElse("-"));

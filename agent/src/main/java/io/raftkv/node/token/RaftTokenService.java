@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * that no older node can join between the check that all members support tokens and the first token write.
  */
 public final class RaftTokenService implements TokenService {
-    private static final Logger log = LoggerFactory.getLogger(RaftTokenService.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RaftTokenService.class);
     private static final Duration OVERLAP_MAX = Duration.ofDays(365);
     private static final int SUBJECT_CHARS_MAX = 256;
 
@@ -205,7 +205,7 @@ public final class RaftTokenService implements TokenService {
             List<Mutation> mutations = decision.get();
             if (!mutations.isEmpty()) {
                 changes.write(List.of(), mutations.toArray(Mutation[]::new));
-                log.info("token {} name=\"{}\"", action, name);
+                LOG.info("token {} name=\"{}\"", action, name);
             }
             return new TokenChangeResponse(name, revision.getAsLong());
         });

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * fractions of the limit. Thread-safe.
  */
 public final class WriteThrottle {
-    private static final Logger log = LoggerFactory.getLogger(WriteThrottle.class);
+    private static final Logger LOG = LoggerFactory.getLogger(WriteThrottle.class);
 
     private static final double BACKLOG_UNTHROTTLED = 1.5;
     private static final double BACKLOG_MAX = 2;
@@ -77,7 +77,7 @@ public final class WriteThrottle {
         if (delayNanos > 0) {
             onThrottled.run();
             if (!logged) {
-                log.warn("snapshot cannot keep up, throttling data writes until it ends");
+                LOG.warn("snapshot cannot keep up, throttling data writes until it ends");
                 logged = true;
             }
         }

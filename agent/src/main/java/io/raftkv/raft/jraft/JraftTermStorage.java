@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * still has open.
  */
 final class JraftTermStorage implements RaftMetaStorage {
-    private static final Logger log = LoggerFactory.getLogger(JraftTermStorage.class);
+    private static final Logger LOG = LoggerFactory.getLogger(JraftTermStorage.class);
 
     private final TermAndVoteFile file;
     private final DiskOperationTracker diskOperationTracker;
@@ -97,7 +97,7 @@ final class JraftTermStorage implements RaftMetaStorage {
         try (var tracked = diskOperationTracker.begin("a write of the term and vote")) {
             file.write(next);
         } catch (NoSuchFileException deleted) {
-            log.warn("term and vote are kept in memory only, their directory is gone term={}", next.term());
+            LOG.warn("term and vote are kept in memory only, their directory is gone term={}", next.term());
         } catch (IOException e) {
             fatal.accept(e);
             return false;
