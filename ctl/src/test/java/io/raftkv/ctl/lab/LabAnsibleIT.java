@@ -26,15 +26,15 @@ final class LabAnsibleIT {
             "--extra-vars={\"raftkv_settings\": {\"cache.max_size\": 60000, \"cache.enabled\": false}}";
     private static final String NEW_HOST = "raftkv_nodes: {hosts: {node5: {raftkv_zone: a, raftkv_spare: true}}}";
 
-    /** Writes to each node that reports that it is ready, as a load balancer does, and logs every status without a retry. */
+    /** Writes to each node that reports that it is ready, and logs every response's status and body without a retry. */
     private static final String WRITER = """
             cd /home/deploy
             sed 's/^/Authorization: Bearer /' raftkv-tokens/prod/app.token >/root/header
-            call() { curl -s -m 20 -o /dev/null --cacert .config/raftkvctl/ca/prod/ca.pem -H @/root/header "$@"; }
+            call() { curl -s -m 20 --cacert .config/raftkvctl/ca/prod/ca.pem -H @/root/header "$@"; }
             until [ -e /root/stop ]; do
                 for node in node1 node2 node3; do
-                    call -f "https://$node:8080/ready" || continue
-                    call -w '%{http_code}\\n' -X PUT -d 1 "https://$node:8080/keys/app/$node"
+                    call -f -o /dev/null "https://$node:8080/ready" || continue
+                    echo $(call -w '%{http_code} ' -o /root/body -X PUT -d 1 "https://$node:8080/keys/app/$node"; cat /root/body)
                 done
             done
             """;
@@ -199,7 +199,11 @@ final class LabAnsibleIT {
             Files.createFile(stop);
             writer.waitFor();
         }
-        assertThat(Files.readAllLines(statuses).stream().distinct()).allMatch(status -> status.startsWith("20"));
+        // A drain can begin between the check and the write. That response tells a client to use the next node.
+        assertThat(Files.readAllLines(statuses))
+                .filteredOn(response -> !response.startsWith("20"))
+                .allMatch(response -> response.startsWith("503") && response.contains("\"DRAINING\""))
+                .hasSizeLessThanOrEqualTo(3); // one for each node
         return result;
     }
 }
