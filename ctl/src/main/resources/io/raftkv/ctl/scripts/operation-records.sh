@@ -2,6 +2,7 @@
 # Functions for a host's operation records. Consumes the arguments DIRECTORY TTL_SECONDS HOLDER.
 # The directory must belong to the user who runs the steps, because its parent may be writable by the agent.
 set -eu
+unset CDPATH
 directory=$1 ttl=$2 holder=$3; shift 3
 enter() { [ ! -L "$directory" ] && cd -- "$directory" && [ -O . ]; }
 lease() { if [ -s lease ] && [ $(($(date +%s) - $(stat -c %Y lease))) -le "$ttl" ]; then cat lease; else echo; fi; }
