@@ -195,11 +195,16 @@ public final class RequestSender {
         }
     }
 
-    /** Returns whether an open connection timed out, which suggests a process that is hung or still starting. */
+    /** Returns whether the request was sent but timed out, which suggests a process that is hung or still starting. */
     public static boolean isResponseTimeout(CtlException problem) {
         return problem.getCause() instanceof TransportException cause
                 && cause.isTimeout()
-                && (cause.effect() == RequestEffect.UNKNOWN || cause instanceof HandshakeTimeoutException);
+                && cause.effect() == RequestEffect.UNKNOWN;
+    }
+
+    /** Returns whether a process accepted the connection, but the TLS handshake or the request timed out. */
+    public static boolean isTimeoutAfterConnecting(CtlException problem) {
+        return isResponseTimeout(problem) || problem.getCause() instanceof HandshakeTimeoutException;
     }
 
     /** Returns whether an agent was reached but either side rejected the other's certificate. */

@@ -87,7 +87,7 @@ final class FormerHostCheck {
                     .isPresent();
             return old && !fenced ? Observation.OLD_CLUSTER : Observation.NO_CONFLICT;
         } catch (CtlException e) {
-            return RequestSender.isCertificateRejected(e) || RequestSender.isResponseTimeout(e)
+            return RequestSender.isCertificateRejected(e) || RequestSender.isTimeoutAfterConnecting(e)
                     ? Observation.UNIDENTIFIED
                     : Observation.NO_CONFLICT;
         }
