@@ -31,7 +31,7 @@ final class ShellCompletionIT {
             """
             sta                                          | status
             kv ex                                        | kv export
-            kv import --di                               | kv import --dir
+            kv import --pru                              | kv import --prune
             wait --for=ca                                | wait --for=caught-up
             status --context pr                          | status --context prod
             status --context=pr                          | status --context=prod

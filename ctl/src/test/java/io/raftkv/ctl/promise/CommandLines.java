@@ -59,47 +59,48 @@ final class CommandLines {
     static SortedSet<String> of(Class<?> mainClass) throws Exception {
         CommandLines found = new CommandLines();
         found.inspectClass(mainClass);
-        forEachClassFile(mainClass, (name, file) -> {
+        forEachFile(mainClass, ".class", (name, file) -> {
             found.addEnvironmentVariables(file);
             found.inspectClass(Class.forName(name, false, mainClass.getClassLoader()));
         });
+        forEachFile(mainClass, ".sh", (name, file) -> found.addEnvironmentVariables(file));
         if (!mainClass.getPackageName().endsWith(".ctl")) {
             // The agent's configuration parser is in the same jar as the exit codes, in every version.
-            forEachClassFile(found.exitCodes, (name, file) -> found.addEnvironmentVariables(file));
+            forEachFile(found.exitCodes, ".class", (name, file) -> found.addEnvironmentVariables(file));
         }
         found.addCommands();
         return found.lines;
     }
 
-    private interface ClassFileVisitor {
-        void visit(String className, Path file) throws Exception;
+    private interface FileVisitor {
+        void visit(String dottedName, Path file) throws Exception;
     }
 
-    /** Visits the classes in the jar or directory that contains {@code member}. */
-    private static void forEachClassFile(Class<?> member, ClassFileVisitor visitor) throws Exception {
+    /** Visits the files with this suffix in the jar or directory that contains {@code member}. */
+    private static void forEachFile(Class<?> member, String suffix, FileVisitor visitor) throws Exception {
         Path code = Path.of(
                 member.getProtectionDomain().getCodeSource().getLocation().toURI());
         if (Files.isDirectory(code)) {
-            forEachClassFile(code, visitor);
+            forEachFile(code, suffix, visitor);
             return;
         }
         try (FileSystem jar = FileSystems.newFileSystem(code)) {
-            forEachClassFile(jar.getPath("/"), visitor);
+            forEachFile(jar.getPath("/"), suffix, visitor);
         }
     }
 
-    private static void forEachClassFile(Path root, ClassFileVisitor visitor) throws Exception {
+    private static void forEachFile(Path root, String suffix, FileVisitor visitor) throws Exception {
         try (Stream<Path> all = Files.walk(root)) {
             for (Path file :
-                    all.filter(each -> each.toString().endsWith(".class")).toList()) {
+                    all.filter(each -> each.toString().endsWith(suffix)).toList()) {
                 String name = root.relativize(file).toString().replace('/', '.');
-                visitor.visit(name.substring(0, name.length() - ".class".length()), file);
+                visitor.visit(name.substring(0, name.length() - suffix.length()), file);
             }
         }
     }
 
-    private void addEnvironmentVariables(Path classFile) throws IOException {
-        VARIABLE.matcher(Files.readString(classFile, StandardCharsets.ISO_8859_1))
+    private void addEnvironmentVariables(Path file) throws IOException {
+        VARIABLE.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
                 .results()
                 .forEach(name -> lines.add("environment " + name.group()));
     }

@@ -30,10 +30,10 @@ abstract class KeyCopyCommand extends CtlCommand {
     @Parameters(index = "0", paramLabel = "SOURCE", description = "The existing key or prefix.")
     private String source;
 
-    @Parameters(index = "1", paramLabel = "TARGET", description = "The new key or prefix.")
+    @Parameters(index = "1", paramLabel = "DESTINATION", description = "The new key or prefix.")
     private String target;
 
-    @Option(names = "--prefix", description = "Treat SOURCE and TARGET as prefixes, which must not overlap.")
+    @Option(names = "--prefix", description = "Treat SOURCE and DESTINATION as prefixes, which must not overlap.")
     private boolean prefix;
 
     @Option(names = "--overwrite", description = "Overwrite target keys that have other content.")
