@@ -5,7 +5,7 @@ import io.raftkv.api.node.VersionResponse;
 import io.raftkv.raft.PeerAddress;
 import java.util.Optional;
 
-/** Wherever a join asks, it finds this. */
+/** Returns the same probe results for every address. */
 public record FakeAgents(Optional<PeerHello> hello, boolean raftPortOpen) implements PeerProbe {
     @Override
     public Optional<VersionResponse> fetchVersion(String url) {

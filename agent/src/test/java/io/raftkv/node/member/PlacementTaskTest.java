@@ -1,6 +1,6 @@
 package io.raftkv.node.member;
 
-import static io.raftkv.node.member.PlacementFixture.PERIOD;
+import static io.raftkv.node.member.LeaderFixture.PERIOD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,7 +35,7 @@ final class PlacementTaskTest {
 
     private static final SupportedFormats RELEASE_1_5 = new SupportedFormats(Map.of("placement", 2), Map.of());
 
-    private final PlacementFixture cluster = new PlacementFixture();
+    private final LeaderFixture cluster = new LeaderFixture();
 
     @AfterEach
     void close() {

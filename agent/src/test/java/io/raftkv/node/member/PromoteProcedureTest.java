@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.raft.PeerProgress;
 import org.junit.jupiter.api.Test;
 
-/** When a member is near enough for a vote. */
+/** Checks how a member's lag is computed. */
 final class PromoteProcedureTest {
     @Test
     void shouldComputeMemberLag() {

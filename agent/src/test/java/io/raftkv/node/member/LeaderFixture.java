@@ -1,18 +1,33 @@
 package io.raftkv.node.member;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
 import io.raftkv.api.SupportedFormats;
+import io.raftkv.api.cluster.JoinRequest;
+import io.raftkv.api.cluster.JoinResponse;
 import io.raftkv.api.cluster.PeerHello;
+import io.raftkv.api.cluster.PeerStorageStatus;
 import io.raftkv.api.cluster.Placement;
 import io.raftkv.api.cluster.PlacementRecords;
+import io.raftkv.api.cluster.PromoteRequest;
+import io.raftkv.api.cluster.PromoteResponse;
+import io.raftkv.api.cluster.RemoveRequest;
+import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.api.cluster.VoterSwap;
 import io.raftkv.api.node.NodeDescription;
+import io.raftkv.command.Bytes;
 import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.Condition;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
+import io.raftkv.command.StateHash;
+import io.raftkv.command.StateHeader;
 import io.raftkv.node.bootstrap.AgentFormats;
 import io.raftkv.node.cluster.ClusterRecordCache;
 import io.raftkv.node.cluster.HelloFixture;
@@ -20,6 +35,7 @@ import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecordCache;
+import io.raftkv.node.cluster.MemberRecords;
 import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.cluster.PlacementStore;
 import io.raftkv.node.fencing.MatchIndexCache;
@@ -38,6 +54,8 @@ import io.raftkv.raft.Proposer;
 import io.raftkv.raft.ProposerListener;
 import io.raftkv.raft.ProposerOptions;
 import io.raftkv.raft.RaftEngineStub;
+import io.raftkv.statemachine.ChangeSet;
+import io.raftkv.statemachine.MemoryKeySpace;
 import io.raftkv.statemachine.StoredValue;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,8 +70,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** The leader node1 with the voters node2 and node3 and the spare node4, on an engine that commits every change at once. */
-final class PlacementFixture extends RaftEngineStub implements AutoCloseable {
+final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
     static final Duration PERIOD = PlacementRecords.SWAP_AFTER_DEFAULT;
+    static final long LAST_INDEX = 1_000;
     private static final Duration WINDOW = Duration.ofMillis(1);
 
     final Set<String> voters = new TreeSet<>(Set.of("node1", "node2", "node3"));
@@ -62,11 +81,20 @@ final class PlacementFixture extends RaftEngineStub implements AutoCloseable {
     /** The members that have Raft contact, but do not respond to hellos. */
     final Set<String> silent = new HashSet<>();
 
+    final Set<String> stalled = new HashSet<>();
+    /** The number of entries that a member has not yet synced to disk. */
+    final Map<String, Long> lag = new HashMap<>();
+
     final List<VoterSwap> reported = new ArrayList<>();
     final List<String> transfers = new ArrayList<>();
     final PlacementStore store = new PlacementStore(new ClusterRecordCache(), new MemberRecordCache());
 
     boolean leaseActive;
+    boolean isLeader = true;
+    PeerProbe probe = new FakeAgents(Optional.empty(), false);
+    Map<String, Integer> writtenFormats = Map.of();
+    /** The number of committed changes to the records or the configuration. */
+    int changeCount;
     /** Runs after each committed change. */
     Runnable afterChange = () -> {};
 
@@ -78,14 +106,19 @@ final class PlacementFixture extends RaftEngineStub implements AutoCloseable {
             BatchLimit.NONE,
             ProposerListener.NONE);
 
+    private final Map<Bytes, Long> revisions = new HashMap<>();
+    private long revision;
     private long nanos;
     private final PeerHelloCache hellos = new PeerHelloCache(() -> nanos);
     private volatile long term = 1;
     private volatile boolean deposed;
     private PlacementTask task;
     private MembershipReconciler reconciler;
+    private MembershipWriter changes;
+    private PromoteProcedure promotion;
+    private RemoveProcedure removal;
 
-    PlacementFixture() {
+    LeaderFixture() {
         voters.forEach(id -> setMember(id, MemberIntent.VOTER, AgentFormats.READABLE));
         addSpare("node4");
         electLeader();
@@ -119,7 +152,7 @@ final class PlacementFixture extends RaftEngineStub implements AutoCloseable {
         LeaderTracker tracker = new LeaderTracker(this, directory);
         ClusterView view = new ClusterView(HelloFixture.SELF, this, directory, hellos, new MatchIndexCache(), WINDOW);
         LeadershipTransferProcedure transfer = new LeadershipTransferProcedure(this, view, tracker, WINDOW, WINDOW);
-        MembershipWriter changes = new MembershipWriter(
+        changes = new MembershipWriter(
                 this, new CommandSubmitter(proposer, tracker::writeFailure, PERIOD), tracker, () -> true, PERIOD);
         task = new PlacementTask(
                 HelloFixture.SELF,
@@ -136,25 +169,97 @@ final class PlacementFixture extends RaftEngineStub implements AutoCloseable {
                     }
                 },
                 () -> nanos);
+        promotion = new PromoteProcedure(directory, changes);
+        removal = new RemoveProcedure(HelloFixture.SELF, directory, changes, transfer);
         reconciler = new MembershipReconciler(
-                HelloFixture.SELF,
-                directory,
-                changes,
+                HelloFixture.SELF, directory, changes, openEpoch(), promotion, removal, () -> !deposed);
+    }
+
+    private static EpochInitializer openEpoch() {
+        MemoryKeySpace state = new MemoryKeySpace();
+        state.commit(new ChangeSet(), new StateHeader(LogPosition.START, 0, 0, 1, 0, 0, StateHash.EMPTY));
+        return new EpochInitializer(HelloFixture.SELF, null, state, null, null, null, null, null);
+    }
+
+    JoinResponse join(JoinRequest request, boolean fromMember) {
+        return new JoinProcedure(
+                        HelloFixture.SELF, true, store.directory(), changes, probe, () -> writtenFormats, () -> {})
+                .join(request, fromMember);
+    }
+
+    PromoteResponse promote(String id) {
+        return promotion.promote(new PromoteRequest(id, null));
+    }
+
+    RemoveResponse remove(String id, String acceptDataLoss) {
+        exchangeHellos();
+        return removal.remove(new RemoveRequest(id, acceptDataLoss));
+    }
+
+    MembershipReconciler reconciler() {
+        return reconciler;
+    }
+
+    MemberRecords records() {
+        return store.directory().contents();
+    }
+
+    MemberRecord member(String id) {
+        return records().members().get(id).value();
+    }
+
+    /** Deposes the leader once it has committed this many further changes. */
+    void deposeAfter(int count) {
+        int last = changeCount + count;
+        afterChange = () -> deposed |= changeCount == last;
+    }
+
+    /** Asserts that the request fails with the code and changes nothing. */
+    void assertRejects(ErrorCode code, Runnable request) {
+        int before = changeCount;
+        assertThatThrownBy(request::run)
+                .isInstanceOfSatisfying(
+                        ApiException.class,
+                        rejection -> assertThat(rejection.code()).isEqualTo(code));
+        assertThat(changeCount).as("committed changes").isEqualTo(before);
+    }
+
+    private void exchangeHellos() {
+        records().members().forEach((id, member) -> {
+            if (!down.contains(id) && !silent.contains(id)) {
+                hellos.update(hello(member.value().node()));
+            }
+        });
+    }
+
+    private PeerHello hello(NodeDescription node) {
+        PeerStorageStatus storage =
+                new PeerStorageStatus(1, 0, false, stalled.contains(node.nodeId()), false, null, false);
+        return new PeerHello(
+                node,
+                "cluster",
+                1,
+                "Follower",
+                9,
                 null,
-                new PromoteProcedure(directory, changes),
                 null,
-                () -> !deposed);
+                null,
+                false,
+                false,
+                null,
+                null,
+                storage,
+                null,
+                null,
+                null,
+                null);
     }
 
     /** Runs the leader's tasks several times, both before and after the time has passed. */
     void pass(Duration time) {
         for (int tick = 0; tick < 12; tick++) {
             nanos += tick == 4 ? time.toNanos() : 0;
-            store.directory().contents().members().forEach((id, member) -> {
-                if (!down.contains(id) && !silent.contains(id)) {
-                    hellos.update(PeerHello.probe(member.value().node(), "cluster", 1, 9));
-                }
-            });
+            exchangeHellos();
             for (Runnable duty : List.<Runnable>of(task, reconciler::reconcileMembers)) {
                 try {
                     duty.run();
@@ -174,17 +279,28 @@ final class PlacementFixture extends RaftEngineStub implements AutoCloseable {
     }
 
     void apply(Mutation mutation) {
-        StoredValue value = mutation instanceof Mutation.Put put ? new StoredValue(1, put.value()) : null;
+        StoredValue value = mutation instanceof Mutation.Put put ? new StoredValue(++revision, put.value()) : null;
+        revisions.put(mutation.key(), value == null ? 0 : revision);
         store.directory().onApplied(mutation.key(), value);
         store.records().onApplied(mutation.key(), value);
     }
 
     @Override
     public CompletableFuture<ProposalResult> propose(CommandGroup group) {
-        return change(() ->
-                        ((Command.Write) group.commands().get(0)).mutations().forEach(this::apply))
-                .thenApply(done -> new ProposalResult(
-                        new LogPosition(1, 1), List.of(new CommandResult.Written(1, List.of())), 0, 0));
+        Command.Write write = (Command.Write) group.commands().get(0);
+        for (Condition condition : write.conditions()) {
+            long actual = revisions.getOrDefault(condition.key(), 0L);
+            if (((Condition.RevisionIs) condition).revision() != actual) {
+                return CompletableFuture.completedFuture(
+                        resultOf(new CommandResult.ConditionFailed(0, condition.key(), actual)));
+            }
+        }
+        return change(() -> write.mutations().forEach(this::apply))
+                .thenApply(done -> resultOf(new CommandResult.Written(revision, List.of())));
+    }
+
+    private static ProposalResult resultOf(CommandResult result) {
+        return new ProposalResult(new LogPosition(1, 1), List.of(result), 0, 0);
     }
 
     @Override
@@ -217,6 +333,7 @@ final class PlacementFixture extends RaftEngineStub implements AutoCloseable {
             return CompletableFuture.failedFuture(new OutcomeUnknownException("no longer the leader"));
         }
         effect.run();
+        changeCount++;
         afterChange.run();
         return CompletableFuture.completedFuture(null);
     }
@@ -224,7 +341,9 @@ final class PlacementFixture extends RaftEngineStub implements AutoCloseable {
     @Override
     public EngineStatus status() {
         Membership membership = new Membership(addresses(voters), addresses(nonvoters));
-        return new EngineStatus(EngineRole.LEADER, Optional.of(HelloFixture.SELF.address()), term, 9, 9, 9, membership);
+        EngineRole role = isLeader ? EngineRole.LEADER : EngineRole.FOLLOWER;
+        Optional<PeerAddress> leader = Optional.of(HelloFixture.SELF.address()).filter(self -> isLeader);
+        return new EngineStatus(role, leader, term, LAST_INDEX, LAST_INDEX, LAST_INDEX, membership);
     }
 
     @Override
@@ -232,8 +351,13 @@ final class PlacementFixture extends RaftEngineStub implements AutoCloseable {
         Map<PeerAddress, PeerProgress> progress = new HashMap<>();
         Stream.concat(addresses(voters).stream(), addresses(nonvoters).stream())
                 .filter(peer -> !peer.equals(HelloFixture.SELF.address()))
-                .forEach(peer ->
-                        progress.put(peer, new PeerProgress(9, down.contains(peer.host()) ? 60_000 : 0, false)));
+                .forEach(peer -> progress.put(
+                        peer,
+                        new PeerProgress(
+                                LAST_INDEX,
+                                LAST_INDEX - lag.getOrDefault(peer.host(), 0L),
+                                down.contains(peer.host()) ? 60_000 : 0,
+                                false)));
         return progress;
     }
 
