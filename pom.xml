@@ -461,6 +461,32 @@
             </execution>
           </executions>
         </plugin>
+        <!-- packaging/mutation selects the classes and tests, and checks the results. -->
+        <plugin>
+          <groupId>org.pitest</groupId>
+          <artifactId>pitest-maven</artifactId>
+          <version>1.30.2</version>
+          <configuration>
+            <crossModule>true</crossModule>
+            <failWhenNoMutations>false</failWhenNoMutations>
+            <parseSurefireConfig>false</parseSurefireConfig>
+            <parseSurefireArgLine>false</parseSurefireArgLine>
+            <argLine>${raftkv.test.jvm} ${raftkv.test.brief}</argLine>
+            <excludedTestClasses>*IT,*IT$*</excludedTestClasses>
+            <!-- PIT skips log calls by default. These methods only build messages. -->
+            <excludedMethods>toString,describe*</excludedMethods>
+            <outputFormats>CSV,HTML</outputFormats>
+            <reportsDirectory>${project.build.directory}/mutation/${raftkv.mutation.area}</reportsDirectory>
+            <threads>2</threads>
+          </configuration>
+          <dependencies>
+            <dependency>
+              <groupId>org.pitest</groupId>
+              <artifactId>pitest-junit5-plugin</artifactId>
+              <version>1.2.3</version>
+            </dependency>
+          </dependencies>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
