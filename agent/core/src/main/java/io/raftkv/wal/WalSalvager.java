@@ -107,8 +107,6 @@ public final class WalSalvager {
             }
             if (begins || follows) {
                 contiguousSegments.add(header.get());
-            } else if (!contiguousSegments.isEmpty()) {
-                break;
             }
         }
         return contiguousSegments;
