@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A log of three segments whose every byte is known, to damage copies of it. */
+/** A log of three segments with known record offsets. Tests corrupt copies of it. */
 final class SmallLog {
     static final Path DIRECTORY = Path.of("/data");
     private static final WalOptions OPTIONS = new WalOptions(4096, WalFixture.CLUSTER, 1);
 
-    /** @param batch counts the forces from 0 */
+    /** @param batch the zero-based number of the fsync that covered the record */
     record Record(WalEntry entry, Path file, long offset, long length, int batch) {}
 
     private final Map<Path, byte[]> files = new TreeMap<>();
@@ -71,7 +71,7 @@ final class SmallLog {
         return segments().get(segments().size() - 1);
     }
 
-    /** Where the entries of a segment end, and, but in the last one, the seal begins. */
+    /** Returns the offset after a segment's entries. In all segments but the last, the seal begins there. */
     long endOffset(Path segment) {
         return ends.get(segment);
     }

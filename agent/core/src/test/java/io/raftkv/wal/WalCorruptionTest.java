@@ -3,6 +3,7 @@ package io.raftkv.wal;
 import static io.raftkv.wal.WalFixture.readAll;
 import static io.raftkv.wal.WalFixture.requireSame;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.raftkv.disk.SimulatedDisk;
@@ -114,6 +115,36 @@ class WalCorruptionTest {
      * The scanner only reports the first index. The start rules detect a gap by comparing that index with the
      * snapshot's index.
      */
+    /** Only a seal shows that a segment had a successor, so recovery must write one that a crash has prevented. */
+    @Test
+    void shouldDetectALostLastSegmentAfterRecoveringFromACrashDuringItsCreation() throws IOException {
+        Map<Path, byte[]> files = log.files();
+        Path unsealed = log.segments().get(1);
+        files.put(unsealed, Arrays.copyOf(log.content(unsealed), (int) log.endOffset(unsealed)));
+        SimulatedDisk disk = SmallLog.diskOf(files);
+        SmallLog.open(disk).wal().close();
+        disk.crash(SimulatedDisk.Survival.NOTHING);
+
+        disk.delete(log.lastSegment());
+
+        assertThatThrownBy(() -> SmallLog.open(disk)).isInstanceOf(WalCorruptException.class);
+    }
+
+    @Test
+    void shouldDetectALostLastSegmentAfterAPowerFailure() throws IOException {
+        SimulatedDisk disk = SmallLog.diskOf(Map.of());
+        Wal wal = SmallLog.open(disk).wal();
+        wal.append(WalFixture.entries(1, 1, 2, 100));
+        assertThat(wal.endSegment()).isEqualTo(2);
+        wal.append(WalFixture.entries(1, 3, 3, 100));
+        Path last = wal.segments().get(1).file();
+        disk.crash(SimulatedDisk.Survival.NOTHING);
+
+        disk.delete(last);
+
+        assertThatThrownBy(() -> SmallLog.open(disk)).isInstanceOf(WalCorruptException.class);
+    }
+
     @Test
     void shouldReportFirstIndexWhenFirstSegmentIsMissing() throws IOException {
         Map<Path, byte[]> files = log.files();

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.LongStream;
 
-/** Logs with known content; the spare is prepared on the appending thread, so that every run does the same. */
+/** Opens logs with known content. The appending thread prepares the spare segment, so that runs are deterministic. */
 final class WalFixture {
     static final UUID CLUSTER = UUID.fromString("7f3a0c1e-5b7d-4c58-9a53-2f6f4e1d0b11");
     static final long SEGMENT_BYTES = 4096;
@@ -50,7 +50,7 @@ final class WalFixture {
         return new WalEntry(term, index, WalEntryType.CONFIGURATION, 0, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Entries {@code from..to} of one term, all of one size. */
+    /** Returns the entries {@code from..to}, which have one term and size. */
     static List<WalEntry> entries(long term, long from, long to, int payloadBytes) {
         return LongStream.rangeClosed(from, to)
                 .mapToObj(index -> entry(term, index, payloadBytes))
@@ -65,7 +65,7 @@ final class WalFixture {
         return entries;
     }
 
-    /** Compares payloads too; what differs is shown as text. */
+    /** Asserts that the entries are equal, including their payloads. */
     static void requireSame(String description, List<WalEntry> found, List<WalEntry> expected) {
         boolean same = found.size() == expected.size();
         for (int at = 0; same && at < found.size(); at++) {
@@ -82,7 +82,7 @@ final class WalFixture {
         }
     }
 
-    /** Entries as text, so that payloads are compared and failures can be read. */
+    /** Returns the entries as text, which includes their payloads. */
     static List<String> described(List<WalEntry> entries) {
         return entries.stream().map(WalFixture::described).toList();
     }

@@ -14,9 +14,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -301,6 +303,43 @@ class WalTest {
             });
         }
         assertThat(visited).hasSizeGreaterThan(5);
+    }
+
+    @Test
+    void shouldReportAnEntryAsDurableOnlyOnceItIsAppended() throws Exception {
+        try (Wal wal = fixture().open().wal()) {
+            FutureTask<Boolean> waiter = new FutureTask<>(() -> wal.awaitDurable(2, Duration.ofHours(1)));
+            new Thread(waiter).start();
+            wal.append(entries(1, 1, 1, 10));
+            assertThat(wal.awaitDurable(2, Duration.ofMillis(1))).isFalse();
+
+            wal.append(entries(1, 2, 2, 10));
+
+            assertThat(waiter.get()).isTrue();
+        }
+    }
+
+    @Test
+    void shouldFreeTheDiskSpaceThatItReportsAsDeletable() throws IOException {
+        try (Wal wal = fixture().open().wal()) {
+            for (long index = 1; index <= 10; index++) {
+                wal.append(entries(1, index, index, 1000));
+            }
+            long size = wal.sizeBytes();
+            long deletable = wal.deletableBytes();
+            assertThat(size).isEqualTo(segmentBytesOnDisk());
+
+            wal.truncatePrefix(10);
+
+            assertThat(deletable).isPositive().isEqualTo(size - segmentBytesOnDisk());
+        }
+    }
+
+    private long segmentBytesOnDisk() throws IOException {
+        return disk.list(directory).stream()
+                .filter(file -> file.toString().endsWith(SegmentName.SUFFIX))
+                .mapToLong(file -> file.toFile().length())
+                .sum();
     }
 
     @Test
