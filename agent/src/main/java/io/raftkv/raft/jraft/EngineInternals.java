@@ -5,7 +5,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 
 /**
- * Provides reflective access to parts of the engine and its libraries that have no public API.
+ * Provides reflective access to parts of the engine and its libraries that have no public API. ADR 1 lists them.
  *
  * <p>Callers on RaftKV threads must follow the engine's lock order: first the node's lock, then, one at a time, the
  * locks of the timers, replicators, ballot box, snapshot executor and log manager. A thread that holds one of these

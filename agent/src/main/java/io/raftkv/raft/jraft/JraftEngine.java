@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
@@ -113,7 +114,6 @@ public final class JraftEngine implements RaftEngine {
 
     private RaftGroupService service;
     private volatile NodeImpl node;
-    private DirectAppender proposals;
     private MembershipChanger changes;
     private ReplicationProgressReader progress;
     private PeerTrafficRecorder traffic;
@@ -206,7 +206,6 @@ public final class JraftEngine implements RaftEngine {
         node.getRaftOptions().setStepDownWhenVoteTimedout(true); // Later retries need a pre-vote.
         lock = EngineInternals.field(node, "readLock", Lock.class);
         replicators = EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class);
-        proposals = new DirectAppender(node);
         if (!node.getCurrentConf().isEmpty()) {
             ElectionTimer.start(node);
         }
@@ -308,9 +307,9 @@ public final class JraftEngine implements RaftEngine {
             return rejected(ProposalRejectionReason.NOT_LEADER, "this node is transferring leadership");
         }
         try {
-            proposals.append(ByteBuffer.wrap(encoded), proposal);
-        } catch (OutcomeUnknownException e) {
-            proposal.fail(e);
+            node.apply(new Task(ByteBuffer.wrap(encoded), proposal));
+        } catch (IllegalStateException shuttingDown) {
+            proposal.fail(unknownAfterClose());
         }
         if (stopping.get()) {
             // close() may have processed the list just before this entry was added.
