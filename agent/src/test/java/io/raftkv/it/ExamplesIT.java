@@ -262,7 +262,7 @@ final class ExamplesIT {
         }
     }
 
-    /** As after a restore, the sessions can still be renewed but the keys are gone. */
+    /** Simulates a restore, after which the sessions can still be renewed but the keys are gone. */
     private List<Run> holdLocksThatVanish() throws IOException {
         Map<String, Run> holders = new HashMap<>();
         for (Language language : languages) {

@@ -72,15 +72,15 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * One life of a node that does nothing by itself: the parts of {@link RunningNode} put together without its threads.
- * Whoever owns it says when proposals go out, when members are asked, when the leader looks after its cluster.
+ * One process of a node, with the components of {@link RunningNode} but without their threads. The caller decides when
+ * it sends proposals, exchanges hellos and runs the leader's tasks.
  */
 public final class SteppedNode {
     private static final Duration NO_TIME = Duration.ZERO;
     private static final Duration LONG = Duration.ofHours(1);
     /** A simulated transfer has ended when the engine returns, so waiting longer cannot help. */
     private static final Duration TRANSFER_TIMEOUT = Duration.ofMillis(1);
-    /** Replicas are compared often. */
+    /** A short interval makes the replicas compare their hashes often. */
     private static final long HASH_INTERVAL_ENTRIES = 8;
 
     private static final int LOOKS_MAX = 1000;
@@ -108,13 +108,13 @@ public final class SteppedNode {
     private final MembershipService service;
     private final ReplicatedKvService keyValues;
 
-    /** Makes the engine, if the node may take part. */
+    /** Creates the engine. It is not called for a fenced node. */
     @FunctionalInterface
     public interface EngineMaker {
         RaftEngine make(ReplicatedStateMachine state, EngineListener listener);
     }
 
-    /** @param bootRandom the random part of this life's boot id */
+    /** @param bootRandom the random part of this process's boot ID */
     public SteppedNode(
             AgentConfig config,
             PreparedNode prepared,
@@ -261,7 +261,7 @@ public final class SteppedNode {
     }
 
     private void proposeAtOnce() {
-        // The clock of a world moves with every look at it, so a batch that gathers is due soon.
+        // The simulated clock advances on every read, so a pending batch is due soon.
         for (int look = 0; atOnce && proposer.queued() > 0 && look < LOOKS_MAX; look++) {
             proposer.proposeDue();
         }
@@ -283,7 +283,7 @@ public final class SteppedNode {
         return fence.isFenced();
     }
 
-    /** Whether some replica was seen to differ. */
+    /** Returns whether a divergent replica was detected. */
     public boolean sawDifferingReplica() {
         return hashes.alarm().isPresent();
     }
@@ -292,17 +292,17 @@ public final class SteppedNode {
         return service.hello(from, true);
     }
 
-    /** Lets one batch go. */
+    /** Proposes one pending batch. */
     public boolean propose() {
         return proposer.proposeDue();
     }
 
-    /** One round of hellos. */
+    /** Exchanges one round of hellos. */
     public void exchange() {
         exchange.sendAndWait(NO_TIME);
     }
 
-    /** What the node does for itself every second. */
+    /** Runs the maintenance tasks that a real node runs every second. */
     public void look() {
         fence.dropFormerMembers();
         if (epoch.isOpen()) {
@@ -310,7 +310,7 @@ public final class SteppedNode {
         }
     }
 
-    /** The leader's look after its cluster; the engine must carry out what it is asked before it returns. */
+    /** Runs the leader's reconciliation. The engine must complete each change synchronously. */
     public boolean carryOn() {
         return waiting(() -> {
             intents.reconcile();
@@ -355,7 +355,7 @@ public final class SteppedNode {
         return asLeader(gate.fenceRejection(), () -> removal.remove(new RemoveRequest(nodeId, null)));
     }
 
-    /** The highest boot counter that this node's state holds of a member, 0 for none. */
+    /** Returns the boot counter that this node has recorded for a member, or 0 if there is none. */
     public long bootCounterOf(String nodeId, String instanceId) {
         var member = directory.contents().members().get(nodeId);
         return member == null || !instanceId.equals(member.value().instanceId())

@@ -56,7 +56,8 @@ final class MemberAdditionTest {
     void shouldFinishAJoinThatWasInterruptedAtAnyStep(int steps, boolean nonvoter) {
         JoinRequest request = fromAgent("node5", "node5:7000", "disk", 1);
         cluster.deposeAfter(steps);
-        catchThrowable(() -> cluster.join(nonvoter ? request.asNonvoter() : request, true));
+        Throwable failure = catchThrowable(() -> cluster.join(nonvoter ? request.asNonvoter() : request, true));
+        assertThat(failure == null).as("the request itself takes two steps").isEqualTo(steps >= 2);
         cluster.pass(Duration.ZERO);
 
         cluster.electLeader();

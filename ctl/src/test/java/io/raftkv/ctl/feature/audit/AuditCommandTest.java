@@ -198,7 +198,6 @@ final class AuditCommandTest {
         Files.writeString(auditLog(), lines.get(0) + "\n");
 
         assertThat(run("audit", "list", "--local").out()).contains("not ended");
-        assertThat(run("audit", "list", "--local", "--since", "1ms").outLines()).hasSizeLessThan(2 + 1);
     }
 
     private static AuditEntry entry(

@@ -340,7 +340,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldCopyIntactBackupsAndResumeAfterInterruption() throws Exception {
+    void shouldCopyOnlyIntactBackupsThatTheTargetLacks() throws Exception {
         init();
         Path second = home.resolve("second");
         assertThat(run("repo", "init", second.toString(), "--name", "second").code())

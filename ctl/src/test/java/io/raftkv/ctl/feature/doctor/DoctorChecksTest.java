@@ -45,11 +45,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each check complains about its fault, and about nothing just below it. */
+/** Tests that each check reports its fault, and reports nothing just below its threshold. */
 final class DoctorChecksTest {
     private static final Path PAGES = Path.of("../runbooks");
 
-    /** As a busy, healthy agent prints it. */
+    /** The metrics of a busy, healthy agent. */
     private static final String HEALTHY = """
             # HELP raftkv_wal_segments_total Segments.
             raftkv_wal_segments_total 3.0
@@ -87,7 +87,7 @@ final class DoctorChecksTest {
                 Optional.of(look(host, 0, 0.01)));
     }
 
-    /** @param reasons that the agent gives for being degraded */
+    /** @param reasons the problems that the agent reports in its health response */
     private static NodeStatus status(String id, boolean up, String... reasons) {
         return new NodeStatus(
                 id,
@@ -246,7 +246,7 @@ final class DoctorChecksTest {
         assertThat(findings.get(0).evidence()).isEqualTo("p99 write latency is up to 500ms");
     }
 
-    /** On a machine that has too much to do, everything is late, whatever its disk and its agent are like. */
+    /** An overloaded host delays everything, even if its disk and agent are healthy. */
     @Test
     void shouldNotReportAgentLatencyOnOverloadedHost() {
         String slow = HEALTHY.replace("le=\"0.01\"} 995.0", "le=\"0.01\"} 100.0")
@@ -309,7 +309,7 @@ final class DoctorChecksTest {
                 "lab", null, null, ClusterVerdict.DEGRADED, "node1", 1L, nodes.size(), 0, nodes, List.of());
     }
 
-    /** While systemd starts a service, that it will fail again shows only in what happened before. */
+    /** While systemd is restarting a service, only the earlier failures reveal a crash loop. */
     @Test
     void shouldDistinguishCrashLoopFromStartup() {
         ExitReason refusal = exit(

@@ -28,14 +28,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What {@code recover quorum} refuses, shows and asks for, against faked agents and hosts whose members are files: nothing is
- * given up that could be started, and nothing without being named.
+ * Tests the refusals, plans and prompts of {@code recover quorum} against fake agents and hosts. The command never abandons
+ * a member that could be started, and names every member that it abandons.
  */
 @Tag("slow")
 final class RecoverCommandTest {
     private static final String CLUSTER = "7f3a0000-0000-4000-8000-000000000001";
 
-    /** {@code raftkv-agent offline COMMAND … DIRECTORY}: answers with the file of that name in the directory. */
+    /** Fakes {@code raftkv-agent offline COMMAND … DIRECTORY} by printing the file COMMAND in that directory. */
     private static final String AGENT = """
             #!/bin/sh
             for directory; do :; done
@@ -77,7 +77,7 @@ final class RecoverCommandTest {
         return hosts.data(node);
     }
 
-    /** A stopped member on a host that can be reached. */
+    /** Creates a stopped member on a reachable host. */
     private void survives(int node, long term, long index, String fields) throws IOException {
         cluster.node(node).stop();
         hosts.start(node, "inactive");
@@ -169,7 +169,7 @@ final class RecoverCommandTest {
         isGone(2);
         isGone(3);
 
-        // It does not get far: nothing here would open a new epoch.
+        // The recovery fails early, because the fakes cannot open a new epoch.
         CtlRun run = run("recover", "quorum", "--yes", "--lost", "node2,node3", "--accept-data-loss=" + CLUSTER);
 
         assertThat(run.err()).containsSubsequence("Recover prod from node1", "LOST: ", "KEPT: ", "✗ ");
@@ -265,7 +265,7 @@ final class RecoverCommandTest {
         assertThat(run.err()).contains("node1 is the leader of prod", "does not need recovery");
     }
 
-    /** A leader behind a broken line of the operator's serves the others all the same. */
+    /** A leader that the operator cannot reach may still serve the other members. */
     @Test
     void shouldRefuseWhenLeaderIsReachableOnlyFromFollowers() throws Exception {
         cluster.leader("node1");
@@ -282,7 +282,7 @@ final class RecoverCommandTest {
         assertThat(hosts.calls()).doesNotContain(" stop ");
     }
 
-    /** Else it would count as a majority of one, and nothing but stopping it by hand would help. */
+    /** Otherwise, the node would count as a majority of one, and the operator would have to stop it manually. */
     @Test
     void shouldNotTreatNodeWithoutKnownPeersAsMajority() throws Exception {
         hosts.start(1, "active");
@@ -347,8 +347,8 @@ final class RecoverCommandTest {
     }
 
     /**
-     * As after the machines were put back to snapshots of different moments: the agents with the older data refuse it,
-     * and systemd starts them again and again.
+     * If the machines are reverted to snapshots from different times, the agents with older data refuse to start, and
+     * systemd keeps restarting them.
      */
     @Test
     void shouldRecoverFromNewestNodeWhenOthersHaveStaleData() throws Exception {
@@ -373,7 +373,7 @@ final class RecoverCommandTest {
         assertThat(unconfirmed.err()).contains("discard all data that node1 does not have");
     }
 
-    /** One that replays a long log does not answer for minutes, and then serves. */
+    /** An agent that replays a long log does not respond for minutes, and then serves. */
     @Test
     void shouldNotTreatStartingNodesAsLost() throws Exception {
         hosts.program("bin/systemctl", """
@@ -392,7 +392,7 @@ final class RecoverCommandTest {
         assertThat(run.err()).contains("quorum is not permanently lost: node1, node2 have their data");
     }
 
-    /** They answer, and none of them will ever elect a leader. */
+    /** These members respond, but will never elect a leader. */
     @Test
     void shouldNotCountRunningFencedNodesTowardQuorum() throws Exception {
         for (int node = 1; node <= 3; node++) {

@@ -2,6 +2,7 @@ package io.raftkv.ctl.service.repository.s3;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -423,6 +424,6 @@ final class S3FailuresTest {
         store.trouble(request ->
                 request.query().containsKey("uploads") ? Answer.error(403, "AccessDenied", "Access Denied") : null);
 
-        openStorage().discard(ARCHIVE);
+        assertThatCode(() -> openStorage().discard(ARCHIVE)).doesNotThrowAnyException();
     }
 }
