@@ -5,7 +5,9 @@ import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.remedy.Remedy;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Explains how a fenced node can rejoin the cluster. The remedy is the same whether the node was superseded, removed or
@@ -23,8 +25,9 @@ public final class RejoinAdvice {
 
     /** Returns whether an error comes from a joining agent that the cluster rejects until the node is rebuilt. */
     public static boolean isRejectedJoin(CtlException error) {
-        return error instanceof AgentException agent
-                && agent.detail(HealthProblem.NEEDS_REBUILD).equals("true");
+        return Stream.<Throwable>iterate(error, Objects::nonNull, Throwable::getCause)
+                .anyMatch(cause -> cause instanceof AgentException agent
+                        && agent.detail(HealthProblem.NEEDS_REBUILD).equals("true"));
     }
 
     public static Remedy of(String id) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.raftkv.api.ApiError;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Json;
 import io.raftkv.api.RequestEffect;
 import io.raftkv.api.cluster.LeaderResponse;
@@ -288,6 +289,18 @@ public final class RequestSender {
         return endpoint + " is a proxy that got no response from an agent (HTTP status " + status + ")";
     }
 
+    /** Describes an agent that is waiting to start. The cause has the details, and is wrapped to prevent retries. */
+    private static CtlException startupError(Endpoint endpoint, HealthResponse health) {
+        String message = health.nodeId() + " is " + health.status() + ": " + String.join("; ", health.reasons());
+        CtlException cause = LegacyMessageParser.problems(health).stream()
+                .map(HealthProblem::details)
+                .filter(details -> details.containsKey(HealthProblem.NEEDS_REBUILD))
+                .findFirst()
+                .<CtlException>map(details -> new AgentException(ErrorCode.NOT_READY, message, details))
+                .orElseGet(() -> LegacyMessageParser.translateError(endpoint, ErrorCode.NOT_READY, message));
+        return new CtlException(ExitCode.FAILURE, message, null, cause);
+    }
+
     private static CtlException error(Endpoint endpoint, HttpCall call, HttpReply reply) {
         int status = reply.status();
         Optional<ApiError> error = apiError(reply);
@@ -304,10 +317,7 @@ public final class RequestSender {
         Optional<HealthResponse> waiting =
                 health(reply).filter(body -> body.nodeId() != null && body.reasons() != null);
         if (waiting.isPresent()) {
-            return new CtlException(
-                    ExitCode.FAILURE,
-                    waiting.get().nodeId() + " is " + waiting.get().status() + ": "
-                            + String.join("; ", waiting.get().reasons()));
+            return startupError(endpoint, waiting.get());
         }
         if (status < PROXY_STATUS_MIN) {
             return new AgentException(
