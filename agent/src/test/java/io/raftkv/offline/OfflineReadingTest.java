@@ -154,7 +154,7 @@ class OfflineReadingTest {
 
     @Test
     void shouldNotCompareMembersOfDifferentClusters() throws Exception {
-        Path otherCluster = temporary.resolve("stranger");
+        Path otherCluster = temporary.resolve("other-cluster");
         try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(otherCluster)
                 .with("raft.bootstrap", "true")
                 .live(1)) {

@@ -168,14 +168,14 @@ final class LabCommandsIT {
         }
         LabOperator guest = operator.through(lab.sshConfiguration(directory, "guest", "", ""));
         assertFails(ExitCode.SUDO_REFUSED, guest, "node", "stop", "node1", "--yes");
-        Path unauthorizedKey = directory.resolve("stranger");
+        Path unauthorizedKey = directory.resolve("unknown");
         new ProcessBuilder("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", unauthorizedKey.toString())
                 .start()
                 .waitFor();
         Path wrongKey = lab.sshConfiguration(directory, "deploy", Lab.KEY, unauthorizedKey.toString());
         assertFails(ExitCode.ACCESS_DENIED, operator.through(wrongKey), "node", "start", "node1");
         Path knownHosts = Files.writeString(
-                directory.resolve("known_hosts"), "* " + Files.readString(directory.resolve("stranger.pub")));
+                directory.resolve("known_hosts"), "* " + Files.readString(directory.resolve("unknown.pub")));
         Path wrongHostKey = lab.sshConfiguration(directory, "deploy", Lab.KNOWN_HOSTS, knownHosts.toString());
         assertFails(ExitCode.HOST_NOT_TRUSTED, operator.through(wrongHostKey), "node", "start", "node1");
     }

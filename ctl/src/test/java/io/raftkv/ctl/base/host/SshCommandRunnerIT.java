@@ -195,7 +195,7 @@ final class SshCommandRunnerIT {
 
     @Test
     void shouldFailAuthenticationWithWrongKey() throws Exception {
-        try (HostConnector hosts = hosts(server.clientConfiguration("stranger", knownHosts, server.port()))) {
+        try (HostConnector hosts = hosts(server.clientConfiguration("unknown", knownHosts, server.port()))) {
             assertProblem(
                     HostProblem.HOST_ACCESS_DENIED,
                     () -> hosts.host(node("node1")).run(HostCommand.of("true")));
@@ -214,7 +214,7 @@ final class SshCommandRunnerIT {
 
     @Test
     void shouldRejectChangedHostKey() throws Exception {
-        String other = server.knownBy("stranger");
+        String other = server.knownBy("unknown");
         try (HostConnector hosts = hosts(server.clientConfiguration("user", other, server.port()))) {
             assertProblem(
                     HostProblem.HOST_KEY_CHANGED,

@@ -45,7 +45,7 @@ public final class SshServer implements AutoCloseable {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         keyPair(directory.resolve("host"));
         keyPair(directory.resolve("user"));
-        keyPair(directory.resolve("stranger"));
+        keyPair(directory.resolve("unknown"));
         Files.copy(directory.resolve("user.pub"), directory.resolve("authorized"));
         int port = freePort();
         Path configuration = directory.resolve("sshd_config");

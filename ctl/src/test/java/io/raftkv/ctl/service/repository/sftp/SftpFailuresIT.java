@@ -69,7 +69,7 @@ final class SftpFailuresIT {
                 "the host key of node1 is not known on this machine",
                 "run ssh -F " + home);
         assertFailed(
-                init(address("stranger", knownHostsFile, directory)), ExitCode.ACCESS_DENIED, "SSH authentication to ");
+                init(address("unknown", knownHostsFile, directory)), ExitCode.ACCESS_DENIED, "SSH authentication to ");
         assertFailed(
                 CtlRun.with(directory)
                         .run("backup", "list", "--repo", "sftp://127.0.0.1:" + SshServer.freePort() + "/srv"),
