@@ -84,21 +84,25 @@ record SwapInterrupter(TestCluster cluster, NodeNetwork network, Random random) 
             setZone(others.get(1), "c");
             setZone(members(leader, "Nonvoter").get(0), "c");
 
-            interrupt(leader, STEPS.get(step), "voter", silent, () -> {
+            interrupt(leader, STEPS.get(step), silent, "Nonvoter", () -> {
                 network.ids().stream().filter(id -> !id.equals(silent)).forEach(id -> network.cutBothWays(id, silent));
                 network.apply();
             });
             assertThat(members(leader, "Nonvoter")).containsExactly(silent);
             TestNode successor =
                     cluster.node(leader.json("/cluster/leader").path("leader").asText());
-            interrupt(successor, STEPS_OF_RETURN.get(step), "spare", silent, network::heal);
+            interrupt(successor, STEPS_OF_RETURN.get(step), silent, "Voter", network::heal);
             new Operator(cluster, random).awaitAnswers(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
+            awaitSettledPlacement();
         }
         return 2 * steps.length + " interrupted swaps";
     }
 
-    /** Causes a swap in which the member has the given role, kills the leader at a step, and waits for the swap's end. */
-    private void interrupt(TestNode leader, String step, String role, String member, Runnable cause)
+    /**
+     * Causes a swap that gives the member the suffrage, kills the leader at a step, and waits for the swap's result. The
+     * latest swap may then be another one, because a killed leader that is slow to restart is swapped out in turn.
+     */
+    private void interrupt(TestNode leader, String step, String member, String suffrage, Runnable cause)
             throws IOException {
         try (InputStream log = Files.newInputStream(leader.log())) {
             log.readAllBytes();
@@ -106,11 +110,24 @@ record SwapInterrupter(TestCluster cluster, NodeNetwork network, Random random) 
             awaitLine(log, step, leader);
         }
         leader.kill9().launch();
-        leader.await("has swapped " + member, TestCluster.LEADER_WITHIN, () -> {
-            JsonNode swap = leader.json("/cluster/nodes").path("placement").path("swap");
-            return swap.path(role).asText().equals(member) && swap.has("finished_ms");
+        leader.await(
+                "lists three voters, and %s as a %s".formatted(member, suffrage),
+                TestCluster.LEADER_WITHIN,
+                () -> members(leader, suffrage).contains(member)
+                        && placement(leader).path("swap").has("finished_ms")
+                        && members(leader, "Voter").size() == 3);
+    }
+
+    /** A former leader that was swapped out gets its vote back if the spread requires it. */
+    private void awaitSettledPlacement() {
+        Await.that("the leader plans no further swap", TestCluster.LEADER_WITHIN, () -> {
+            JsonNode placement = placement(cluster.awaitLeader());
+            return !placement.has("next") && placement.path("swap").has("finished_ms");
         });
-        assertThat(members(leader, "Voter")).hasSize(3);
+    }
+
+    private static JsonNode placement(TestNode node) throws IOException {
+        return node.json("/cluster/nodes").path("placement");
     }
 
     private void setZone(String id, String zone) {
