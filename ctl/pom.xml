@@ -156,13 +156,6 @@
         <targetPath>io/raftkv/ctl/feature/runbook/pages</targetPath>
       </resource>
       <resource>
-        <directory>../agent/docs</directory>
-        <targetPath>io/raftkv/ctl/feature/runbook/pages/manual</targetPath>
-        <includes>
-          <include>README.md</include>
-        </includes>
-      </resource>
-      <resource>
         <directory>../packaging/monitoring</directory>
         <targetPath>io/raftkv/ctl/feature/monitor/files</targetPath>
         <includes>

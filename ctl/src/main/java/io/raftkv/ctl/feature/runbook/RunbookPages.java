@@ -9,11 +9,10 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Provides the runbook pages that the manual's index and the table of alerts list. Each page is named after its file. */
+/** Provides the runbook pages that the runbooks' index and the table of alerts list. Each page is named after its file. */
 final class RunbookPages {
-    /** Matches a link to a runbook in the manual's index. The link text is the page's purpose. */
-    private static final Pattern RUNBOOK_LINK =
-            Pattern.compile("\\[(?<purpose>[^]]+)]\\(\\.\\./\\.\\./runbooks/(?!README)(?<name>[\\w-]+)\\.md\\)");
+    /** Matches a link to a runbook in the index. The link text is the page's purpose. */
+    private static final Pattern RUNBOOK_LINK = Pattern.compile("(?m)^- \\[(?<purpose>[^]]+)]\\((?<name>[\\w-]+)\\.md\\)");
 
     private static final Pattern ALERT_ROW = Pattern.compile("(?m)^\\| \\[(?<name>\\w+)].* \\| (?<severity>P\\d) \\|$");
 
@@ -37,7 +36,7 @@ final class RunbookPages {
 
     static List<RunbookPage> all() {
         List<RunbookPage> pages = new ArrayList<>();
-        Matcher link = RUNBOOK_LINK.matcher(RunbookPage.read("manual/README.md").orElseThrow());
+        Matcher link = RUNBOOK_LINK.matcher(RunbookPage.read("README.md").orElseThrow());
         while (link.find()) {
             pages.add(new RunbookPage(link.group("name"), link.group("purpose"), link.group("name") + ".md"));
         }
