@@ -160,7 +160,7 @@ final class Agent {
                 new MetricsNodeListener(metrics, historyRecorder),
                 version(self, build),
                 onFatalError);
-        caughtUp.set(node.access()::isCaughtUp);
+        caughtUp.set(node.tokenLookup()::isCaughtUp);
         HttpServer http = HttpServer.start(
                 loaded,
                 new EndpointServices(
@@ -174,17 +174,17 @@ final class Agent {
                         node.records(),
                         node.backupPositions(),
                         node.tokens(),
-                        node.status(),
+                        node.nodeService(),
                         node.watches(),
                         historyRecorder,
                         node.eventLog()),
-                authenticator(config, node.access()),
+                authenticator(config, node.tokenLookup()),
                 certificates,
                 metrics);
         historyRecorder.recordStart(
                 raftStartTime,
                 self,
-                new MetricsSampler(node.status(), node.cluster(), metrics),
+                new MetricsSampler(node.nodeService(), node.cluster(), metrics),
                 new ProblemSampler(http::problems, certificates::firstExpiry, node.backupPositions()::recent),
                 node.eventLog());
         LOG.info(

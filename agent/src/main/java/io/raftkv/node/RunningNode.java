@@ -119,6 +119,7 @@ public final class RunningNode implements AutoCloseable {
         maintenanceTasks.start();
         replica.backupLogRetention.start();
         storage.stallMonitor.start(replica.onFatalError);
+        // A drill's throwaway copy must keep exactly the restored data, so it runs no task that changes the state.
         if (!replica.resources.throwaway()) {
             clients.expiryScheduler.start();
             storage.reclaimer.start();
@@ -155,7 +156,7 @@ public final class RunningNode implements AutoCloseable {
         storage.takeFinalSnapshot(remaining);
     }
 
-    /** Stops all components, ending with the log and then the key space. */
+    /** Stops the background tasks first, then the engine with its WAL, then the readers, and finally the state. */
     @Override
     public void close() {
         replica.watchHub.ifPresent(WatchHub::close);
@@ -231,11 +232,11 @@ public final class RunningNode implements AutoCloseable {
         return records.tokenService;
     }
 
-    public TokenLookup access() {
+    public TokenLookup tokenLookup() {
         return replica.caches.tokenStore;
     }
 
-    public NodeService status() {
+    public NodeService nodeService() {
         return nodeService;
     }
 }
