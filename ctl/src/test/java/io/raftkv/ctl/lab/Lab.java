@@ -13,7 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The systemd hosts of one test. Their root file systems are cached for the next run. */
+/**
+ * The systemd hosts of one test, whose root file systems are cached for the next run. A lab command is a script in
+ * {@code packaging/lab}: {@code exec HOST} runs a command as root on a host, and {@code exec lan} runs a local command
+ * on the hosts' network.
+ */
 public final class Lab implements AutoCloseable {
     public static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
 
@@ -27,7 +31,7 @@ public final class Lab implements AutoCloseable {
             Map.of("LAB_STATE", STATE.toString(), "LAB_NAME", "rkvit", "LAB_NET", "198.18.79");
 
     /** The exit status and combined output of a command. */
-    public record Ended(int status, String output) {}
+    public record Result(int status, String output) {}
 
     private final Map<String, String> settings;
 
@@ -96,7 +100,7 @@ public final class Lab implements AutoCloseable {
 
     /** Runs a lab command and returns its output. Fails the test if the exit status is nonzero. */
     public String require(String... command) throws Exception {
-        Ended result = run(command);
+        Result result = run(command);
         if (result.status() != 0) {
             throw new AssertionError(List.of(command) + " exited with " + result.status() + ": " + result.output());
         }
@@ -104,13 +108,13 @@ public final class Lab implements AutoCloseable {
     }
 
     /** Runs a lab command and returns its result, regardless of the exit status. */
-    public Ended run(String... command) throws IOException, InterruptedException {
+    public Result run(String... command) throws IOException, InterruptedException {
         Path output = Files.createTempFile("lab", ".out");
         try {
             // Redirect to a file, because the background processes that "up" starts would keep a pipe open.
             Process process = start(output, command);
             try {
-                return new Ended(process.waitFor(), Files.readString(output, StandardCharsets.UTF_8));
+                return new Result(process.waitFor(), Files.readString(output, StandardCharsets.UTF_8));
             } catch (InterruptedException interrupted) {
                 kill(process);
                 throw new AssertionError(List.of(command) + " did not exit: " + Files.readString(output), interrupted);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code access.md}, {@code certificates.md} and {@code secret.md} on real hosts, as a user with sudo. */
+/** Follows the runbooks for access, certificates and the JWT secret on real hosts, as a user with sudo. */
 final class LabAccessIT {
     private static final String TLS = "/etc/raftkv/tls";
 
@@ -31,22 +31,22 @@ final class LabAccessIT {
             String agent = Lab.built("raftkv-agent_*_amd64.deb").toString();
             operator.succeed(
                     "cluster", "create", "node1", "node2", "node3", "--name", "lab", "--package", agent, "--yes");
-            CountDownLatch over = new CountDownLatch(1);
-            FutureTask<List<String>> written = new FutureTask<>(() -> write(operator, over));
+            CountDownLatch stopWriting = new CountDownLatch(1);
+            FutureTask<List<String>> written = new FutureTask<>(() -> write(operator, stopWriting));
             new Thread(written, "client").start();
             try {
-                operator.end(ExitCode.PARTIAL, "access", "close", "--yes");
+                operator.expect(ExitCode.PARTIAL, "access", "close", "--yes");
                 operator.succeed("access", "close", "--anyway", "--yes");
                 assertThat(lab.require("exec", "lan", "curl", "-sk", "https://node2:8080/keys"))
                         .contains("UNAUTHENTICATED");
-                shouldGrantAndRevokePrefixAccess(operator);
-                shouldRenewWithoutARestart(operator);
+                verifyGrantAndRevocation(operator);
+                verifyRenewalWithoutRestart(operator);
                 operator.succeed("tls", "renew", "--new-ca", "--yes");
                 operator.succeed("access", "rotate", "--finish", "--yes");
-                shouldProvisionCredentialsOnJoiningHost(operator);
+                verifyCredentialsOfJoiningHost(operator);
                 operator.succeed("access", "open", "--yes");
             } finally {
-                over.countDown();
+                stopWriting.countDown();
             }
             List<String> acknowledged = written.get();
             assertThat(operator.keys()).containsAll(acknowledged);
@@ -85,26 +85,26 @@ final class LabAccessIT {
      * Writes with the operator's context, so that each write uses the current credentials. Each write starts a JVM, so
      * the writer would occupy a CPU without the pause.
      */
-    private static List<String> write(LabOperator operator, CountDownLatch over) throws Exception {
+    private static List<String> write(LabOperator operator, CountDownLatch stopWriting) throws Exception {
         List<String> keys = new ArrayList<>();
         do {
             keys.add("written/" + (keys.size() + 1));
             operator.succeed("kv", "put", "written/" + keys.size(), "1");
-        } while (!over.await(1, TimeUnit.SECONDS));
+        } while (!stopWriting.await(1, TimeUnit.SECONDS));
         return keys;
     }
 
-    private void shouldGrantAndRevokePrefixAccess(LabOperator operator) throws Exception {
+    private void verifyGrantAndRevocation(LabOperator operator) throws Exception {
         Path file = directory.resolve("reader.token");
         String reader = "--token-file=" + file;
         operator.succeed("token", "create", "reader", "--read", "written/", "--out", file.toString());
         operator.succeed("kv", "get", "written/1", reader);
-        operator.end(ExitCode.ACCESS_DENIED, "kv", "get", "other", reader);
+        operator.expect(ExitCode.ACCESS_DENIED, "kv", "get", "other", reader);
         operator.succeed("token", "revoke", "reader", "--yes");
-        operator.end(ExitCode.ACCESS_DENIED, "kv", "get", "written/1", reader);
+        operator.expect(ExitCode.ACCESS_DENIED, "kv", "get", "written/1", reader);
     }
 
-    private static void shouldRenewWithoutARestart(LabOperator operator) throws Exception {
+    private static void verifyRenewalWithoutRestart(LabOperator operator) throws Exception {
         String process = "systemctl show --property=MainPID raftkv";
         String before = operator.lab().require("exec", "node2", process);
         String old = operator.succeed("tls", "show", "-o", "json");
@@ -113,8 +113,8 @@ final class LabAccessIT {
         assertThat(operator.lab().require("exec", "node2", process)).isEqualTo(before);
     }
 
-    private static void shouldProvisionCredentialsOnJoiningHost(LabOperator operator) throws Exception {
-        operator.killBehind("node4: copy the configuration", "join", "node4", "node4", "--install", "--yes");
+    private static void verifyCredentialsOfJoiningHost(LabOperator operator) throws Exception {
+        operator.killAfterOutput("node4: copy the configuration", "join", "node4", "node4", "--install", "--yes");
         operator.succeed("op", "abort", operator.unfinished(), "--yes");
         assertThat(operator.lab().require("exec", "node4", "ls " + TLS)).doesNotContain("node.pem");
 

@@ -19,7 +19,7 @@ final class LabAnsibleAdoptionIT {
         try (Lab lab = Lab.upCluster(LabOption.BARE, LabOption.WORKSTATION, LabOption.PYTHON, LabOption.DEBIAN_13)) {
             Playbook playbook = new Playbook(lab, directory);
             LabOperator builder = LabOperator.account(lab, directory, "builder");
-            builder.nameTheCluster();
+            builder.addContext();
             builder.awaitHealthy();
             builder.succeed("kv", "put", "app/before", "kept");
             List<Integer> starts = playbook.starts(LabOperator.NODES);

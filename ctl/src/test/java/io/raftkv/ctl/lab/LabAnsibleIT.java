@@ -59,7 +59,7 @@ final class LabAnsibleIT {
     @Test
     @Order(1)
     void shouldPassAnsibleLint() throws Exception {
-        Lab.Ended lint = playbook.lint();
+        Lab.Result lint = playbook.lint();
 
         assertThat(lint.status()).as(lint.output()).isZero();
     }

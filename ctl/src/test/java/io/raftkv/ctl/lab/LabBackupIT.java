@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups that nobody watches, by systemd's timers on a workstation; and of a host whose agent is stopped. */
+/** Tests scheduled backups by systemd units on the workstation {@code ops}, and offline backups of a stopped node. */
 @Tag("release-hosts")
 final class LabBackupIT {
     private static final String REPOSITORY = "/srv/backup";
@@ -28,13 +28,13 @@ final class LabBackupIT {
     private LabOperator operator;
 
     @BeforeAll
-    static void upLab() throws Exception {
+    static void startLab() throws Exception {
         lab = Lab.upCluster(LabOption.WORKSTATION);
         lab.require("exec", "ops", "mkdir " + METRICS + " && raftkvctl repo init " + REPOSITORY + " --name main");
     }
 
     @AfterAll
-    static void downLab() throws Exception {
+    static void stopLab() throws Exception {
         lab.close();
     }
 
@@ -47,8 +47,8 @@ final class LabBackupIT {
     @Test
     void shouldBackUpStoppedNodeOverSshAndDrillBackup() throws Exception {
         Path archive = directory.resolve("offline.tar.gz");
-        operator.end(ExitCode.LOCKED, "backup", "create", "--offline", "--node", "node3", archive.toString());
-        // Without one, nobody could tell what in its log is committed.
+        operator.expect(ExitCode.LOCKED, "backup", "create", "--offline", "--node", "node3", archive.toString());
+        // An offline backup omits entries that are not known to be committed, and a snapshot proves that they are.
         operator.succeed("snapshot", "create", "--node", "node3");
         operator.succeed("node", "stop", "node3", "--yes");
         try {
@@ -63,44 +63,44 @@ final class LabBackupIT {
 
     @Test
     void shouldBackUpAndDrillByTimers() throws Exception {
-        install("--drill", "monthly", "--keep-last", "3");
-        assertThat(ops("systemctl list-timers --no-pager")).contains("raftkv-backup-main", "raftkv-drill-main");
+        installSchedule("--drill", "monthly", "--keep-last", "3");
+        assertThat(asRoot("systemctl list-timers --no-pager")).contains("raftkv-backup-main", "raftkv-drill-main");
 
-        ops("systemctl start " + SERVICE + " && systemctl start raftkv-drill-main.service");
+        asRoot("systemctl start " + SERVICE + " && systemctl start raftkv-drill-main.service");
 
-        assertThat(ops("raftkvctl backup status --max-age 1h --max-drill-age 1h"))
+        assertThat(asRoot("raftkvctl backup status --max-age 1h --max-drill-age 1h"))
                 .contains("last drill");
-        assertThat(ops("cat " + METRICS + "/*.prom"))
+        assertThat(asRoot("cat " + METRICS + "/*.prom"))
                 .contains("raftkv_backup_last_success_timestamp_seconds", "raftkv_backup_last_drill_timestamp_seconds");
     }
 
     @Test
     void shouldLogBackupFailureToSystemdJournal() throws Exception {
-        install();
-        ops("mv " + REPOSITORY + " /srv/unmounted");
+        installSchedule();
+        asRoot("mv " + REPOSITORY + " /srv/unmounted");
         try {
             assertThat(lab.run("exec", "ops", "systemctl start " + SERVICE).status())
                     .isNotZero();
         } finally {
-            ops("mv /srv/unmounted " + REPOSITORY);
+            asRoot("mv /srv/unmounted " + REPOSITORY);
         }
 
-        assertThat(ops("systemctl show --property=ExecMainStatus --value " + SERVICE)
+        assertThat(asRoot("systemctl show --property=ExecMainStatus --value " + SERVICE)
                         .strip())
                 .isEqualTo(String.valueOf(ExitCode.NOT_FOUND.value()));
-        assertThat(ops("grep last_exit_code{ " + METRICS + "/raftkv_backup_lab_main.prom"))
+        assertThat(asRoot("grep last_exit_code{ " + METRICS + "/raftkv_backup_lab_main.prom"))
                 .endsWith(" " + ExitCode.NOT_FOUND.value() + "\n");
-        assertThat(ops("journalctl --no-pager -o cat -t raftkvctl")).contains(REPOSITORY);
-        assertThat(ops("journalctl --no-pager -o cat -t raftkv-backup")).contains("backup into main failed");
+        assertThat(asRoot("journalctl --no-pager -o cat -t raftkvctl")).contains(REPOSITORY);
+        assertThat(asRoot("journalctl --no-pager -o cat -t raftkv-backup")).contains("backup into main failed");
     }
 
-    /** The lines of deployment.md, by somebody who may use sudo: what root's timer writes, that user can read. */
+    /** Follows deployment.md as a user with sudo, who must be able to read the backups that root's timer writes. */
     @Test
     void shouldWorkForNonRootUserFromInitialSetup() throws Exception {
         asUser("raftkvctl context add lab --endpoints http://node1:8080,http://node2:8080,http://node3:8080");
         asUser("sudo install -d -o \"$USER\" /backup/raftkv && raftkvctl repo init /backup/raftkv --name first");
         asUser("sudo --preserve-env=HOME raftkvctl backup schedule install --repo first --keep-last 3 --yes");
-        ops("systemd-tmpfiles --create && systemctl start raftkv-backup-first.service");
+        asRoot("systemd-tmpfiles --create && systemctl start raftkv-backup-first.service");
 
         asUser("raftkvctl backup create --repo first --incremental");
         assertThat(asUser("raftkvctl backup status --repo first --max-age 1h")).contains("last verified");
@@ -115,9 +115,9 @@ final class LabBackupIT {
     @Test
     void shouldBackUpContinuouslyAcrossACrashAndReleaseTheLogOnRemoval() throws Exception {
         String service = "raftkv-follow-main.service";
-        install();
-        install("--continuous", "--interval", "1s", "--keep-daily", "7");
-        assertThat(ops("systemctl list-timers --no-pager")).doesNotContain("raftkv-backup-main");
+        installSchedule();
+        installSchedule("--continuous", "--interval", "1s", "--keep-daily", "7");
+        assertThat(asRoot("systemctl list-timers --no-pager")).doesNotContain("raftkv-backup-main");
         awaitEveryChangeBackedUp();
 
         lab.require("crash", "ops");
@@ -126,32 +126,32 @@ final class LabBackupIT {
         awaitEveryChangeBackedUp();
 
         String mainPid = "systemctl show --property=MainPID --value " + service;
-        String beforeUpdate = ops(mainPid);
-        ops("dpkg-reconfigure raftkvctl");
-        assertThat(ops(mainPid)).as("the package restarts the service").isNotEqualTo(beforeUpdate);
+        String beforeUpdate = asRoot(mainPid);
+        asRoot("dpkg-reconfigure raftkvctl");
+        assertThat(asRoot(mainPid)).as("the package restarts the service").isNotEqualTo(beforeUpdate);
         awaitEveryChangeBackedUp();
 
-        ops("systemctl stop " + service);
-        assertThat(ops("systemctl show --property=Result --value " + service)).contains("success");
+        asRoot("systemctl stop " + service);
+        assertThat(asRoot("systemctl show --property=Result --value " + service)).contains("success");
         operator.succeed("kv", "put", "while-stopped", "1");
         Await.that(
                 "doctor reports the lag",
                 Duration.ofMinutes(3),
-                () -> ops("raftkvctl doctor || true").contains("continuous backup to main"));
-        ops("systemctl start " + service);
+                () -> asRoot("raftkvctl doctor || true").contains("continuous backup to main"));
+        asRoot("systemctl start " + service);
         awaitEveryChangeBackedUp();
 
-        ops("raftkvctl backup schedule remove --repo main --yes");
+        asRoot("raftkvctl backup schedule remove --repo main --yes");
         assertThat(lab.run("exec", "ops", "systemctl is-active " + service).status())
                 .isNotZero();
-        assertThat(ops("raftkvctl backup release")).doesNotContain("main");
+        assertThat(asRoot("raftkvctl backup release")).doesNotContain("main");
     }
 
     private static void awaitEveryChangeBackedUp() throws Exception {
         Await.that(
                 "every change is backed up",
                 Duration.ofMinutes(7),
-                () -> ops("raftkvctl backup status --repo main").contains("every change is backed up"));
+                () -> asRoot("raftkvctl backup status --repo main").contains("every change is backed up"));
     }
 
     private static String asUser(String line) throws Exception {
@@ -159,11 +159,11 @@ final class LabBackupIT {
                 "exec", "lan", "ssh", "-n", "-F", lab.sshConfiguration().toString(), "ops", line);
     }
 
-    private static void install(String... more) throws Exception {
-        ops("raftkvctl backup schedule install --repo main --metrics-dir " + METRICS + " " + String.join(" ", more));
+    private static void installSchedule(String... more) throws Exception {
+        asRoot("raftkvctl backup schedule install --repo main --metrics-dir " + METRICS + " " + String.join(" ", more));
     }
 
-    private static String ops(String line) throws Exception {
+    private static String asRoot(String line) throws Exception {
         return lab.require("exec", "ops", line);
     }
 }

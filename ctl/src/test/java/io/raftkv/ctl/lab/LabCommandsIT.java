@@ -32,17 +32,17 @@ final class LabCommandsIT {
     private LabOperator operator;
 
     @BeforeAll
-    static void upLab() throws Exception {
+    static void startLab() throws Exception {
         lab = Lab.upCluster();
     }
 
     @AfterAll
-    static void downLab() throws Exception {
+    static void stopLab() throws Exception {
         lab.close();
     }
 
     @BeforeEach
-    void nameTheCluster() throws Exception {
+    void addContext() throws Exception {
         operator = LabOperator.of(lab, directory);
     }
 
@@ -95,9 +95,9 @@ final class LabCommandsIT {
         lab.require("exec", "node3", "cp " + file + " /root/good && echo 'no_such_key: 1' >>" + file);
         String id;
         try {
-            operator.end(ExitCode.FAILURE, "node", "restart", "node3", "--yes");
+            operator.expect(ExitCode.FAILURE, "node", "restart", "node3", "--yes");
             id = operator.unfinished();
-            assertThat(operator.end(ExitCode.FAILURE, "op", "abort", id, "--yes"))
+            assertThat(operator.expect(ExitCode.FAILURE, "op", "abort", id, "--yes"))
                     .contains("no_such_key");
         } finally {
             lab.require("exec", "node3", "cp /root/good " + file);
@@ -108,7 +108,7 @@ final class LabCommandsIT {
     }
 
     private void killRestartAfterFirstNode() throws Exception {
-        operator.killBehind("restart service", "node", "restart", "--all", "--yes", "--timeout", "2m");
+        operator.killAfterOutput("restart service", "node", "restart", "--all", "--yes", "--timeout", "2m");
     }
 
     @Test
@@ -132,7 +132,7 @@ final class LabCommandsIT {
                 "cp /etc/raftkv/config.yaml /root/before && printf 'log:\\n  access: true\\n'"
                         + " >>/etc/raftkv/config.yaml");
         try {
-            assertThat(operator.end(ExitCode.FAILURE, "config", "diff")).contains("node2", "log.access");
+            assertThat(operator.expect(ExitCode.FAILURE, "config", "diff")).contains("node2", "log.access");
 
             operator.succeed("node", "restart", "node2", "--yes", "--timeout", "2m");
             assertThat(operator.ctl("config", "diff").output()).containsPattern("log\\.access .*true");
@@ -150,7 +150,7 @@ final class LabCommandsIT {
                 "curl -sf -X POST http://" + leader + ":8080/admin/lease -d '{\"holder\":\"eva on laptop\","
                         + "\"operation\":\"upgrade\",\"ttl_ms\":600000}'");
 
-        assertThat(operator.end(ExitCode.LOCKED, "node", "restart", "--all", "--yes"))
+        assertThat(operator.expect(ExitCode.LOCKED, "node", "restart", "--all", "--yes"))
                 .contains("eva on laptop");
         assertThat(operator.succeed("lease", "show")).contains("eva on laptop", "upgrade");
 
@@ -166,18 +166,18 @@ final class LabCommandsIT {
         } finally {
             lab.require("boot", "node3");
         }
-        LabOperator guest = operator.through(lab.sshConfiguration(directory, "guest", "", ""));
+        LabOperator guest = operator.withSshConfiguration(lab.sshConfiguration(directory, "guest", "", ""));
         assertFails(ExitCode.SUDO_REFUSED, guest, "node", "stop", "node1", "--yes");
         Path unauthorizedKey = directory.resolve("unknown");
         new ProcessBuilder("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", unauthorizedKey.toString())
                 .start()
                 .waitFor();
         Path wrongKey = lab.sshConfiguration(directory, "deploy", Lab.KEY, unauthorizedKey.toString());
-        assertFails(ExitCode.ACCESS_DENIED, operator.through(wrongKey), "node", "start", "node1");
+        assertFails(ExitCode.ACCESS_DENIED, operator.withSshConfiguration(wrongKey), "node", "start", "node1");
         Path knownHosts = Files.writeString(
                 directory.resolve("known_hosts"), "* " + Files.readString(directory.resolve("unknown.pub")));
         Path wrongHostKey = lab.sshConfiguration(directory, "deploy", Lab.KNOWN_HOSTS, knownHosts.toString());
-        assertFails(ExitCode.HOST_NOT_TRUSTED, operator.through(wrongHostKey), "node", "start", "node1");
+        assertFails(ExitCode.HOST_NOT_TRUSTED, operator.withSshConfiguration(wrongHostKey), "node", "start", "node1");
     }
 
     @Test
@@ -195,7 +195,7 @@ final class LabCommandsIT {
      */
     private static void assertFails(ExitCode code, LabOperator operator, String... arguments) throws Exception {
         long start = System.nanoTime();
-        assertThat(operator.end(code, arguments)).contains(arguments[2] + ": ");
+        assertThat(operator.expect(code, arguments)).contains(arguments[2] + ": ");
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(FAILURE_TIMEOUT);
     }
 

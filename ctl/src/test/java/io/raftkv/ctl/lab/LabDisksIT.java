@@ -117,7 +117,7 @@ final class LabDisksIT {
             lab.require("exec", "node1", "rm -rf /var/lib/raftkv/*");
 
             awaitAndPrintDuration("node1 reports FILES_MISSING", () -> healthContains(lab, "node1", "FILES_MISSING"));
-            assertThat(operator.end(ExitCode.REFUSED, "node", "restart", "node1", "--yes", "--confirm", "lab"))
+            assertThat(operator.expect(ExitCode.REFUSED, "node", "restart", "node1", "--yes", "--confirm", "lab"))
                     .contains("kv export");
             operator.succeed("kv", "export", directory.resolve("saved").toString());
             assertThat(Files.readAllLines(directory.resolve("saved"))).hasSize(200);

@@ -46,12 +46,12 @@ final class LabIT {
     private HostConnector hosts;
 
     @BeforeAll
-    static void upLab() throws Exception {
+    static void startLab() throws Exception {
         lab = Lab.upCluster(LabOption.SMALL_DATA_DISKS);
     }
 
     @AfterAll
-    static void downLab() throws Exception {
+    static void stopLab() throws Exception {
         lab.close();
     }
 

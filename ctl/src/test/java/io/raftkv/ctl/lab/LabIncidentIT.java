@@ -58,7 +58,7 @@ final class LabIncidentIT {
     }
 
     @AfterEach
-    void downLab() throws Exception {
+    void stopLab() throws Exception {
         lab.close();
     }
 
@@ -84,7 +84,7 @@ final class LabIncidentIT {
         loseTwoNodesAndRecover();
 
         String wholeTimeline = ctl("timeline");
-        String report = operator.end(ExitCode.UNHEALTHY, "report");
+        String report = operator.expect(ExitCode.UNHEALTHY, "report");
         System.out.println(wholeTimeline + report);
         softly.assertThat(wholeTimeline).contains("node2, node3 joined").doesNotContain("respond", "failed");
         checkTimeline(Json.mapper().readTree(ctl("timeline -o json --since " + start)));
@@ -105,7 +105,7 @@ final class LabIncidentIT {
     private void slowDownTheLeadersDisk() throws Exception {
         Instant start = Instant.now();
         lab.require("exec", "node1", "echo 300 >/etc/raftkv/bad.slow");
-        expect("node1 had a slow disk: most WAL fsyncs took over 100 ms", start, DETECTION_DELAY);
+        expectTimelineLine("node1 had a slow disk: most WAL fsyncs took over 100 ms", start, DETECTION_DELAY);
         writeUntil(HistoryEvent.FSYNC_SLOW);
         Process load = lab.start(
                 directory.resolve("load.out"),
@@ -123,7 +123,7 @@ final class LabIncidentIT {
     private void deleteAndRepair() throws Exception {
         Instant start = Instant.now();
         request("-f -X DELETE 'https://node2:8080/keys/orders/[1-200]'");
-        expect("billing at 198.18.79.13 deleted 200 keys in 200 requests", start, Duration.ZERO);
+        expectTimelineLine("billing at 198.18.79.13 deleted 200 keys in 200 requests", start, Duration.ZERO);
         assertThat(ctl("kv list -o name")).doesNotContain("orders/");
 
         String history = ctl("kv history --prefix orders/ --limit 5");
@@ -149,12 +149,12 @@ final class LabIncidentIT {
         Instant start = Instant.now();
         lab.require("crash", "node3");
         lab.require("crash", "node2");
-        expect(
+        expectTimelineLine(
                 "the cluster lost quorum \\(node2, node3 went down .*; node1 resumed service in a new epoch",
                 start,
                 DETECTION_DELAY);
         Await.that("node1 has no leader", TIMEOUT, () -> hasRecorded(HistoryEvent.NO_LEADER));
-        String duringOutage = operator.end(ExitCode.PARTIAL, "timeline");
+        String duringOutage = operator.expect(ExitCode.PARTIAL, "timeline");
         softly.assertThat(duringOutage).contains("ongoing  node1 had no leader and no contact with node2, node3");
 
         String consent = find("--accept-data-loss=[0-9a-f-]+", ctl("recover quorum --dry-run"));
@@ -162,7 +162,7 @@ final class LabIncidentIT {
         scripted(
                 "recover quorum --lost node2,node3 --yes " + consent,
                 "eva@.*: recover quorum .*; restarted node1 in the new epoch \\d+");
-        expect("node1 became leader, replacing node2 .*", recovery, Duration.ZERO);
+        expectTimelineLine("node1 became leader, replacing node2 .*", recovery, Duration.ZERO);
     }
 
     private void checkTimeline(JsonNode timeline) {
@@ -200,11 +200,11 @@ final class LabIncidentIT {
     private String scripted(String command, String pattern) throws Exception {
         Instant start = Instant.now();
         String output = ctl(command);
-        expect(pattern, start, Duration.ZERO);
+        expectTimelineLine(pattern, start, Duration.ZERO);
         return output;
     }
 
-    private void expect(String pattern, Instant start, Duration delay) {
+    private void expectTimelineLine(String pattern, Instant start, Duration delay) {
         script.add(new ExpectedLine(pattern, start, Instant.now().plus(delay)));
     }
 

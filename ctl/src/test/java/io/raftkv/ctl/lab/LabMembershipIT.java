@@ -17,8 +17,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The life of a cluster, from bare machines to its end, over real OpenSSH, as a user with sudo. Each test goes on where
- * the one before it ended: an installation takes too long to begin anew.
+ * Takes a cluster from bare hosts to its destruction, over OpenSSH as a user with sudo. Each test continues with the
+ * previous test's cluster, because an installation is slow.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("release-hosts")
@@ -32,13 +32,13 @@ final class LabMembershipIT {
     private static LabOperator operator;
 
     @BeforeAll
-    static void upLab() throws Exception {
+    static void startLab() throws Exception {
         lab = Lab.up(4, LabOption.BARE);
         operator = new LabOperator(lab, directory, lab.sshConfiguration());
     }
 
     @AfterAll
-    static void downLab() throws Exception {
+    static void stopLab() throws Exception {
         lab.close();
     }
 
@@ -72,7 +72,7 @@ final class LabMembershipIT {
         for (String node : LabOperator.NODES) {
             on(node, "echo RAFTKV_JWT_SECRET=" + SECRET + " >>/etc/raftkv/raftkv.env");
         }
-        operator.killBehind("node4: copy the configuration", "join", "node4", "node4", "--install", "--yes");
+        operator.killAfterOutput("node4: copy the configuration", "join", "node4", "node4", "--install", "--yes");
         String shown = operator.succeed("op", "resume", operator.unfinished(), "--yes");
 
         assertThat(operator.succeed("status")).contains("HEALTHY", "voters 4");
@@ -113,7 +113,7 @@ final class LabMembershipIT {
     void shouldReplaceDeadHostWithNewHost() throws Exception {
         lab.require("crash", "node2");
 
-        String shown = operator.end(ExitCode.PARTIAL, "replace", "node2", "node4", "node4", "--wipe", "--yes");
+        String shown = operator.expect(ExitCode.PARTIAL, "replace", "node2", "node4", "node4", "--wipe", "--yes");
 
         assertThat(shown).contains("remove node2 from the cluster", "the host of node2 is unreachable");
         assertThat(shown).containsPattern("load balancer .*: add node4, remove node2");
@@ -123,7 +123,7 @@ final class LabMembershipIT {
     @Test
     @Order(6)
     void shouldRequireNameToDestroyClusterAndKeepItsData() throws Exception {
-        operator.end(ExitCode.CONFIRMATION_NEEDED, "cluster", "destroy", "--yes");
+        operator.expect(ExitCode.CONFIRMATION_NEEDED, "cluster", "destroy", "--yes");
 
         operator.succeed("cluster", "destroy", "--confirm", "lab");
 

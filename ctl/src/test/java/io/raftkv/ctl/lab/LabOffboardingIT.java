@@ -54,7 +54,7 @@ final class LabOffboardingIT {
                     directory.resolve("app.log"), "exec", "lan", "bash", "-c", APPLICATION, directory.toString());
             try {
                 awaitRequests();
-                assertThat(alice.end(ExitCode.PARTIAL, line(OFFBOARD)))
+                assertThat(alice.expect(ExitCode.PARTIAL, line(OFFBOARD)))
                         .contains("NOT finished", "through relay", "SSH and sudo");
                 deliver("alice/offboarding/lab+bob/billing.token", "app.token");
                 deliver("alice/ca/lab/ca.pem", "app.pem");
@@ -68,8 +68,8 @@ final class LabOffboardingIT {
             assertThat(Files.readAllLines(directory.resolve("app.log"))).isSubsetOf("200/0", "201/0");
             assertThat(leaverStatuses()).containsOnly("401");
             assertThat(connectToRaftPort("node.pem")).contains("alert");
-            bob.end(ExitCode.KEY_NEEDED, line("backup verify latest --read-data"));
-            bob.end(ExitCode.KEY_NEEDED, line("kit show ~/new.kit --passphrase-file ~/old.pass"));
+            bob.expect(ExitCode.KEY_NEEDED, line("backup verify latest --read-data"));
+            bob.expect(ExitCode.KEY_NEEDED, line("kit show ~/new.kit --passphrase-file ~/old.pass"));
             assertThat(statuses("alice/offboarding/lab+bob/" + SCHEDULE + ".token"))
                     .containsOnly("200");
             LabOperator carol = LabOperator.account(lab, directory, "carol");

@@ -39,13 +39,13 @@ record LabOperator(Lab lab, Path directory, Path sshConfiguration, String accoun
      */
     static LabOperator of(Lab lab, Path directory) throws Exception {
         LabOperator operator = new LabOperator(lab, directory, lab.sshConfiguration());
-        operator.nameTheCluster();
+        operator.addContext();
         operator.awaitHealthy();
         return operator;
     }
 
     /** Creates or replaces the context {@code lab}, which lists all three nodes. */
-    void nameTheCluster() throws Exception {
+    void addContext() throws Exception {
         List<String> add = new ArrayList<>(List.of("context", "add", "lab", "--replace"));
         for (String node : NODES) {
             add.addAll(List.of("--node", "id=" + node + ",http=http://" + node + ":8080,ssh=" + node + ",sudo=true"));
@@ -53,7 +53,7 @@ record LabOperator(Lab lab, Path directory, Path sshConfiguration, String accoun
         succeed(add.toArray(String[]::new));
     }
 
-    LabOperator through(Path otherSshConfiguration) {
+    LabOperator withSshConfiguration(Path otherSshConfiguration) {
         return new LabOperator(lab, directory, otherSshConfiguration, account);
     }
 
@@ -61,18 +61,18 @@ record LabOperator(Lab lab, Path directory, Path sshConfiguration, String accoun
         succeed("wait", "--for=healthy", "--timeout", TIMEOUT);
     }
 
-    Lab.Ended ctl(String... arguments) throws Exception {
+    Lab.Result ctl(String... arguments) throws Exception {
         return lab.run(labCommand(arguments));
     }
 
     /** Runs a command, asserts that it succeeds, and returns its output. */
     String succeed(String... arguments) throws Exception {
-        return end(ExitCode.OK, arguments);
+        return expect(ExitCode.OK, arguments);
     }
 
     /** Runs a command, asserts that it exits with the code and prints no stack trace, and returns its output. */
-    String end(ExitCode code, String... arguments) throws Exception {
-        Lab.Ended result = ctl(arguments);
+    String expect(ExitCode code, String... arguments) throws Exception {
+        Lab.Result result = ctl(arguments);
         assertThat(result.status())
                 .as("%s: %s", List.of(arguments), result.output())
                 .isEqualTo(code.value());
@@ -85,7 +85,7 @@ record LabOperator(Lab lab, Path directory, Path sshConfiguration, String accoun
     }
 
     /** Starts a command and kills it as soon as it prints the text, to simulate the loss of the operator's machine. */
-    void killBehind(String text, String... arguments) throws Exception {
+    void killAfterOutput(String text, String... arguments) throws Exception {
         Path output = Files.createTempFile(directory, "killed", ".out");
         Process command = lab.start(output, labCommand(arguments));
         try {

@@ -75,18 +75,18 @@ final class LabPackagesIT {
     }
 
     @AfterAll
-    static void downLab() throws Exception {
+    static void stopLab() throws Exception {
         lab.close();
     }
 
     /** Runs a script over SSH without standard input, so that no prompt can be answered. */
-    private static Lab.Ended run(String host, String script) throws Exception {
+    private static Lab.Result run(String host, String script) throws Exception {
         return lab.run("exec", "lan", "ssh", "-n", "-F", lab.sshConfiguration().toString(), host, script);
     }
 
     /** Runs a script over SSH, asserts that it succeeds, and returns its output. */
     private static String on(String host, String script) throws Exception {
-        Lab.Ended result = run(host, script);
+        Lab.Result result = run(host, script);
         assertThat(result.status())
                 .as("%s: %s: %s", host, script, result.output())
                 .isZero();
@@ -94,7 +94,7 @@ final class LabPackagesIT {
     }
 
     private static void awaitServing(String host) throws Exception {
-        Lab.Ended expected = new Lab.Ended(0, "kept");
+        Lab.Result expected = new Lab.Result(0, "kept");
         Await.that(
                 host + " serves the test key",
                 TIMEOUT,
@@ -116,7 +116,7 @@ final class LabPackagesIT {
         run("node2", "sudo systemctl reboot");
 
         Await.that("node2 has started again", TIMEOUT, () -> {
-            Lab.Ended now = run("node2", BOOT_ID_COMMAND);
+            Lab.Result now = run("node2", BOOT_ID_COMMAND);
             return now.status() == 0 && !now.output().equals(bootId);
         });
         awaitServing("node2");
@@ -125,7 +125,9 @@ final class LabPackagesIT {
                 .containsSubsequence("STARTED", "STOPPED", "STARTED");
     }
 
-    /** A rebooting host closes its connections. Unless {@code connect} then exits, ssh and the reboot test hang. */
+    /**
+     * Tests the lab's own {@code connect} script. If it outlived its connection, ssh and the reboot test would hang.
+     */
     @Test
     void shouldCloseConnectionWhenHostClosesIt(@TempDir Path directory) throws Exception {
         Process connection = lab.start(directory.resolve("answer"), "connect", "node1", "8080");

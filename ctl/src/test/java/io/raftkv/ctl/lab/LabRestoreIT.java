@@ -25,12 +25,12 @@ final class LabRestoreIT {
     private Path archive;
 
     @BeforeAll
-    static void upLab() throws Exception {
+    static void startLab() throws Exception {
         lab = Lab.upCluster();
     }
 
     @AfterAll
-    static void downLab() throws Exception {
+    static void stopLab() throws Exception {
         lab.close();
     }
 
@@ -93,7 +93,7 @@ final class LabRestoreIT {
     void shouldRestoreWithoutUnreachableHost() throws Exception {
         lab.require("crash", "node3");
         try {
-            assertThat(operator.end(ExitCode.UNREACHABLE, restore())).contains("--without node3");
+            assertThat(operator.expect(ExitCode.UNREACHABLE, restore())).contains("--without node3");
 
             operator.succeed(restore("--without", "node3"));
             assertThat(operator.keys()).containsExactly("kept");
@@ -106,7 +106,7 @@ final class LabRestoreIT {
 
     @Test
     void shouldRefuseToRestoreOneMemberOfRunningCluster() throws Exception {
-        assertThat(operator.end(ExitCode.REFUSED, restore("--node", "node1")))
+        assertThat(operator.expect(ExitCode.REFUSED, restore("--node", "node1")))
                 .contains("there will be two clusters", "raftkvctl replace node1");
         assertThat(operator.keys()).containsExactly("kept", "later");
     }
@@ -145,7 +145,7 @@ final class LabRestoreIT {
     }
 
     private void killRestoreAfterDataSwap() throws Exception {
-        operator.killBehind("set its data aside, and move the restored data into place", restore());
+        operator.killAfterOutput("set its data aside, and move the restored data into place", restore());
     }
 
     private static String listVarLib(String node) throws Exception {

@@ -40,9 +40,9 @@ final class LabRpmHostIT {
             LabOperator operator = new LabOperator(lab, directory, lab.sshConfiguration());
             lab.require("exec", "node1", IMITATE_RED_HAT);
 
-            assertThat(operator.end(ExitCode.REFUSED, create)).contains("tar is not installed", "dnf install tar");
+            assertThat(operator.expect(ExitCode.REFUSED, create)).contains("tar is not installed", "dnf install tar");
             lab.require("exec", "node1", "mv /opt/tar /usr/bin");
-            assertThat(operator.end(ExitCode.REFUSED, create)).contains("Java 17 or later is not installed");
+            assertThat(operator.expect(ExitCode.REFUSED, create)).contains("Java 17 or later is not installed");
             assertThat(lab.file("node1", "/var/lib/raftkvctl")).doesNotExist();
 
             lab.require("exec", "node1", "mv /opt/dnf /usr/bin");

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Access control is switched on by hand, and its secret is changed by hand as {@code secret.md} says. */
+/** Enables authentication and rotates the JWT secret manually, as {@code runbooks/secret.md} describes. */
 @Tag("weekly-hosts")
 final class LabSecretRotationIT {
     private static final String OLD = "the-old-secret-of-at-least-32-bytes";
@@ -22,43 +22,43 @@ final class LabSecretRotationIT {
     void shouldRotateSecretInThreePhasesAndRejectShortcuts() throws Exception {
         try (Lab lab = Lab.upCluster()) {
             LabOperator operator = LabOperator.of(lab, directory);
-            secrets(lab, OLD, "");
-            String old = token(lab, "old");
+            writeSecrets(lab, OLD, "");
+            String oldToken = createTokenOption(lab, "old");
             operator.succeed("node", "restart", "--all", "--yes");
-            operator.succeed("config", "apply", "--set", "auth.enabled=true", "--yes", old);
-            operator.end(ExitCode.ACCESS_DENIED, "whoami");
+            operator.succeed("config", "apply", "--set", "auth.enabled=true", "--yes", oldToken);
+            operator.expect(ExitCode.ACCESS_DENIED, "whoami");
 
-            secrets(lab, NEW, "");
-            assertThat(operator.end(ExitCode.REFUSED, "node", "restart", "--all", "--yes", old))
+            writeSecrets(lab, NEW, "");
+            assertThat(operator.expect(ExitCode.REFUSED, "node", "restart", "--all", "--yes", oldToken))
                     .contains("raftkvctl runbook show secret");
 
-            secrets(lab, OLD, NEW);
-            operator.succeed("node", "restart", "--all", "--yes", old);
-            secrets(lab, NEW, OLD);
-            operator.succeed("node", "restart", "--all", "--yes", old);
-            secrets(lab, NEW, "");
-            assertThat(operator.end(ExitCode.REFUSED, "node", "restart", "--all", "--yes", old))
+            writeSecrets(lab, OLD, NEW);
+            operator.succeed("node", "restart", "--all", "--yes", oldToken);
+            writeSecrets(lab, NEW, OLD);
+            operator.succeed("node", "restart", "--all", "--yes", oldToken);
+            writeSecrets(lab, NEW, "");
+            assertThat(operator.expect(ExitCode.REFUSED, "node", "restart", "--all", "--yes", oldToken))
                     .contains("raftkvctl login --host node");
             operator.succeed("login", "--host", "node1");
             operator.succeed("node", "restart", "--all", "--yes");
 
             operator.succeed("config", "diff");
-            operator.end(ExitCode.ACCESS_DENIED, "whoami", old);
+            operator.expect(ExitCode.ACCESS_DENIED, "whoami", oldToken);
         }
     }
 
-    private static void secrets(Lab lab, String used, String also) throws Exception {
+    private static void writeSecrets(Lab lab, String signing, String alsoAccepted) throws Exception {
         for (String node : LabOperator.NODES) {
             lab.require(
                     "exec",
                     node,
-                    "printf 'RAFTKV_JWT_SECRET=%s\\nRAFTKV_JWT_SECRET_ALSO=%s\\n' " + used + " " + also
+                    "printf 'RAFTKV_JWT_SECRET=%s\\nRAFTKV_JWT_SECRET_ALSO=%s\\n' " + signing + " " + alsoAccepted
                             + " >/etc/raftkv/raftkv.env");
         }
     }
 
-    /** @return the option that gives it to a command */
-    private String token(Lab lab, String name) throws Exception {
+    /** Signs an administrator's JWT with the current secret, and returns the option that passes it to a command. */
+    private String createTokenOption(Lab lab, String name) throws Exception {
         String token = lab.require("exec", "node1", "raftkv-agent token " + name + " --role admin");
         return "--token-file=" + Files.writeString(directory.resolve(name), token);
     }

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code cluster create --access closed} on bare machines. Each test goes on where the one before it ended. */
+/**
+ * Creates secured clusters on bare hosts. {@code --access closed} and {@code open} are aliases of {@code secured} and
+ * {@code unsecured}. Each test continues from the previous test's state.
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("weekly-hosts")
 final class LabSecuredClusterCreateIT {
@@ -28,14 +31,14 @@ final class LabSecuredClusterCreateIT {
     private static String agent;
 
     @BeforeAll
-    static void upLab() throws Exception {
+    static void startLab() throws Exception {
         agent = Lab.built("raftkv-agent_*_amd64.deb").toString();
         lab = Lab.up(3, LabOption.BARE);
         operator = new LabOperator(lab, directory, lab.sshConfiguration());
     }
 
     @AfterAll
-    static void downLab() throws Exception {
+    static void stopLab() throws Exception {
         lab.close();
     }
 
@@ -54,7 +57,7 @@ final class LabSecuredClusterCreateIT {
         Path old = Files.writeString(
                 directory.resolve("kvstore"), "#!/bin/sh\necho raftkv-agent 1.0.0 revision=3b9aaa9c5ae4 java=17\n");
 
-        String shown = operator.end(ExitCode.REFUSED, create(old.toString(), "node1 --name lab --access closed"));
+        String shown = operator.expect(ExitCode.REFUSED, create(old.toString(), "node1 --name lab --access closed"));
 
         assertThat(shown).contains("1.0.0 is too old", "--access unsecured");
         assertThat(directory.resolve("ca")).doesNotExist();
@@ -64,7 +67,7 @@ final class LabSecuredClusterCreateIT {
     @Test
     @Order(2)
     void shouldCreateClusterSecuredFromFirstStartAndAddNode() throws Exception {
-        operator.killBehind(
+        operator.killAfterOutput(
                 "start node1", create(agent, "node1 node2 --name lab --access closed --tls-name kv.example.com"));
         String shown = operator.succeed("op", "resume", operator.unfinished(), "--yes");
         operator.succeed("join", "node3", "node3", "--install", "--yes");
@@ -98,7 +101,7 @@ final class LabSecuredClusterCreateIT {
         String files = "cd /etc/raftkv; ls -A tls; cat tls/*.pem config.yaml | sha256sum";
         String before = on("node1", files);
 
-        operator.killBehind("node1: write the configuration", create(agent, "node1 --name other --access closed"));
+        operator.killAfterOutput("node1: write the configuration", create(agent, "node1 --name other --access closed"));
         assertThat(on("node1", "cat /etc/raftkv/tls/ca.pem"))
                 .isEqualTo(Files.readString(directory.resolve("ca/other/ca.pem")));
         operator.succeed("op", "abort", operator.unfinished(), "--yes");

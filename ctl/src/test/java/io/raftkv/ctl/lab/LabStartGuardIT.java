@@ -19,13 +19,13 @@ final class LabStartGuardIT {
     @Test
     @Tag("weekly-hosts")
     void shouldKeepWaitingHostsStopped() throws Exception {
-        recoverWith(Lab.built("raftkv-agent_*_amd64.deb"));
+        verifyInterruptedRecoveryWith(Lab.built("raftkv-agent_*_amd64.deb"));
     }
 
     @Test
     @Tag("release-hosts")
     void shouldKeepWaitingHostsStoppedWithAnOlderPackage() throws Exception {
-        recoverWith(ReleasedAgent.V1_3_0.debianPackage()); // The last release without start guards.
+        verifyInterruptedRecoveryWith(ReleasedAgent.V1_3_0.debianPackage()); // The last release without start guards.
     }
 
     @Test
@@ -44,18 +44,18 @@ final class LabStartGuardIT {
             reinstall(lab, "node3");
 
             String restart = operator.unfinished();
-            assertThat(operator.end(ExitCode.REFUSED, "op", "resume", restart))
+            assertThat(operator.expect(ExitCode.REFUSED, "op", "resume", restart))
                     .contains("node3 was not started", "op abort --as-it-stands " + restart);
             run("op abort --yes --as-it-stands " + restart);
 
-            assertThat(operator.end(ExitCode.REFUSED, "node", "start", "node3"))
+            assertThat(operator.expect(ExitCode.REFUSED, "node", "start", "node3"))
                     .contains("default configuration", "raftkvctl doctor");
-            assertThat(operator.end(ExitCode.REFUSED, "node", "restart", "--all", "--yes"))
+            assertThat(operator.expect(ExitCode.REFUSED, "node", "restart", "--all", "--yes"))
                     .contains("node3 was not started");
 
             lab.require("exec", "node1", "systemctl stop raftkv");
             lab.require("exec", "node2", "systemctl stop raftkv");
-            assertThat(operator.end(ExitCode.REFUSED, "node", "start", "node3")).contains("default configuration");
+            assertThat(operator.expect(ExitCode.REFUSED, "node", "start", "node3")).contains("default configuration");
             run("node start node1");
             run("node start node2");
 
@@ -70,7 +70,7 @@ final class LabStartGuardIT {
         }
     }
 
-    /** The package's own check needs a cluster that calls the node. Otherwise, doctor has to find the empty store. */
+    /** A reinstalled node refuses to start only if running members contact it. Otherwise, doctor has to detect it. */
     @Test
     @Tag("release-hosts")
     void shouldNotLeaveAnEmptyStoreOnAMembersAddress() throws Exception {
@@ -83,17 +83,17 @@ final class LabStartGuardIT {
 
             assertThat(lab.run("exec", "node3", "systemctl enable --now raftkv").status())
                     .isNotZero();
-            assertThat(operator.end(ExitCode.UNHEALTHY, "doctor"))
+            assertThat(operator.expect(ExitCode.UNHEALTHY, "doctor"))
                     .containsSubsequence(
                             "FAIL NOT_CONFIGURED node3", "systemctl disable --now", "raftkvctl replace node3");
 
             lab.require("exec", "node1", "systemctl stop raftkv");
             lab.require("exec", "node2", "systemctl stop raftkv");
             lab.require("exec", "node3", "systemctl restart raftkv");
-            assertThat(operator.end(ExitCode.UNHEALTHY, "doctor", "-o", "name")).startsWith("STANDALONE_NODE");
+            assertThat(operator.expect(ExitCode.UNHEALTHY, "doctor", "-o", "name")).startsWith("STANDALONE_NODE");
 
             lab.require("exec", "node3", "systemctl disable --now raftkv");
-            operator.end(ExitCode.UNHEALTHY, "doctor", "--fix", "--yes");
+            operator.expect(ExitCode.UNHEALTHY, "doctor", "--fix", "--yes");
             run("wait --for=leader");
             assertThat(lab.run("exec", "node3", "systemctl is-active raftkv").output())
                     .contains("inactive");
@@ -116,7 +116,7 @@ final class LabStartGuardIT {
             String restart = interruptRestart(lab, "prod");
             reinstall(lab, "node1");
 
-            assertThat(operator.end(ExitCode.REFUSED, "op", "resume", restart))
+            assertThat(operator.expect(ExitCode.REFUSED, "op", "resume", restart))
                     .contains("node1 was not started", "--as-it-stands " + restart, "runbook show total-loss");
             assertThat(operator.succeed("op", "abort", "--yes", restart)).contains("runbook show total-loss");
             assertThat(lab.run("exec", "node1", "systemctl is-active raftkv").output())
@@ -159,11 +159,11 @@ final class LabStartGuardIT {
                     + Lab.built("raftkv-agent_*_amd64.deb"));
             run("kv put kept 1");
             run("backup create " + backup);
-            operator.killBehind("node2: set its data aside", "restore", "run", "--yes", backup.toString());
+            operator.killAfterOutput("node2: set its data aside", "restore", "run", "--yes", backup.toString());
             reinstall(lab, "node1");
 
             String restore = operator.unfinished();
-            assertThat(operator.end(ExitCode.REFUSED, "op", "resume", restore))
+            assertThat(operator.expect(ExitCode.REFUSED, "op", "resume", restore))
                     .containsSubsequence("node1 was not started", "--as-it-stands " + restore, "--without node1");
             run("op abort --yes --as-it-stands " + restore);
             run("restore run --yes --without node1 " + backup);
@@ -197,7 +197,7 @@ final class LabStartGuardIT {
     }
 
     /** Interrupts a recovery, starts and reboots its hosts, and loses its bootstrap host. */
-    private void recoverWith(Path agent) throws Exception {
+    private void verifyInterruptedRecoveryWith(Path agent) throws Exception {
         Path backup = directory.resolve("backup.tar.gz");
         String options = " --name prod --access secured --yes --package " + agent;
         String recover = "recover cluster" + options + " --backup " + backup;
@@ -208,11 +208,11 @@ final class LabStartGuardIT {
             run("backup create " + backup);
             run("cluster destroy --confirm prod");
 
-            operator.killBehind("node3: install raftkv-agent", words(recover + " node1 node2 node3"));
+            operator.killAfterOutput("node3: install raftkv-agent", words(recover + " node1 node2 node3"));
             String id = operator.unfinished();
             assertCannotStart(lab, "node2", id);
 
-            operator.killBehind("node3: write the configuration", "op", "resume", id);
+            operator.killAfterOutput("node3: write the configuration", "op", "resume", id);
             lab.require("crash", "node1");
             String failure = operator.ctl("op", "resume", id).output();
             run("op abort --yes --as-it-stands " + id);
@@ -233,7 +233,7 @@ final class LabStartGuardIT {
 
     private void assertCannotStart(Lab lab, String node, String operation) throws Exception {
         String reason = "waiting for a recovery (operation " + operation + ")";
-        assertThat(operator.end(ExitCode.REFUSED, "node", "start", node)).contains(reason, "op resume " + operation);
+        assertThat(operator.expect(ExitCode.REFUSED, "node", "start", node)).contains(reason, "op resume " + operation);
         assertThat(lab.run("exec", node, "systemctl start raftkv").output()).contains("Assertion failed");
 
         lab.require("exec", node, "systemctl enable raftkv && sync -f /etc");

@@ -42,19 +42,19 @@ final class LabTeamIT {
     }
 
     @AfterAll
-    static void downLab() throws Exception {
+    static void stopLab() throws Exception {
         lab.close();
     }
 
     @Test
     @Order(1)
     void shouldCreateContextFromOneHost() throws Exception {
-        bob.end(ExitCode.CONFIRMATION_NEEDED, "context", "sync", "lab", "--host", "node2");
+        bob.expect(ExitCode.CONFIRMATION_NEEDED, "context", "sync", "lab", "--host", "node2");
         assertThat(bob.directory().resolve("contexts.yaml")).doesNotExist();
 
         assertThat(run(bob, "context sync lab --host deploy@node2 --yes"))
                 .contains("ssh=deploy@node3", "recorded by alice@", "logged in as bob@");
-        assertThat(bob.end(ExitCode.REFUSED, "join", "node4", "node4", "--install", "--yes"))
+        assertThat(bob.expect(ExitCode.REFUSED, "join", "node4", "node4", "--install", "--yes"))
                 .contains("ca/lab/ca.key", "raftkvctl kit import");
     }
 
@@ -63,7 +63,7 @@ final class LabTeamIT {
     void shouldFollowEachOthersJoinAndRemoval() throws Exception {
         shareKit(alice, bob);
         assertThat(run(bob, "join node4 node4 --install --yes")).doesNotContain("old data");
-        assertThat(alice.end(ExitCode.NOT_FOUND, "node", "logs", "node4")).contains("raftkvctl context sync lab");
+        assertThat(alice.expect(ExitCode.NOT_FOUND, "node", "logs", "node4")).contains("raftkvctl context sync lab");
         assertThat(run(alice, "context sync lab --yes")).contains("recorded by bob@");
         run(alice, "node logs node4");
 
@@ -80,7 +80,7 @@ final class LabTeamIT {
     void shouldReuseHostThatMissedCaRotation() throws Exception {
         String stale = certificateHash("node.pem");
         run(bob, "tls renew --new-ca --clients-ready --yes");
-        assertThat(alice.end(ExitCode.REFUSED, "replace", "node2", "node3", "node3", "--yes"))
+        assertThat(alice.expect(ExitCode.REFUSED, "replace", "node2", "node3", "node3", "--yes"))
                 .contains("belongs to another CA");
         shareKit(bob, alice);
 
@@ -128,7 +128,7 @@ final class LabTeamIT {
         assertThat(consent.find()).isTrue();
         run(alice, "recover quorum --lost node3,node4 --yes " + consent.group());
 
-        assertThat(bob.end(ExitCode.UNHEALTHY, "doctor"))
+        assertThat(bob.expect(ExitCode.UNHEALTHY, "doctor"))
                 .contains("NO_REDUNDANCY", "node4 was removed by alice@")
                 .doesNotContain("NODE_DOWN");
         assertThat(run(bob, "kv get kept")).startsWith("1");

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Destroys a secured cluster and its workstation. Each test recovers on new hosts from the items in the safe. */
+/**
+ * Destroys a secured cluster and its workstation. Each test recovers on new hosts from the files that were stored
+ * off-site, in the directory that command lines call {@code SAFE}.
+ */
 @Tag("weekly-hosts")
 final class LabTotalLossIT {
     private static final String PASSPHRASE = "correct horse battery staple";
@@ -57,7 +60,7 @@ final class LabTotalLossIT {
             run(alice, "backup create");
             run(alice, "token revoke leaver --yes");
             assertThat(run(alice, "restore plan latest")).contains("the current tokens are preserved");
-            assertThat(alice.end(ExitCode.REFUSED, arguments(recoverWithKit(""))))
+            assertThat(alice.expect(ExitCode.REFUSED, arguments(recoverWithKit(""))))
                     .contains("is not lost");
 
             String token = Files.readString(safe.resolve("app.token")).strip();
@@ -116,7 +119,7 @@ final class LabTotalLossIT {
                             "active token   app",
                             "clients keep their CA file")
                     .doesNotContain("WARNING", "warning");
-            bob.end(ExitCode.ACCESS_DENIED, arguments("whoami --token-file SAFE/leaver.token"));
+            bob.expect(ExitCode.ACCESS_DENIED, arguments("whoami --token-file SAFE/leaver.token"));
             assertThat(run(bob, "status")).contains("HEALTHY", "voters 3");
             assertThat(run(bob, "tls show")).contains("kv.example.com");
             assertThat(jwtSecret(lab, "node3")).isIn(secrets);
@@ -147,15 +150,15 @@ final class LabTotalLossIT {
                 RetryingApplication app = application(lab, safe.resolve("app-ca.pem"), nodes)) {
             LabOperator bob = LabOperator.account(lab, directory, "bob");
             run(bob, "kit import SAFE/prod.kit --passphrase-file SAFE/passphrase");
-            bob.killBehind(
+            bob.killAfterOutput(
                     "node4: install its files",
                     arguments(recoverWithKit("node4 node2 --keep-admin leaver,typo --backup " + firstBackup())));
             String resume = "op resume " + bob.unfinished();
-            bob.killBehind("node4: write the configuration", arguments(resume));
+            bob.killAfterOutput("node4: write the configuration", arguments(resume));
             lab.require("crash", "node4");
             lab.require("boot", "node4");
             assertThat(on(lab, "node4", "systemctl show raftkv -p ActiveState")).contains("=inactive");
-            bob.killBehind("revoke the restored admin tokens", arguments(resume));
+            bob.killAfterOutput("revoke the restored admin tokens", arguments(resume));
             app.awaitServedBy("node4");
 
             assertThat(run(bob, resume))
@@ -179,7 +182,7 @@ final class LabTotalLossIT {
         try (Lab lab = Lab.up(1, LabOption.DEBIAN_13)) {
             LabOperator bob = LabOperator.account(lab, directory, "bob");
             run(bob, "kit import SAFE/prod.kit --passphrase-file SAFE/passphrase");
-            bob.killBehind("install its files", arguments(recoverWithKit("node1")));
+            bob.killAfterOutput("install its files", arguments(recoverWithKit("node1")));
             run(bob, "op abort --yes " + bob.unfinished());
             assertThat(jwtSecret(lab, "node1")).isEmpty();
 
@@ -191,7 +194,7 @@ final class LabTotalLossIT {
                 assertThat(run(carol, recover)).contains("clients must replace their CA file", "revoked token  leaver");
                 assertServedWithoutLoss(app, carol, List.of("node1"));
             }
-            carol.end(ExitCode.ACCESS_DENIED, arguments("whoami --token-file SAFE/leaver.token"));
+            carol.expect(ExitCode.ACCESS_DENIED, arguments("whoami --token-file SAFE/leaver.token"));
 
             run(carol, "cluster destroy --confirm prod");
             assertThat(run(carol, recover + " --access unsecured"))

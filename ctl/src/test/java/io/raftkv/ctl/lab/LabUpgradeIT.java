@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes get another package or another setting, as the user {@code deploy} with sudo, and go back. */
+/** Tests package upgrades, rollbacks and configuration changes on real hosts, as a user with sudo. */
 @Tag("release-hosts")
 final class LabUpgradeIT {
     private static final String VERSION = "dpkg-query -W -f '${Version}' raftkv-agent";
@@ -27,17 +27,17 @@ final class LabUpgradeIT {
     private LabOperator operator;
 
     @BeforeAll
-    static void upLab() throws Exception {
+    static void startLab() throws Exception {
         lab = Lab.upCluster();
     }
 
     @AfterAll
-    static void downLab() throws Exception {
+    static void stopLab() throws Exception {
         lab.close();
     }
 
     @BeforeEach
-    void nameTheCluster() throws Exception {
+    void addContext() throws Exception {
         operator = LabOperator.of(lab, directory);
         operator.succeed("kv", "put", "kept", "1");
     }
@@ -45,7 +45,7 @@ final class LabUpgradeIT {
     @Test
     void shouldUpgradePackageOnEachNodeAndRollBack() throws Exception {
         String before = onEach(VERSION);
-        lab.require("exec", "node2", "apt-mark hold raftkv-agent"); // against updates that nobody asked for
+        lab.require("exec", "node2", "apt-mark hold raftkv-agent"); // prevents unattended upgrades
 
         lab.require("exec", "node3", "rm -r /usr/share/doc/raftkv-agent"); // as on minimal images
         String next = Lab.nextAgentPackage(directory).toString();
@@ -72,12 +72,12 @@ final class LabUpgradeIT {
     void shouldRejectUnusablePackageBeforeStoppingAnyNode() throws Exception {
         String processes = onEach("systemctl show --property=MainPID --value raftkv");
 
-        refuses(built("raftkvctl_*_all.deb"), "does not contain raftkv-agent");
-        refuses(built("raftkv-agent_*_arm64.deb"), "was not built for");
-        refuses(built("raftkv-agent-*.x86_64.rpm"), "the agent was installed from a .deb");
+        assertUpgradeRefused(built("raftkvctl_*_all.deb"), "does not contain raftkv-agent");
+        assertUpgradeRefused(built("raftkv-agent_*_arm64.deb"), "was not built for");
+        assertUpgradeRefused(built("raftkv-agent-*.x86_64.rpm"), "the agent was installed from a .deb");
         byte[] whole = Files.readAllBytes(Path.of(built("raftkv-agent_*_amd64.deb")));
         Path half = Files.write(directory.resolve("half.deb"), Arrays.copyOf(whole, whole.length / 2));
-        refuses(half.toString(), "half.deb cannot be unpacked");
+        assertUpgradeRefused(half.toString(), "half.deb cannot be unpacked");
 
         assertThat(onEach("systemctl show --property=MainPID --value raftkv")).isEqualTo(processes);
     }
@@ -87,9 +87,9 @@ final class LabUpgradeIT {
         String processes = onEach("systemctl show --property=MainPID --value raftkv");
         lab.require("exec", "node2", "chmod g-r /etc/raftkv/config.yaml");
         try {
-            assertThat(operator.end(ExitCode.REFUSED, "node", "restart", "node2", "--yes"))
+            assertThat(operator.expect(ExitCode.REFUSED, "node", "restart", "node2", "--yes"))
                     .contains("permission denied");
-            refuses(Lab.nextAgentPackage(directory).toString(), "permission denied");
+            assertUpgradeRefused(Lab.nextAgentPackage(directory).toString(), "permission denied");
         } finally {
             lab.require("exec", "node2", "chmod g+r /etc/raftkv/config.yaml");
         }
@@ -97,8 +97,8 @@ final class LabUpgradeIT {
         assertThat(onEach("systemctl show --property=MainPID --value raftkv")).isEqualTo(processes);
     }
 
-    private void refuses(String file, String reason) throws Exception {
-        assertThat(operator.end(ExitCode.REFUSED, "upgrade", "run", "--package", file, "--no-backup", "--yes"))
+    private void assertUpgradeRefused(String file, String reason) throws Exception {
+        assertThat(operator.expect(ExitCode.REFUSED, "upgrade", "run", "--package", file, "--no-backup", "--yes"))
                 .contains(reason);
     }
 

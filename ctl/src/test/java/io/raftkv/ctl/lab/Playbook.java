@@ -30,18 +30,18 @@ record Playbook(Lab lab, Path directory) {
     }
 
     String succeed(String... options) throws Exception {
-        Lab.Ended run = run(options);
+        Lab.Result run = run(options);
         assertThat(run.status()).as(run.output()).isZero();
         return run.output();
     }
 
     String fail(String... options) throws Exception {
-        Lab.Ended run = run(options);
+        Lab.Result run = run(options);
         assertThat(run.status()).as(run.output()).isNotZero();
         return run.output();
     }
 
-    Lab.Ended lint() throws Exception {
+    Lab.Result lint() throws Exception {
         return onController(List.of("ansible-lint", "--offline", "--strict", "--profile=production"));
     }
 
@@ -67,7 +67,7 @@ record Playbook(Lab lab, Path directory) {
         return "--inventory=" + Files.writeString(Files.createTempFile(directory, "inventory", ".yml"), yaml);
     }
 
-    private Lab.Ended run(String... options) throws Exception {
+    private Lab.Result run(String... options) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "ansible-playbook",
                 "site.yml",
@@ -79,7 +79,7 @@ record Playbook(Lab lab, Path directory) {
     }
 
     /** Runs in a copy of the source, because Ansible writes caches into its working directory. */
-    private Lab.Ended onController(List<String> command) throws Exception {
+    private Lab.Result onController(List<String> command) throws Exception {
         lab.require("exec", "lan", "cp", "--recursive", SOURCE.toString(), directory.toString());
         List<String> line = new ArrayList<>(List.of(
                 "exec",

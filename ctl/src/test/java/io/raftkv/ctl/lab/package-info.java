@@ -1,5 +1,5 @@
 /**
- * raftkvctl against real hosts with systemd, sshd and sudo: the lab of {@code packaging/lab}. They run as root, when the packages
- * are built. Most of them take minutes, so they belong to the release gate or the weekly tier.
+ * Tests raftkvctl against real hosts with systemd, sshd and sudo, which {@code packaging/lab} creates. The tests need
+ * root and the built packages. Most take minutes, so they run weekly or before a release.
  */
 package io.raftkv.ctl.lab;

@@ -95,7 +95,7 @@ abstract class MisbehavingClientContract {
                 .equip(each -> each.running(
                                 Path.of("../agent/target/dist/bin/raftkv-agent").toAbsolutePath())
                         .set("limits.memory", "512MiB")
-                        // The offender completes a burst's writes one at a time, so the last one is open for long.
+                        // The offender completes a burst's writes one at a time, so the last write takes long.
                         .set("limits.request_timeout", "60s")
                         .set("auth.enabled", "true")
                         .set("etcd.addr", "127.0.0.1:" + etcdPorts.computeIfAbsent(each.id(), id -> FreePorts.next()))
@@ -134,10 +134,11 @@ abstract class MisbehavingClientContract {
             Await.that("the offender has reached the limit", Duration.ofSeconds(90), () -> {
                 // Each of the gateway's watches needs a connection, and the port may hold fewer connections than
                 // watches.
-                boolean named = isNamed(name, misbehavior.limit)
-                        || (api == Api.GATEWAY && misbehavior.leaks() && isNamed(name, LimitKind.ETCD_CONNECTIONS));
+                boolean named = isTopClient(name, misbehavior.limit)
+                        || (api == Api.GATEWAY && misbehavior.leaks() && isTopClient(name, LimitKind.ETCD_CONNECTIONS));
                 if (misbehavior.leaks()) {
-                    misbehave(offender, misbehavior); // the last round would be enough to fill the reserve too
+                    // The extra round must not use up the capacity that is reserved for other clients.
+                    misbehave(offender, misbehavior);
                 }
                 return named;
             });
@@ -176,7 +177,7 @@ abstract class MisbehavingClientContract {
         return pending;
     }
 
-    private boolean isNamed(String token, LimitKind kind) throws IOException {
+    private boolean isTopClient(String token, LimitKind kind) throws IOException {
         String usage =
                 TokenAdministrator.send(node, ADMIN, "GET /admin/usage", null).text();
         return Json.mapper().readValue(usage, UsageResponse.class).limits().stream()

@@ -69,7 +69,7 @@ final class HaproxyIT {
     void shouldFollowChangedAddressesWithoutAReload() throws Exception {
         int offset = host.haproxy().log().length();
 
-        host.haproxy().dns().resolveTo(2);
+        host.haproxy().dns().resolveTo(2); // no node listens on 127.0.0.2
         host.haproxy().awaitLog(offset, "has no server available");
         assertThat(endpoint.get(PATH).status()).isEqualTo(500);
 

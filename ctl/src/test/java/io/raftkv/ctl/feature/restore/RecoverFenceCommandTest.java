@@ -25,7 +25,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests which hosts {@code recover cluster} records, and which of them {@code recover fence} changes. */
+/**
+ * After {@code recover cluster} has rebuilt a lost cluster on new hosts, {@code recover fence} shuts down the former
+ * hosts that return with old data. The rebuilt cluster is in epoch 9, and the lost cluster was in epoch 1.
+ */
 final class RecoverFenceCommandTest {
     @TempDir
     private Path home;
@@ -63,12 +66,12 @@ final class RecoverFenceCommandTest {
                 false);
     }
 
-    private void recordHost(int host) {
+    private void recordFormerHost(int host) {
         cluster.records().put("former-host/host" + host, FormerHost.of(entry(host)));
     }
 
-    private void returnsWith(int host, UUID clusterId, long epoch) throws IOException {
-        recordHost(host);
+    private void startFormerHost(int host, UUID clusterId, long epoch) throws IOException {
+        recordFormerHost(host);
         hosts.start(host, "active");
         Files.write(
                 Files.createDirectories(hosts.data(host).resolve("raft")).resolve("identity"),
@@ -91,10 +94,10 @@ final class RecoverFenceCommandTest {
 
     @Test
     void shouldFenceOnlyTheOldClustersHostsAndReportUnreachableHosts() throws Exception {
-        recordHost(1);
-        returnsWith(2, DataDirectoryFixture.CLUSTER, 1);
-        returnsWith(3, DataDirectoryFixture.CLUSTER, 9); // the name is now an alias of the new node
-        returnsWith(4, UUID.randomUUID(), 1);
+        recordFormerHost(1);
+        startFormerHost(2, DataDirectoryFixture.CLUSTER, 1);
+        startFormerHost(3, DataDirectoryFixture.CLUSTER, 9); // the name is now an alias of the new node
+        startFormerHost(4, UUID.randomUUID(), 1);
 
         CtlRun run = run("recover fence --confirm prod -o json");
 
@@ -111,7 +114,7 @@ final class RecoverFenceCommandTest {
 
     @Test
     void shouldRequireTheContextNameARecordedHostAndALeader() throws Exception {
-        returnsWith(1, DataDirectoryFixture.CLUSTER, 1);
+        startFormerHost(1, DataDirectoryFixture.CLUSTER, 1);
 
         assertThat(run("recover fence --dry-run").out()).contains("host1: disable and stop", "rehearsal");
         assertThat(run("recover fence --yes").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
@@ -123,7 +126,7 @@ final class RecoverFenceCommandTest {
 
     @Test
     void shouldForgetHostsWithoutChangingThem() throws Exception {
-        returnsWith(1, DataDirectoryFixture.CLUSTER, 1);
+        startFormerHost(1, DataDirectoryFixture.CLUSTER, 1);
 
         assertThat(run("recover fence --forget --yes").code()).isEqualTo(ExitCode.OK);
 

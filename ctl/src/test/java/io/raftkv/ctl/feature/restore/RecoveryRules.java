@@ -9,11 +9,11 @@ import java.util.function.Predicate;
 /** The checks of {@code recover quorum}, for tests outside this package. */
 public final class RecoveryRules {
     private final List<KnownMember> members;
-    private final List<Survivor> found = new ArrayList<>();
+    private final List<Survivor> probed = new ArrayList<>();
 
-    public RecoveryRules(List<String> all, Predicate<String> isVoter) {
+    public RecoveryRules(List<String> memberIds, Predicate<String> isVoter) {
         this.members =
-                all.stream().map(id -> new KnownMember(id, isVoter.test(id))).toList();
+                memberIds.stream().map(id -> new KnownMember(id, isVoter.test(id))).toList();
     }
 
     public void addMemberData(String node, boolean usable) {
@@ -25,7 +25,7 @@ public final class RecoveryRules {
     }
 
     private void add(String node, String cluster, boolean usable, List<KnownMember> known) {
-        found.add(new Survivor(
+        probed.add(new Survivor(
                 node,
                 cluster,
                 1,
@@ -38,8 +38,8 @@ public final class RecoveryRules {
 
     /** Returns the node that the cluster would be recovered from, or throws the command's refusal. */
     public String selectSurvivor() {
-        List<Survivor> survivors = found.stream()
-                .filter(each -> !SurvivorProbe.isImpostor(each, found))
+        List<Survivor> survivors = probed.stream()
+                .filter(each -> !SurvivorProbe.isImpostor(each, probed))
                 .toList();
         new QuorumLossCheck(survivors, Set.of(), members, false).require("");
         return SurvivorSelection.select(survivors, Optional.empty(), "")

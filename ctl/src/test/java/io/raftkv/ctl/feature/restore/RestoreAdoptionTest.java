@@ -18,10 +18,14 @@ import io.raftkv.ctl.base.cluster.AwaitVotersStep;
 import io.raftkv.ctl.base.cluster.HeldLease;
 import io.raftkv.ctl.base.cluster.RecordCheck;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.LockedOperation;
 import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.OperationState;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ClusterProvisioner;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationCatalog;
+import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.cli.ProvisioningRequest;
 import io.raftkv.ctl.cli.ProvisioningSteps;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
@@ -54,12 +58,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A second administrator finishes restores and recoveries from the hosts' records alone. The operations move real
- * directories, but the agents and the installation of new hosts are fakes.
+ * Tests adoption, in which a second administrator finishes a restore or recovery after the workstation that started it
+ * is lost. These operations stop the cluster, so their progress is also recorded on the hosts. They move real
+ * directories here, but the agents and the installation of new hosts are fakes.
  */
 @Tag("slow")
 final class RestoreAdoptionTest {
-    /** Implements the offline commands that the operations use. The last argument is the data directory. */
+    // The steps of a restore to two nodes. Steps 6 and 7 start node2 and wait for its vote.
+    private static final int UNPACK_BACKUP = 1;
+    private static final int STOP_NODES = 2;
+    private static final int SET_NODE2_ASIDE = 3;
+    private static final int INSTALL_ON_NODE1 = 4;
+    private static final int START_NODE1 = 5;
+
+    /**
+     * Implements the offline commands that the operations use. The last argument is the data directory, and
+     * {@code foundings} has one element for each epoch that was bootstrapped in it.
+     */
     private static final String AGENT = """
             #!/bin/sh
             for data; do :; done
@@ -74,7 +89,7 @@ final class RestoreAdoptionTest {
     private Path directory;
 
     private final Map<String, DirectoryService> services = new HashMap<>();
-    private final List<RestoreDestination> places = new ArrayList<>();
+    private final List<RestoreDestination> destinations = new ArrayList<>();
     private Path archive;
     private RestorePointSummary point;
 
@@ -94,11 +109,19 @@ final class RestoreAdoptionTest {
                 PosixFilePermissions.fromString("rwx------"));
     }
 
+    private TwoAdministrators teamWithRunningNodes(Function<Invocation, OperationKind> kind) throws IOException {
+        return team(kind, true);
+    }
+
+    private TwoAdministrators teamWithEmptyHosts(Function<Invocation, OperationKind> kind) throws IOException {
+        return team(kind, false);
+    }
+
     private TwoAdministrators team(Function<Invocation, OperationKind> kind, boolean oldData) throws IOException {
         TwoAdministrators team = new TwoAdministrators(directory, kind);
         team.environment.put("RAFTKV_AGENT", directory.resolve("agent").toString());
         team.manageServices(node -> services.get(node.id()));
-        places.clear();
+        destinations.clear();
         for (NodeEntry node : team.inventory()) {
             Path data = node.dataDirectory();
             services.put(node.id(), new DirectoryService(data));
@@ -106,7 +129,7 @@ final class RestoreAdoptionTest {
                 services.get(node.id()).runWithOldData();
             }
             int epoch = oldData ? 1 : 0;
-            places.add(new RestoreDestination(
+            destinations.add(new RestoreDestination(
                     node.id(),
                     data.toString(),
                     oldData ? data + ".backup.20270101-030000" : null,
@@ -116,9 +139,13 @@ final class RestoreAdoptionTest {
         return team;
     }
 
+    private void excludeNode3() {
+        destinations.remove(2);
+    }
+
     private RestoreParameters restore(String context) {
         return new RestoreParameters(
-                archive.toString(), List.of(), null, point, null, context, places, 0, null, null, null);
+                archive.toString(), List.of(), null, point, null, context, destinations, 0, null, null, null);
     }
 
     private RebuildParameters rebuild(String context) {
@@ -133,13 +160,37 @@ final class RestoreAdoptionTest {
                 List.of());
     }
 
-    /** Omits the losses before a step's effect, because each scenario runs hundreds of shell commands. */
-    private static void afterEachStep(int steps, ThrowingConsumer<Loss> scenario) {
-        assertThat(IntStream.rangeClosed(1, steps).mapToObj(step -> new Loss(step, true)))
+    /**
+     * Runs the scenario once for each step. Losses before a step takes effect are not tested, because each run executes
+     * hundreds of shell commands.
+     */
+    private static void forLossAfterEachStep(int steps, ThrowingConsumer<Loss> scenario) {
+        assertThat(IntStream.rangeClosed(1, steps).mapToObj(RestoreAdoptionTest::lossAfter))
                 .allSatisfy(scenario);
     }
 
-    private static void interrupt(TwoAdministrators team, Object parameters, Loss loss) {
+    /** The first workstation is lost after the step has taken effect, but before it is recorded as done. */
+    private static Loss lossAfter(int step) {
+        return new Loss(step, true);
+    }
+
+    private static Loss lossBefore(int step) {
+        return new Loss(step, false);
+    }
+
+    /** Runs {@code op resume} on a workstation that already has a journal of the operation. */
+    private static void resumeFromJournal(TwoAdministrators team, String workstation) {
+        team.as(workstation, invocation -> {
+            OperationRunner runner = new OperationRunner(invocation);
+            try (LockedOperation open = runner.store().open(ID, message -> {})) {
+                takeover(invocation).reclaim(open, true);
+                runner.resume(new RestoreOperation(invocation), open);
+            }
+        });
+    }
+
+    /** Leaves only the hosts' records, because a real restore makes the cluster's records unavailable. */
+    private static void interruptAndClearClusterRecords(TwoAdministrators team, Object parameters, Loss loss) {
         team.interrupt(parameters, loss);
         team.agents.records().all().clear();
     }
@@ -148,18 +199,19 @@ final class RestoreAdoptionTest {
         assertThat(services.values())
                 .noneMatch(service ->
                         service.status().isDown() || service.startGuard().isPresent());
-        places.forEach(place ->
-                assertThat(Path.of(place.data(), "raft/identity")).content().contains("\"epoch\":2"));
+        destinations.forEach(destination ->
+                assertThat(Path.of(destination.data(), "raft/identity")).content().contains("\"epoch\":2"));
     }
 
     @Test
-    void shouldFinishARestoreAfterEachStep() {
-        afterEachStep(7, loss -> {
-            try (TwoAdministrators team = team(RestoreOperation::new, true)) {
-                places.remove(2);
-                interrupt(team, restore(FIRST), loss);
+    void shouldResumeAnInterruptedRestoreOrRepeatItIfTheBackupWasNotUnpacked() {
+        forLossAfterEachStep(7, loss -> {
+            try (TwoAdministrators team = teamWithRunningNodes(RestoreOperation::new)) {
+                excludeNode3();
+                interruptAndClearClusterRecords(team, restore(FIRST), loss);
 
-                if (loss.step() == 1) {
+                if (loss.step() == UNPACK_BACKUP) {
+                    // Unpacking is not recorded as done, and a record is not trusted to name the backup file.
                     assertThatThrownBy(team::resumeAsSecond).hasMessageContaining("name its inputs");
                     team.as(SECOND, invocation -> takeover(invocation).abort(recorded(invocation)));
                     team.run(SECOND, restore(SECOND), "aaaa");
@@ -169,17 +221,17 @@ final class RestoreAdoptionTest {
                     assertThat(team.output()).containsSubsequence("PLAN  Resume", "LOST: ");
                 }
                 assertInNewEpoch();
-                assertThat(Path.of(places.get(0).data(), "snapshots")).isNotEmptyDirectory();
-                places.forEach(
-                        place -> assertThat(Path.of(place.aside(), "old")).exists());
+                assertThat(Path.of(destinations.get(0).data(), "snapshots")).isNotEmptyDirectory();
+                destinations.forEach(
+                        destination -> assertThat(Path.of(destination.aside(), "old")).exists());
             }
         });
     }
 
     @Test
     void shouldNotStartAReinstalledHostWhenARestoreIsAborted() throws IOException {
-        try (TwoAdministrators team = team(RestoreOperation::new, true)) {
-            interrupt(team, restore(FIRST), new Loss(2, true));
+        try (TwoAdministrators team = teamWithRunningNodes(RestoreOperation::new)) {
+            interruptAndClearClusterRecords(team, restore(FIRST), lossAfter(STOP_NODES));
             DirectoryService reinstalled = services.get("node2");
             reinstalled.reinstall();
 
@@ -194,9 +246,9 @@ final class RestoreAdoptionTest {
 
     @Test
     void shouldNotStartAReinstalledHostWhenARestoreIsResumed() throws IOException {
-        try (TwoAdministrators team = team(RestoreOperation::new, true)) {
-            places.remove(2);
-            interrupt(team, restore(FIRST), new Loss(5, true));
+        try (TwoAdministrators team = teamWithRunningNodes(RestoreOperation::new)) {
+            excludeNode3();
+            interruptAndClearClusterRecords(team, restore(FIRST), lossAfter(START_NODE1));
             DirectoryService reinstalled = services.get("node2");
             reinstalled.reinstall();
 
@@ -208,14 +260,15 @@ final class RestoreAdoptionTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void shouldNotRestoreAgainToAReinstalledBootstrapNode(int nodes) throws IOException {
-        try (TwoAdministrators team = team(RestoreOperation::new, true)) {
-            places.subList(nodes, places.size()).clear();
-            team.interrupt(restore(FIRST), new Loss(2, true));
+        try (TwoAdministrators team = teamWithRunningNodes(RestoreOperation::new)) {
+            destinations.subList(nodes, destinations.size()).clear();
+            team.interrupt(restore(FIRST), lossAfter(STOP_NODES));
             services.get("node1").reinstall();
-            Path staging = places.get(0).forOperation(ID).staging();
+            Path staging = destinations.get(0).forOperation(ID).staging();
             Files.move(staging, directory.resolve("lost"));
 
-            assertThatThrownBy(() -> team.continueAsFirst(false)).hasMessageContaining("node1 was not started");
+            assertThatThrownBy(() -> resumeFromJournal(team, FIRST))
+                    .hasMessageContaining("node1 was not started");
             assertThat(staging).doesNotExist();
             assertThat(services.get("node1").status().isDown()).isTrue();
         }
@@ -223,9 +276,9 @@ final class RestoreAdoptionTest {
 
     @Test
     void shouldNotStartAReinstalledBootstrapNodeWhoseVolumeKeptTheRestoredData() throws IOException {
-        try (TwoAdministrators team = team(RestoreOperation::new, true)) {
-            places.remove(2);
-            interrupt(team, restore(FIRST), new Loss(4, true));
+        try (TwoAdministrators team = teamWithRunningNodes(RestoreOperation::new)) {
+            excludeNode3();
+            interruptAndClearClusterRecords(team, restore(FIRST), lossAfter(INSTALL_ON_NODE1));
             services.get("node1").reinstall();
 
             assertThatThrownBy(team::resumeAsSecond)
@@ -240,7 +293,7 @@ final class RestoreAdoptionTest {
 
     @Test
     void shouldOnlyWarnIfTheFinalBackupHangs() throws IOException {
-        try (TwoAdministrators team = team(RestoreOperation::new, true)) {
+        try (TwoAdministrators team = teamWithRunningNodes(RestoreOperation::new)) {
             team.run(FIRST, restore(FIRST), ID);
             Files.writeString(directory.resolve("agent"), "#!/bin/sh\nwhile [ -e \"$0\" ]; do sleep 1; done\n");
 
@@ -257,14 +310,14 @@ final class RestoreAdoptionTest {
 
     @Test
     void shouldFinishAQuorumRecoveryAfterEachStep() {
-        afterEachStep(6, loss -> {
-            try (TwoAdministrators team = team(RecoverOperation::new, true)) {
-                places.remove(2);
+        forLossAfterEachStep(6, loss -> {
+            try (TwoAdministrators team = teamWithRunningNodes(RecoverOperation::new)) {
+                excludeNode3();
                 team.agents.node(1).epoch(DirectoryService.NEW_EPOCH);
                 team.agents.node(2).epoch(DirectoryService.NEW_EPOCH);
                 team.agents.node(3).stop();
-                places.forEach(place -> services.get(place.node()).stop(Duration.ZERO));
-                interrupt(
+                destinations.forEach(destination -> services.get(destination.node()).stop(Duration.ZERO));
+                interruptAndClearClusterRecords(
                         team,
                         new RecoveryParameters(
                                 FIRST,
@@ -272,7 +325,7 @@ final class RestoreAdoptionTest {
                                 1,
                                 null,
                                 new SurvivorPosition(true, 10, "index 10", 9L, null),
-                                places,
+                                destinations,
                                 List.of(),
                                 List.of(),
                                 null),
@@ -282,17 +335,17 @@ final class RestoreAdoptionTest {
 
                 team.assertFinished(6);
                 assertInNewEpoch();
-                assertThat(Path.of(places.get(0).data(), "old")).exists();
+                assertThat(Path.of(destinations.get(0).data(), "old")).exists();
             }
         });
     }
 
     @Test
     void shouldFinishAClusterRecoveryAfterEachStep() {
-        afterEachStep(7, loss -> {
+        forLossAfterEachStep(7, loss -> {
             try (TwoAdministrators team =
-                    team(invocation -> new RebuildOperation(invocation, new InstalledHosts()), false)) {
-                interrupt(team, rebuild(FIRST), loss);
+                    teamWithEmptyHosts(invocation -> new RebuildOperation(invocation, new InstalledHosts()))) {
+                interruptAndClearClusterRecords(team, rebuild(FIRST), loss);
 
                 team.repeatAsSecond(invocation -> new RebuildAdoption(
                         invocation.context(),
@@ -302,14 +355,14 @@ final class RestoreAdoptionTest {
 
                 team.assertFinished(7);
                 assertInNewEpoch();
-                assertThat(Path.of(places.get(0).data(), "snapshots")).isNotEmptyDirectory();
+                assertThat(Path.of(destinations.get(0).data(), "snapshots")).isNotEmptyDirectory();
             }
         });
     }
 
     @Test
     void shouldKeepEarlierOutcomesAcrossARestore() throws IOException {
-        try (TwoAdministrators team = team(RestoreOperation::new, true)) {
+        try (TwoAdministrators team = teamWithRunningNodes(RestoreOperation::new)) {
             try (TwoAdministrators earlier = new TwoAdministrators(
                     directory,
                     invocation -> new SimulatedKind(
@@ -319,20 +372,25 @@ final class RestoreAdoptionTest {
                 earlier.run(FIRST, Map.of(), "aaaa");
                 team.agents.records().all().putAll(earlier.agents.records().all());
             }
-            interrupt(team, restore(FIRST), new Loss(3, true));
+            interruptAndClearClusterRecords(team, restore(FIRST), lossAfter(SET_NODE2_ASIDE));
 
             team.resumeAsSecond();
 
             assertThat(team.agents.records().all()).containsKeys("operation/aaaa", "operation/" + ID);
+            team.as(
+                    SECOND,
+                    invocation -> assertThat(new OperationCatalog(invocation).require("aaaa").state())
+                            .isEqualTo(OperationState.DONE));
         }
     }
 
+    /** Any client of an unsecured cluster can forge the cluster's record, but only root can write a host's record. */
     @Test
     void shouldNotStopNodesForARecordThatOnlyTheClusterHas() throws IOException {
-        try (TwoAdministrators team = team(RestoreOperation::new, true)) {
-            team.interrupt(restore(FIRST), new Loss(2, false));
-            for (RestoreDestination place : places) {
-                Files.delete(Path.of(place.data() + ".operations", ID + ".json"));
+        try (TwoAdministrators team = teamWithRunningNodes(RestoreOperation::new)) {
+            team.interrupt(restore(FIRST), lossBefore(STOP_NODES));
+            for (RestoreDestination destination : destinations) {
+                Files.delete(Path.of(destination.data() + ".operations", ID + ".json"));
             }
 
             assertThatThrownBy(team::resumeAsSecond).hasMessageContaining("no reachable host");
@@ -340,21 +398,22 @@ final class RestoreAdoptionTest {
         }
     }
 
-    @Test
-    void shouldExcludeASecondMachineUntilTheHostsLeaseExpires() throws IOException {
-        try (TwoAdministrators team = team(RestoreOperation::new, true)) {
-            interrupt(team, restore(FIRST), new Loss(3, false));
+    @ParameterizedTest
+    @ValueSource(strings = {FIRST, SECOND})
+    void shouldResumeOnlyAfterAnotherMachinesLeaseOnAHostExpires(String resumingWorkstation) throws IOException {
+        try (TwoAdministrators team = teamWithRunningNodes(RestoreOperation::new)) {
+            interruptAndClearClusterRecords(team, restore(FIRST), lossBefore(SET_NODE2_ASIDE));
             Path lease = Files.writeString(
-                    Path.of(places.get(2).data() + ".operations", "lease"), ID + " eva@ops1:/home/eva\n");
+                    Path.of(destinations.get(2).data() + ".operations", "lease"), ID + " eva@ops1:/home/eva\n");
 
             assertThatThrownBy(team::resumeAsSecond).hasMessageContaining("node3 is locked by operation " + ID);
-            assertThat(Path.of(places.get(1).aside())).doesNotExist();
+            assertThat(Path.of(destinations.get(1).aside())).doesNotExist();
 
             team.agents.lease().expire();
             Files.setLastModifiedTime(lease, FileTime.from(Instant.now().minus(HeldLease.TTL.multipliedBy(2))));
             assertThatThrownBy(() -> team.run("third", restore("third"), "aaaa"))
                     .hasMessageContaining("was interrupted");
-            team.continueAsFirst(false);
+            resumeFromJournal(team, resumingWorkstation);
             assertInNewEpoch();
         }
     }

@@ -47,7 +47,7 @@ final class RestoreKeysIT {
     }
 
     @Test
-    void shouldRestoreOnlySelectedKeys() throws Exception {
+    void shouldRestoreAndUndoSelectedKeysWithoutAffectingOtherKeysOrLocks() throws Exception {
         cli = new KillableCtl(home, new Random());
         cli.succeed("playground", "start", "--nodes", "1");
         cli.succeed("context", "use", "playground");

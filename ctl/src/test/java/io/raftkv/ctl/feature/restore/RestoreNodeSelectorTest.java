@@ -115,7 +115,7 @@ final class RestoreNodeSelectorTest {
     }
 
     @Test
-    void shouldUseClusterIdFromContext() throws Exception {
+    void shouldRequireConfirmationIfTheContextNamesAnotherClusterId() throws Exception {
         String archive = archiveOf(UUID.randomUUID()).toString();
         contextAddArguments.addAll(List.of("--replace", "--cluster-id", DataDirectoryFixture.CLUSTER.toString()));
         assertThat(run(contextAddArguments.toArray(String[]::new)).code()).isEqualTo(ExitCode.OK);
@@ -223,6 +223,7 @@ final class RestoreNodeSelectorTest {
 
     @Test
     void shouldNotRestoreARemovedNodeDuringAnOutage() throws Exception {
+        // All services are stopped. Only node1's service is disabled, which identifies a removed node.
         hosts.program("bin/systemctl", """
     #!/bin/sh
     echo ActiveState=inactive

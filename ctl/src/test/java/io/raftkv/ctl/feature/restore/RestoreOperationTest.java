@@ -23,9 +23,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When a restore that fails takes itself back, and what that would cost. */
+/** Tests when a failed restore is rolled back automatically, and which data loss a rollback announces. */
 final class RestoreOperationTest {
-    private static final int FOUNDS = 4;
+    private static final int INSTALL_STEP = 3;
+    private static final int BOOTSTRAP_STEP = 4;
 
     @TempDir
     private Path directory;
@@ -49,7 +50,7 @@ final class RestoreOperationTest {
                 null,
                 null,
                 null);
-        assertThat(parameters.bootstrapStep()).isEqualTo(FOUNDS);
+        assertThat(parameters.bootstrapStep()).isEqualTo(BOOTSTRAP_STEP);
         List<Step> steps = Stream.of("unpack", "stop", "put in place", "start node1", "start node2")
                 .<Step>map(NoOpStep::new)
                 .toList();
@@ -68,24 +69,24 @@ final class RestoreOperationTest {
     @Test
     void shouldRollBackAutomaticallyOnlyBeforeWritesArePossible() throws IOException {
         Operation fresh = open.operation();
-        assertThat(kind.rollsBackOnFailure(fresh, 3, true)).isTrue();
-        assertThat(kind.rollsBackOnFailure(fresh, FOUNDS, true)).isTrue();
-        assertThat(kind.rollsBackOnFailure(fresh, FOUNDS + 1, true)).isFalse();
+        assertThat(kind.rollsBackOnFailure(fresh, INSTALL_STEP, true)).isTrue();
+        assertThat(kind.rollsBackOnFailure(fresh, BOOTSTRAP_STEP, true)).isTrue();
+        assertThat(kind.rollsBackOnFailure(fresh, BOOTSTRAP_STEP + 1, true)).isFalse();
         assertThat(kind.rollbackLosses(fresh)).isEmpty();
         assertThat(kind.hasStoppedNodes(fresh)).isFalse();
 
         open.append(new JournalRecord.Intended(RestoreParameters.STOP_STEP, 1_600_000_000_000L));
 
         assertThat(kind.hasStoppedNodes(open.operation())).isTrue();
-        assertThat(kind.rollsBackOnFailure(open.operation(), 3, true)).isTrue();
+        assertThat(kind.rollsBackOnFailure(open.operation(), INSTALL_STEP, true)).isTrue();
 
-        open.append(new JournalRecord.Intended(FOUNDS - 1, 1_700_000_000_000L));
+        open.append(new JournalRecord.Intended(INSTALL_STEP, 1_700_000_000_000L));
 
-        // It may have booted since, and founded the cluster, before anybody went on with the operation.
-        Operation killedThen = open.operation();
-        assertThat(kind.rollsBackOnFailure(killedThen, 3, true)).isFalse();
-        assertThat(kind.rollsBackOnFailure(killedThen, FOUNDS, true)).isFalse();
-        assertThat(kind.rollbackLosses(killedThen))
+        // The restored data may be in place, so node1 may have booted and accepted writes in the meantime.
+        Operation interrupted = open.operation();
+        assertThat(kind.rollsBackOnFailure(interrupted, INSTALL_STEP, true)).isFalse();
+        assertThat(kind.rollsBackOnFailure(interrupted, BOOTSTRAP_STEP, true)).isFalse();
+        assertThat(kind.rollbackLosses(interrupted))
                 .singleElement()
                 .asString()
                 .contains("since 2023-11-14T22:13:20Z", "/data.aborted-9f2c on node1");

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Undoes restores of real clusters with the command that they print. */
+/**
+ * A restore ends with a final backup of the data that it replaced, and prints the command that restores that backup.
+ * These tests run that command on real clusters.
+ */
 final class ReversibleRestoreIT {
     @TempDir
     private Path home;

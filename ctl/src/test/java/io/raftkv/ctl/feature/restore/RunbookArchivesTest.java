@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * scripts run verbatim, except that paths are relocated and commands that need a server are stubbed.
  */
 final class RunbookArchivesTest {
-    private static final String OPTION_1 = """
+    private static final String SNAPSHOT_AND_LOG_SCRIPT = """
             BACKUP_DIR="/backup/raftkv/$(date +%Y%m%d-%H%M%S)"
             DATA_DIR="/var/lib/raftkv"
 
@@ -45,7 +45,7 @@ final class RunbookArchivesTest {
             rm -rf $BACKUP_DIR
             """;
 
-    private static final String OPTION_2 = """
+    private static final String DATA_DIRECTORY_SCRIPT = """
             # Stop service
             sudo systemctl stop raftkv
 
@@ -57,7 +57,7 @@ final class RunbookArchivesTest {
             """;
 
     /** The original script only copies the directory. The {@code tar} command is added here. */
-    private static final String CLUSTER_BACKUP = """
+    private static final String CLUSTER_SCRIPT = """
             # Copy snapshots
             scp -r $FOLLOWER:/var/lib/raftkv/snapshots /backup/
             tar -czf /backup/snapshots.tar.gz -C /backup snapshots
@@ -76,6 +76,7 @@ final class RunbookArchivesTest {
 
     @BeforeEach
     void createDataDirectory() throws IOException {
+        // The snapshot is at index 60, and the log ends at index 100.
         DataDirectoryFixture.create(root.resolve("var/lib/raftkv"), 60, 100);
         Files.createDirectories(root.resolve("backup"));
     }
@@ -110,23 +111,23 @@ final class RunbookArchivesTest {
     }
 
     @Test
-    void shouldRestoreSnapshotAndLogOfOption1() throws Exception {
-        assertRestores(backUp(OPTION_1), 100);
+    void shouldRestoreACopyOfTheSnapshotAndTheLog() throws Exception {
+        assertRestores(backUp(SNAPSHOT_AND_LOG_SCRIPT), 100);
     }
 
     @Test
-    void shouldRestoreTheWholeDataDirectoryOfOption2() throws Exception {
-        assertRestores(backUp(OPTION_2), 100);
+    void shouldRestoreACopyOfTheWholeDataDirectory() throws Exception {
+        assertRestores(backUp(DATA_DIRECTORY_SCRIPT), 100);
     }
 
     @Test
     void shouldRestoreTheSnapshotsThatAClusterBackupCopies() throws Exception {
-        assertRestores(backUp(CLUSTER_BACKUP), 60);
+        assertRestores(backUp(CLUSTER_SCRIPT), 60);
     }
 
     @Test
     void shouldSuggestTarWhenGivenDirectory() throws Exception {
-        backUp(CLUSTER_BACKUP);
+        backUp(CLUSTER_SCRIPT);
         CtlRun run = CtlRun.with(root.resolve("home"))
                 .environment("RAFTKV_AGENT", "/none")
                 .run("restore", "run", root + "/backup/snapshots", "--data-dir", root + "/restored", "--yes");

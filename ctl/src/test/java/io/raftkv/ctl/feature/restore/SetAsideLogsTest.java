@@ -9,6 +9,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests which node's old log is backed up after a restore, and whether that log is certain to contain every
+ * acknowledged write. A rehearsal is a test restore, which also starts a newer epoch.
+ */
 final class SetAsideLogsTest {
     private static Survivor member(String node, long epoch, long term, long index) {
         List<KnownMember> members = Stream.of("node1", "node2", "node3", "learner")

@@ -48,7 +48,7 @@ final class StaleRestoreTest {
 
     private FakeCluster cluster;
     private FakeHosts hosts;
-    private final List<RestoreDestination> places = new ArrayList<>();
+    private final List<RestoreDestination> destinations = new ArrayList<>();
 
     @BeforeEach
     void start() throws Exception {
@@ -60,7 +60,7 @@ final class StaleRestoreTest {
             add.addAll(List.of(
                     "--node",
                     "id=node" + i + ",http=" + cluster.node(i).url() + ",ssh=host" + i + ",data_dir=" + hosts.data(i)));
-            places.add(new RestoreDestination(
+            destinations.add(new RestoreDestination(
                     "node" + i,
                     hosts.data(i).toString(),
                     hosts.data(i) + ".backup.1",
@@ -90,7 +90,7 @@ final class StaleRestoreTest {
                 new RestorePointSummary("7f3a", 1, 100, 1000, "00", 7, 0, List.of()),
                 null,
                 "prod",
-                places,
+                destinations,
                 0,
                 null,
                 null,
@@ -154,6 +154,7 @@ final class StaleRestoreTest {
     })
     void shouldAdviseStartingOverOnlyIfNoRemainingNodeHasNewWrites(int steps, String lost, String ending)
             throws IOException {
+        // The first steps of STEPS are done, and AGAIN represents the command that repeats the restore.
         assertThat(new LostNodeRemedy(interruptAfter(steps), NODES, List.of(lost))
                         .advise(ActionKind.RESTORE.run("AGAIN"))
                         .orElseThrow()

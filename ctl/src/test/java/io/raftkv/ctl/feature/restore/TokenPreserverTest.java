@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 final class TokenPreserverTest {
     @Test
     void shouldStateWhetherTheBackupsTokensReturn() {
+        // The arguments are the running cluster's ID, the backup's cluster ID, and whether a new ID is assigned.
         assertThat(TokenPreserver.consequence(Optional.of("a"), "a", false)).contains("current tokens are preserved");
         assertThat(TokenPreserver.consequence(Optional.of("b"), "a", false))
                 .contains("TOKENS RETURN", "also stay valid");

@@ -47,7 +47,7 @@ final class RevisionHistoryIT {
         run("playground start");
         run("context use playground");
         for (String command : List.of("kv get a --revision 1", "kv list --consistent", "kv watch a --previous")) {
-            assertThat(refusal(command)).contains("raftkvctl revisions enable");
+            assertThat(runRefused(command)).contains("raftkvctl revisions enable");
         }
         assertThat(run("revisions enable --dry-run").out()).contains("downgrade", "secrets", "CreateIndex");
         assertThat(run("revisions enable --dry-run --max-size 1024GiB").out())
@@ -98,20 +98,20 @@ final class RevisionHistoryIT {
             put("undo/" + key, "good");
         }
         String since = "--prefix undo/ --since " + Instant.now().plusMillis(1);
-        long first = index() + 1;
+        long first = currentIndex() + 1;
         put("undo/changed", "bad");
         put("undo/conflict", "bad");
         put("undo/created", "bad");
         run("kv delete undo/deleted");
         run("kv delete undo/recreated");
-        String until = " --until-index " + index();
+        String until = " --until-index " + currentIndex();
         put("undo/conflict", "later");
         put("undo/recreated", "later");
         run("kv delete undo/recreated");
         String diff = "kv diff --values -o json --prefix undo/ --since-index " + first + until;
-        String fromHistory = withoutAgent(diff).out();
+        String fromHistory = runWithoutLocalAgent(diff).out();
 
-        CtlRun undo = withoutAgent("kv undo --yes " + since + until);
+        CtlRun undo = runWithoutLocalAgent("kv undo --yes " + since + until);
 
         assertThat(undo.code()).as(undo.err()).isEqualTo(ExitCode.PARTIAL);
         assertThat(undo.out()).contains("1 reverted, 1 restored, 1 deleted", "undo/conflict", "undo/recreated");
@@ -127,13 +127,13 @@ final class RevisionHistoryIT {
     }
 
     @Test
-    void shouldLeaveRemainingTtlsToTheLog() throws IOException {
+    void shouldFallBackToTheLogForAKeyWithATtl() throws IOException {
         run("kv put timed value --ttl 1h");
-        String period = " timed --since-index " + (index() + 1);
+        String period = " timed --since-index " + (currentIndex() + 1);
         run("kv delete timed");
 
-        assertThat(withoutAgent("kv diff" + period).err()).contains(FALLBACK, "remaining TTL of timed");
-        assertThat(withoutAgent("kv undo --yes" + period).err()).contains(FALLBACK, "remaining TTL of timed");
+        assertThat(runWithoutLocalAgent("kv diff" + period).err()).contains(FALLBACK, "remaining TTL of timed");
+        assertThat(runWithoutLocalAgent("kv undo --yes" + period).err()).contains(FALLBACK, "remaining TTL of timed");
         assertThat(program.ctl("kv", "get", "timed").code()).isEqualTo(ExitCode.NOT_FOUND);
     }
 
@@ -151,11 +151,12 @@ final class RevisionHistoryIT {
         assertThat(run("compact --yes --node " + follower).err()).contains("revision history is emptied");
 
         assertThat(filesWith(follower, secret)).isEmpty();
-        assertThat(refusal(oldRead)).contains("has been compacted");
+        assertThat(runRefused(oldRead)).contains("has been compacted");
         assertThat(run("timeline").out()).contains("erased on all nodes: " + follower + " was compacted");
         String watch = "kv watch watched --once" + onFollower + " --after ";
         long first = put("watched", "first");
         put("watched", "second");
+        // A watch omits previous values above 64 KiB.
         long limit = put("watched", "y".repeat(64 << 10));
         long large = put("watched", "x".repeat((64 << 10) + 1));
         run("kv delete watched");
@@ -191,13 +192,14 @@ final class RevisionHistoryIT {
         run("restore run " + archive + " --yes --confirm playground");
 
         assertThat(run("kv get restored").out()).isEqualTo("saved");
-        assertThat(refusal("kv get restored --revision " + saved)).contains("has been compacted");
-        assertThat(refusal("kv watch restored --once --after " + old)).contains("no longer");
+        assertThat(runRefused("kv get restored --revision " + saved)).contains("has been compacted");
+        assertThat(runRefused("kv watch restored --once --after " + old)).contains("no longer");
         assertThat(run("kv get restored --revision " + (put("restored", "new") - 1))
                         .out())
                 .isEqualTo("saved");
     }
 
+    /** One transaction that replaces more than 16 MiB erases the revision history. The 21 bulk values exceed that. */
     @Test
     @Tag("weekly-processes")
     void shouldKeepTheHistoryThroughBulkChangesButReportAnOversizedTransaction() throws IOException {
@@ -211,7 +213,7 @@ final class RevisionHistoryIT {
         run("kv export --prefix bulk/ " + export);
 
         for (String command : List.of(
-                "kv undo --yes --prefix bulk/ --since-index " + (index() + 1),
+                "kv undo --yes --prefix bulk/ --since-index " + (currentIndex() + 1),
                 "kv import --yes " + export,
                 "kv delete --yes --prefix bulk/")) {
             putBulk(follower, 900_000);
@@ -230,7 +232,7 @@ final class RevisionHistoryIT {
         putBulk(follower, 900_000);
         byte[] deleteTree = Json.bytes(List.of(Map.of("KV", Map.of("Verb", "delete-tree", "Key", "bulk/"))));
         assertThat(Http.send("PUT", follower + "/v1/txn", deleteTree).status()).isEqualTo(200);
-        assertThat(refusal(oldRead)).contains("has been compacted");
+        assertThat(runRefused(oldRead)).contains("has been compacted");
         assertThat(run("timeline").out()).contains("erased on all nodes: one transaction");
     }
 
@@ -258,7 +260,7 @@ final class RevisionHistoryIT {
         return LiveFiles.containing(home.resolve(".local/state/raftkvctl/playgrounds/playground/" + node), text);
     }
 
-    private static long index() throws IOException {
+    private static long currentIndex() throws IOException {
 
         String url = program.agents().get("node1");
         assertThat(Http.send("GET", url + "/keys?limit=1", null).status())
@@ -277,11 +279,11 @@ final class RevisionHistoryIT {
                 .asLong();
     }
 
-    private static CtlRun withoutAgent(String line) {
+    private static CtlRun runWithoutLocalAgent(String line) {
         return new KillableCtl(home, new Random(0), home.resolve("absent")).ctl(line.split(" "));
     }
 
-    private static String refusal(String line) {
+    private static String runRefused(String line) {
         CtlRun refused = program.ctl(line.split(" "));
         assertThat(refused.code()).as("%s: %s", line, refused.err()).isEqualTo(ExitCode.REFUSED);
         return refused.err();

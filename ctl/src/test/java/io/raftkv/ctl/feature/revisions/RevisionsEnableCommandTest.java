@@ -18,7 +18,7 @@ final class RevisionsEnableCommandTest {
     @Test
     void shouldNameOlderMembersAndRejectBadLimitsEvenInDryRun() throws IOException {
         try (FakeCluster cluster = FakeCluster.of(2)) {
-            cluster.withoutTtl();
+            cluster.withoutTtl(); // simulates version 1.1
             CtlRun.Setup ctl = CtlRun.with(home).endpoints(cluster.endpoints());
 
             CtlRun refused = ctl.run("revisions", "enable", "--dry-run");

@@ -24,7 +24,7 @@ final class RunbookCommandTest {
     }
 
     @Test
-    void shouldAlignATableThatFitsAndKeepTheRowsOfOneThatDoesNot() {
+    void shouldAlignANarrowTableAndLeaveAWideTableAsMarkdown() {
         assertThat(show("damaged-disk"))
                 .contains("\nExit code  Meaning\n0          All data is intact.\n10         Some");
         assertThat(show("support")).contains("\n| File | Contents | Available if the node is down |\n");

@@ -24,7 +24,7 @@ final class HealthCommandTest {
     }
 
     @Test
-    void shouldExitTenAndReportReason() throws Exception {
+    void shouldExitAsUnhealthyAndReportTheReason() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             cluster.node(2).degrade("disk is slow");
 
@@ -91,6 +91,7 @@ final class HealthCommandTest {
     @Test
     void shouldNotTreatLaggingNodeAsCaughtUp() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
+            // The leader is at index 1000, and the default limit for the lag is 100 entries.
             cluster.node(3).applied(800);
             CtlRun.Setup setup = CtlRun.with(home).endpoints(cluster.endpoints());
 

@@ -51,11 +51,15 @@ final class StatusCommandTest {
         }
     }
 
+    /**
+     * The warning period is 14 days for tokens. For certificates, it is 60 days, but at most a quarter of the validity.
+     */
     @Test
     void shouldWarnAboutExpiringCertificatesAndTokensAndStayHealthy() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
-            cluster.node(1).measure(ends(59, 15) + "\n" + ends(30, 15).replace("node.pem", "etcd.client"));
-            cluster.node(2).measure(ends(61, 13));
+            cluster.node(1)
+                    .measure(expiryMetrics(59, 15) + "\n" + expiryMetrics(30, 15).replace("node.pem", "etcd.client"));
+            cluster.node(2).measure(expiryMetrics(61, 13));
             long now = Instant.now().getEpochSecond();
             cluster.node(3).measure("""
                     raftkv_token_expiry_timestamp_seconds 0.0
@@ -74,7 +78,7 @@ final class StatusCommandTest {
         }
     }
 
-    private static String ends(int certificateDays, int tokenDays) {
+    private static String expiryMetrics(int certificateDays, int tokenDays) {
         long now = System.currentTimeMillis() / 1000 - 60;
         return "raftkv_tls_certificate_not_after_timestamp_seconds{file=\"node.pem\"} "
                 + (now + certificateDays * 86_400L) + "\nraftkv_token_expiry_timestamp_seconds "
@@ -209,7 +213,7 @@ final class StatusCommandTest {
         }
     }
 
-    /** Others that are behind for a moment cost tolerance; they do not make a cluster that serves lack a majority. */
+    /** Both followers are 200 entries behind. They reduce the fault tolerance, but still count toward the quorum. */
     @Test
     void shouldExcludeLaggingVotersFromFaultTolerance() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
@@ -226,12 +230,12 @@ final class StatusCommandTest {
 
     @Test
     void shouldReportUnreachableCluster() throws Exception {
-        String nobody = "http://127.0.0.1:" + FreePortFinder.choose(1).get(0);
+        String unusedUrl = "http://127.0.0.1:" + FreePortFinder.choose(1).get(0);
 
-        CtlRun run = CtlRun.with(home).endpoints(nobody).run("status");
+        CtlRun run = CtlRun.with(home).endpoints(unusedUrl).run("status");
 
         assertThat(run.code()).isEqualTo(ExitCode.UNHEALTHY);
-        assertThat(run.out()).contains("UNREACHABLE").contains(nobody + "  -     down");
+        assertThat(run.out()).contains("UNREACHABLE").contains(unusedUrl + "  -     down");
     }
 
     @Test

@@ -56,6 +56,7 @@ final class TopCommandTest {
     void shouldRespondToKeyboardInput() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             cluster.node(3).applied(995);
+            // The keys l, 1, 0 and q sort by lag, show the first row's details, return to the table, and quit.
             CtlRun run = CtlRun.with(home)
                     .endpoints(cluster.endpoints())
                     .terminal()

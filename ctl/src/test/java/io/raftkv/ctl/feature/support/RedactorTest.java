@@ -33,7 +33,7 @@ final class RedactorTest {
         assertThat(Redactor.redactArguments(List.of(given.split(" ")), NODES)).containsExactly(kept.split(" "));
     }
 
-    /** Otherwise the word that follows would be an argument, and would stay. */
+    /** The word after a group is kept as a subcommand, so a wrong entry would leak a command's first argument. */
     @Test
     void shouldListOnlyRealCommandGroups(@TempDir Path home) {
         for (String group : Redactor.GROUPS) {
@@ -62,7 +62,7 @@ final class RedactorTest {
     }
 
     @Test
-    void shouldKeepOnlyPlainWordsAndNodesOfAStep() {
+    void shouldKeepOnlyPlainWordsAndNodeIdsInAStepName() {
         assertThat(Redactor.redactStepName("node1: unpack /backups/pay.tar.gz, and start", NODES))
                 .isEqualTo("node1: unpack *** and start");
     }

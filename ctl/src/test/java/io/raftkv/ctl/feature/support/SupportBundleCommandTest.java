@@ -116,7 +116,7 @@ final class SupportBundleCommandTest {
         }
     }
 
-    /** Its journalctl is of a version that gives the oldest lines if it gets both a time and a number. */
+    /** Simulates a journalctl version that returns the oldest lines if it is given both a time and a line count. */
     @Test
     void shouldKeepNewestLinesOfLongJournal() throws Exception {
         FakeHosts hosts = FakeHosts.in(home.resolve("hosts"));
@@ -170,7 +170,7 @@ final class SupportBundleCommandTest {
         assertThat(out.toFile().list()).containsExactly("b.tar.gz");
     }
 
-    /** No part gives anything before all have begun. */
+    /** No part produces output until all parts have started, so sequential collection would return nothing. */
     @Test
     void shouldCollectPartsInParallelAndKeepPartialOutputOnTimeout() {
         int count = 40;

@@ -28,13 +28,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bundles of a real, closed node, on which keys, values and secrets were left wherever a user can leave them. */
+/**
+ * Enters a marker text wherever a user can put keys, values or secrets on a real, secured node, and checks that no
+ * support bundle contains it.
+ */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class SupportBundleIT {
-    /** Part of each key, value, prefix and name of a lock. Its letters alone make a plain word. */
-    private static final String PLANTED = "zanzibarquokka";
+    /** Occurs in every key, value, prefix and lock name. It has only letters, so it looks like a harmless word. */
+    private static final String MARKER = "zanzibarquokka";
 
-    private static final String KEY = PLANTED + "/grüße " + PLANTED;
+    private static final String KEY = MARKER + "/grüße " + MARKER;
     private static final String TIMEOUT = "3m";
 
     @TempDir
@@ -49,18 +52,18 @@ final class SupportBundleIT {
     @Test
     void shouldIncludeAllPartsButNoKeysValuesOrSecretsForAnyCallerOrNodeState() throws Exception {
         succeed("playground", "start", "--nodes", "1", "--access", "closed");
-        String narrow = "--token-file=" + home.resolve("app.token");
-        plant(narrow);
+        String appTokenOption = "--token-file=" + home.resolve("app.token");
+        enterMarkerEverywhere(appTokenOption);
 
-        UnpackedBundle whole = bundle("whole", ExitCode.OK);
-        assertThat(whole.text("commands.jsonl")).contains("[\"kv\",\"put\",\"***\"");
-        assertThat(whole.text("doctor.txt")).contains("is changing the cluster: ***");
-        assertThat(whole.text("nodes/node1/audit.jsonl")).contains("FORBIDDEN", "POST /admin/lease");
-        assertThat(whole.text("nodes/node1/agent.log")).contains("agent started", "/keys/***");
-        assertThat(whole.text("nodes/node1/threads.txt")).contains("raft-proposer");
-        assertThat(whole.text("nodes/node1/metrics.txt")).contains("route=\"/keys/{key}\"");
+        UnpackedBundle complete = bundle("whole", ExitCode.OK);
+        assertThat(complete.text("commands.jsonl")).contains("[\"kv\",\"put\",\"***\"");
+        assertThat(complete.text("doctor.txt")).contains("is changing the cluster: ***");
+        assertThat(complete.text("nodes/node1/audit.jsonl")).contains("FORBIDDEN", "POST /admin/lease");
+        assertThat(complete.text("nodes/node1/agent.log")).contains("agent started", "/keys/***");
+        assertThat(complete.text("nodes/node1/threads.txt")).contains("raft-proposer");
+        assertThat(complete.text("nodes/node1/metrics.txt")).contains("route=\"/keys/{key}\"");
 
-        UnpackedBundle refused = bundle("refused", ExitCode.PARTIAL, narrow);
+        UnpackedBundle refused = bundle("refused", ExitCode.PARTIAL, appTokenOption);
         assertThat(refused.text("README.txt")).contains("use an administrator's token");
 
         succeed("playground", "kill", "node1");
@@ -69,24 +72,24 @@ final class SupportBundleIT {
         assertThat(down.text("nodes/node1/events.jsonl")).contains("STARTED");
 
         List<String> secrets = secrets();
-        for (UnpackedBundle bundle : List.of(whole, refused, down)) {
-            bundle.assertWithout(PLANTED);
+        for (UnpackedBundle bundle : List.of(complete, refused, down)) {
+            bundle.assertWithout(MARKER);
             secrets.forEach(bundle::assertWithout);
         }
     }
 
-    private void plant(String narrow) throws IOException {
-        succeed("token", "create", "app", "--write", PLANTED + "/", "--out", home + "/app.token");
-        String revision = succeed("kv", "put", "first", PLANTED).out().strip().replaceFirst(".* ", "");
-        succeed("kv", "put", KEY, PLANTED, narrow);
+    private void enterMarkerEverywhere(String appTokenOption) throws IOException {
+        succeed("token", "create", "app", "--write", MARKER + "/", "--out", home + "/app.token");
+        String revision = succeed("kv", "put", "first", MARKER).out().strip().replaceFirst(".* ", "");
+        succeed("kv", "put", KEY, MARKER, appTokenOption);
         succeed("kv", "get", KEY);
-        succeed("kv", "watch", PLANTED, "--after", revision, "--once");
-        succeed("lock", PLANTED + "-lock", "--", "true", PLANTED);
-        Path records = Files.writeString(home.resolve(PLANTED + ".csv"), "key,value\n" + PLANTED + "," + PLANTED);
+        succeed("kv", "watch", MARKER, "--after", revision, "--once");
+        succeed("lock", MARKER + "-lock", "--", "true", MARKER);
+        Path records = Files.writeString(home.resolve(MARKER + ".csv"), "key,value\n" + MARKER + "," + MARKER);
         succeed("kv", "import", records.toString(), "--yes");
-        assertThat(ctl("kv", "put", "other/" + KEY, PLANTED, narrow).code()).isEqualTo(ExitCode.ACCESS_DENIED);
-        assertThat(ctl("kv", "put", PLANTED.repeat(400), PLANTED).status()).isNotZero();
-        assertThat(ctl("config", "apply", "--set", "auth.jwt_secret=" + PLANTED).status())
+        assertThat(ctl("kv", "put", "other/" + KEY, MARKER, appTokenOption).code()).isEqualTo(ExitCode.ACCESS_DENIED);
+        assertThat(ctl("kv", "put", MARKER.repeat(400), MARKER).status()).isNotZero();
+        assertThat(ctl("config", "apply", "--set", "auth.jwt_secret=" + MARKER).status())
                 .isNotZero();
         succeed("kv", "delete", KEY, "--yes");
 
@@ -98,7 +101,7 @@ final class SupportBundleIT {
             agent.acquireLease(
                     new LeaseRequest("eva", "move " + KEY, Duration.ofMinutes(5).toMillis(), null));
         }
-        append("raftkvctl/config.yaml", "# " + PLANTED);
+        append("raftkvctl/config.yaml", "# " + MARKER);
         append("agent.log", Instant.now() + " WARN  Library cannot answer GET /keys/" + KEY);
     }
 
@@ -106,7 +109,7 @@ final class SupportBundleIT {
         Files.writeString(files(name).get(0), line + "\n", StandardOpenOption.APPEND);
     }
 
-    /** Tokens, the cluster's secret, and the first lines of private keys. */
+    /** Returns the tokens, the cluster's secret, and the first lines of the private keys. */
     private List<String> secrets() throws IOException {
         List<String> secrets = new ArrayList<>();
         for (Path file : files("app.token|tokens/playground|raftkv.env|.*\\.(pem|key)")) {
@@ -146,7 +149,7 @@ final class SupportBundleIT {
                         "RAFTKV_AGENT",
                         KillableCtl.AGENT.resolve("bin/raftkv-agent").toString())
                 .environment("RAFTKVCTL_TIMEOUT", TIMEOUT)
-                .environment("AWS_SECRET_ACCESS_KEY", PLANTED)
+                .environment("AWS_SECRET_ACCESS_KEY", MARKER)
                 .run(arguments);
     }
 }

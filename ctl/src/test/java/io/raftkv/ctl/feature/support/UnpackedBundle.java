@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A bundle as {@code tar} unpacks it.
+ * A support bundle, unpacked with {@code tar}.
  *
- * @param files by their paths below its one directory, in the order of the archive
+ * @param files the contents by path below the top-level directory, in archive order
  */
 public record UnpackedBundle(Map<String, String> files) {
     public static UnpackedBundle of(Path archive) throws IOException, InterruptedException {
@@ -38,7 +38,7 @@ public record UnpackedBundle(Map<String, String> files) {
         return files.get(file);
     }
 
-    /** Neither as it is, nor in hexadecimal, percent-encoded, or at any place in a longer text in Base64. */
+    /** Asserts that no file contains the text, whether plain, hexadecimal, percent-encoded or inside Base64 data. */
     public void assertWithout(String planted) {
         byte[] bytes = planted.getBytes(StandardCharsets.UTF_8);
         List<String> forms = new ArrayList<>(List.of(

@@ -10,10 +10,11 @@ import io.raftkv.ctl.service.history.LostHistory;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Checks the timeline of incidents in a simulated cluster. node1 leads at first, and the local user is eva@ops1. */
 final class IncidentTimelineTest {
     private final TimelineFixture cluster = new TimelineFixture();
 
-    private void recover(String time) {
+    private void recordQuorumRecovery(String time) {
         cluster.event(time + ":01", "node1", HistoryEvent.STOPPED)
                 .event(
                         time + ":05",
@@ -29,9 +30,9 @@ final class IncidentTimelineTest {
     void shouldListAnAttributedDeletionOnceAndBeforeItsRepair() {
         cluster.ordinaryLoad()
                 .count("06:30", "06:31", "node1", HistoryMetric.DELETES, 200)
-                .summary("06:30:07", "06:30:08", "POST /batch", 3, 150)
-                .summary("06:30:08", "06:30:09", "POST /batch", 1, 50)
-                .summary("06:00", "07:00", "POST /batch", 240, 240)
+                .requestSummary("06:30:07", "06:30:08", "POST /batch", 3, 150)
+                .requestSummary("06:30:08", "06:30:09", "POST /batch", 1, 50)
+                .requestSummary("06:00", "07:00", "POST /batch", 240, 240)
                 .command("06:30:30", "06:30:40", null, 0, "restore keys")
                 .request("06:30:20", "eva@ops1", AuditRow.KEY_HISTORY_OPERATION, AdminAction.BACKUP, 200)
                 .request("06:30:32", "eva@ops1", null, AdminAction.BACKUP, 200);
@@ -46,7 +47,7 @@ final class IncidentTimelineTest {
     @Test
     void shouldKeepDeletionsThatTheAuditLogsDoNotExplain() {
         cluster.count("06:30", "06:31", "node1", HistoryMetric.DELETES, 200)
-                .summary("06:30:07", "06:30:08", "POST /batch", 1, 20);
+                .requestSummary("06:30:07", "06:30:08", "POST /batch", 1, 20);
 
         assertThat(cluster.reported()).first().asString().contains("200 keys deleted", "the client for 20 of them");
     }
@@ -58,7 +59,7 @@ final class IncidentTimelineTest {
                 .event("01:00", "node1", HistoryEvent.LEADER_LOST)
                 .event("02:00:10", "node1", HistoryEvent.NO_LEADER, "silent", "node2,node3,trunc")
                 .count("02:00", "02:01", "node1", HistoryMetric.REFUSALS, 20);
-        recover("02:05");
+        recordQuorumRecovery("02:05");
 
         assertThat(cluster.reported())
                 .containsExactly(
@@ -76,7 +77,7 @@ final class IncidentTimelineTest {
     void shouldShowASecondRecoveryShortlyAfterAQuorumLoss() {
         cluster.event("02:00:10", "node1", HistoryEvent.NO_LEADER, "silent", "node2,node3,");
         for (String time : List.of("02:05", "02:08")) {
-            recover(time);
+            recordQuorumRecovery(time);
             cluster.event(
                     time + ":07",
                     "node1",
@@ -99,7 +100,7 @@ final class IncidentTimelineTest {
         cluster.event("02:00", "node2", HistoryEvent.STOPPED)
                 .event("02:00", "node3", HistoryEvent.STOPPED)
                 .event("02:00:02", "node1", HistoryEvent.NO_LEADER, "silent", "node2,node3,");
-        recover("02:01");
+        recordQuorumRecovery("02:01");
 
         assertThat(cluster.reported()).noneMatch(line -> line.contains("lost quorum"));
     }
@@ -195,8 +196,8 @@ final class IncidentTimelineTest {
     void shouldShowOneLineForAContinuousBackup() {
         for (String action : List.of(AdminAction.BACKUP, AuditRow.BACKUP_POSITION)) {
             cluster.request("01:00:01", null, null, action, 200)
-                    .summary("01:00:10", "02:00", action, 360, 0)
-                    .summary("02:00:10", "03:00", action, 360, 0);
+                    .requestSummary("01:00:10", "02:00", action, 360, 0)
+                    .requestSummary("02:00:10", "03:00", action, 360, 0);
         }
 
         assertThat(cluster.reported()).containsExactly("01:00-03:00 anonymous at 192.0.2.7: backup, 721 times");

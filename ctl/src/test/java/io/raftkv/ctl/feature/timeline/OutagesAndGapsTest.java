@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 final class OutagesAndGapsTest {
     private final TimelineFixture cluster = new TimelineFixture();
 
-    private void backupBehind(String time, String code, int lagSeconds) {
+    private void recordBackupLag(String time, String code, int lagSeconds) {
         cluster.event(
                 time, "node1", code, "problem", "BACKUP_BEHIND", "repository", "main", "lag_ms", lagSeconds + "000");
     }
 
-    private void restore(String time, String stateTime, String epoch, boolean wasRunning) {
+    private void recordRestore(String time, String stateTime, String epoch, boolean wasRunning) {
         cluster.event(time, "node1", HistoryEvent.STARTED, "epoch", epoch, "member_key", "prod")
                 .event(
                         time + ":01",
@@ -34,7 +34,7 @@ final class OutagesAndGapsTest {
                         "node1,node2,node3,");
     }
 
-    private void startEmpty(String time) {
+    private void recordStartWithoutData(String time) {
         cluster.event(time, "node1", HistoryEvent.STARTED, "epoch", "1", "member_key", "stray")
                 .event(time + ":30", "node1", HistoryEvent.STOPPED);
     }
@@ -45,8 +45,8 @@ final class OutagesAndGapsTest {
 
     @Test
     void shouldDateAStalledBackupFromTheFirstChangeThatWasNotUploaded() {
-        backupBehind("01:01:29", HistoryEvent.PROBLEM_BEGAN, 89);
-        backupBehind("01:01:39", HistoryEvent.PROBLEM_ENDED, 89);
+        recordBackupLag("01:01:29", HistoryEvent.PROBLEM_BEGAN, 89);
+        recordBackupLag("01:01:39", HistoryEvent.PROBLEM_ENDED, 89);
 
         assertThat(cluster.reported()).containsExactly("01:00-01:01:39 continuous backup to main was behind");
     }
@@ -60,16 +60,16 @@ final class OutagesAndGapsTest {
 
     @Test
     void shouldNotDateAStalledBackupFromBeforeARestore() {
-        restore("03:00", "01:00", "9", true);
-        backupBehind("03:00:02", HistoryEvent.PROBLEM_BEGAN, 7202);
-        backupBehind("03:00:20", HistoryEvent.PROBLEM_ENDED, 7202);
+        recordRestore("03:00", "01:00", "9", true);
+        recordBackupLag("03:00:02", HistoryEvent.PROBLEM_BEGAN, 7202);
+        recordBackupLag("03:00:20", HistoryEvent.PROBLEM_ENDED, 7202);
 
         assertThat(cluster.reported()).contains("03:00:01-03:00:20 continuous backup to main was behind");
     }
 
     @Test
     void shouldShowWhyABackupFailed() {
-        backupBehind("01:01:30", HistoryEvent.PROBLEM_BEGAN, 90);
+        recordBackupLag("01:01:30", HistoryEvent.PROBLEM_BEGAN, 90);
         cluster.event(
                 "01:02",
                 "node1",
@@ -84,7 +84,7 @@ final class OutagesAndGapsTest {
                 "true",
                 "error",
                 "No space left on device");
-        backupBehind("01:05", HistoryEvent.PROBLEM_ENDED, 120);
+        recordBackupLag("01:05", HistoryEvent.PROBLEM_ENDED, 120);
 
         assertThat(cluster.reported())
                 .containsExactly("01:00-01:05 continuous backup to main was failing: No space left on device");
@@ -117,9 +117,9 @@ final class OutagesAndGapsTest {
 
     @Test
     void shouldNotMistakeAnEmptyStartForARollback() {
-        restore("01:00", "00:30", "9", true);
-        startEmpty("02:03");
-        restore("02:06", "02:00", "12", false);
+        recordRestore("01:00", "00:30", "9", true);
+        recordStartWithoutData("02:03");
+        recordRestore("02:06", "02:00", "12", false);
 
         assertThat(String.join("\n", cluster.reported()))
                 .contains("02:03 node1 started with a different cluster ID, in epoch 1")
@@ -128,8 +128,8 @@ final class OutagesAndGapsTest {
 
     @Test
     void shouldShowTheLossOfEveryNode() {
-        startEmpty("02:03");
-        restore("02:06", "02:00", "12", false);
+        recordStartWithoutData("02:03");
+        recordRestore("02:06", "02:00", "12", false);
 
         assertThat(cluster.reported()).first().asString().startsWith("02:00-02:06:01 every node was down");
     }
@@ -137,16 +137,16 @@ final class OutagesAndGapsTest {
     @Test
     void shouldDateATotalOutageFromTheLastActivityAndNotFromAnOldBackup() {
         cluster.event("02:00", "node2", HistoryEvent.VANISHED);
-        restore("02:06", "00:30", "12", false);
+        recordRestore("02:06", "00:30", "12", false);
 
         assertThat(cluster.reported()).anyMatch(line -> line.startsWith("02:00-02:06:01 every node was down"));
     }
 
     @Test
     void shouldNotCallAPlannedRestoreATotalOutage() {
-        restore("01:00", "00:30", "9", true);
+        recordRestore("01:00", "00:30", "9", true);
         cluster.event("02:05", "node1", HistoryEvent.STOPPED);
-        restore("02:06", "02:00", "12", false);
+        recordRestore("02:06", "02:00", "12", false);
 
         assertThat(cluster.reported()).noneMatch(line -> line.contains("every node"));
     }

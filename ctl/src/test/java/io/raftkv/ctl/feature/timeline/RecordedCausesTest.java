@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class RecordedCausesTest {
     private final TimelineFixture cluster = new TimelineFixture();
 
-    private void backup(String time, String leader, String code) {
+    private void recordFailingBackup(String time, String leader, String code) {
         cluster.event(
                 time,
                 leader,
@@ -77,13 +77,13 @@ final class RecordedCausesTest {
 
     @Test
     void shouldShowEachBackupOutageOnceAcrossLeaders() {
-        backup("01:00", "node1", HistoryEvent.PROBLEM_BEGAN);
-        backup("01:04", "node1", HistoryEvent.PROBLEM_ENDED);
-        backup("02:00", "node1", HistoryEvent.PROBLEM_BEGAN);
+        recordFailingBackup("01:00", "node1", HistoryEvent.PROBLEM_BEGAN);
+        recordFailingBackup("01:04", "node1", HistoryEvent.PROBLEM_ENDED);
+        recordFailingBackup("02:00", "node1", HistoryEvent.PROBLEM_BEGAN);
         cluster.event("02:02", "node2", HistoryEvent.LEADER_WON);
-        backup("02:02:01", "node2", HistoryEvent.PROBLEM_BEGAN);
-        backup("02:02:02", "node1", HistoryEvent.PROBLEM_ENDED);
-        backup("02:06", "node2", HistoryEvent.PROBLEM_ENDED);
+        recordFailingBackup("02:02:01", "node2", HistoryEvent.PROBLEM_BEGAN);
+        recordFailingBackup("02:02:02", "node1", HistoryEvent.PROBLEM_ENDED);
+        recordFailingBackup("02:06", "node2", HistoryEvent.PROBLEM_ENDED);
 
         assertThat(cluster.reported())
                 .filteredOn(line -> line.contains("backup"))
@@ -186,14 +186,14 @@ final class RecordedCausesTest {
     @Test
     void shouldAttributeAnOccasionalBurstOfOverwritesButNotRegularBursts() {
         cluster.ordinaryLoad();
-        overwrite("01:00");
+        recordOverwrites("01:00");
         assertThat(cluster.reported()).containsExactly("01:00 anonymous at 192.0.2.7 overwrote 50 values in 1 request");
 
-        List.of("02:00", "03:00", "04:00").forEach(this::overwrite);
+        List.of("02:00", "03:00", "04:00").forEach(this::recordOverwrites);
         assertThat(cluster.reported()).isEmpty();
     }
 
-    private void overwrite(String time) {
+    private void recordOverwrites(String time) {
         String instant = TimelineFixture.at(time).toString();
         cluster.request(
                 time,

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/** Checks the timeline of a simulated three-node cluster. node1 leads at first, and the local user is eva@ops1. */
 final class TimelineBuilderTest {
     private final TimelineFixture timelineFixture = new TimelineFixture();
 
@@ -22,7 +23,7 @@ final class TimelineBuilderTest {
         return LocalTime.parse(time).plusSeconds(seconds).toString();
     }
 
-    private void leaderDies() {
+    private void recordLeaderCrash() {
         timelineFixture
                 .event("02:13:20", "node1", HistoryEvent.VANISHED)
                 .event("02:14:02", "node2", HistoryEvent.LEADER_WON, "term", "5")
@@ -31,8 +32,8 @@ final class TimelineBuilderTest {
                 .event("02:40:01", "node1", HistoryEvent.STARTED, "version", "1.2.0");
     }
 
-    /** By somebody else: only the nodes know of it. node3 leads before. */
-    private void upgrade() {
+    /** Records another administrator's upgrade, which appears only in the nodes' records. node3 leads until then. */
+    private void recordUpgrade() {
         timelineFixture.request(
                 "05:00:00",
                 "bob@ops2",
@@ -65,7 +66,7 @@ final class TimelineBuilderTest {
     @Test
     void shouldSummarizeIncidentsInFewLines() {
         timelineFixture.ordinaryLoad();
-        leaderDies();
+        recordLeaderCrash();
         timelineFixture
                 .count("02:14", "02:15", "node2", HistoryMetric.REFUSALS, 140)
                 .count("02:14", "02:15", "node3", HistoryMetric.ERRORS, 3);
@@ -82,7 +83,7 @@ final class TimelineBuilderTest {
                 .event("03:10:03", "node2", HistoryEvent.LEADER_LOST)
                 .event("03:10:05", "node3", HistoryEvent.LEADER_WON, "term", "6")
                 .event("03:55", "node2", HistoryEvent.DISK_SPACE_RECOVERED);
-        upgrade();
+        recordUpgrade();
         timelineFixture
                 .count("06:30", "06:32", "node1", HistoryMetric.DELETES, 100)
                 .count("06:30", "06:31", "node1", HistoryMetric.KEYS, 4900)
@@ -121,7 +122,7 @@ final class TimelineBuilderTest {
     @Test
     void shouldReportCrashSeparatelyFromConcurrentOperation() {
         timelineFixture.command("02:10", "02:45", "9f2c", 12, "node restart --all --yes");
-        leaderDies();
+        recordLeaderCrash();
 
         assertThat(timelineFixture.reported())
                 .containsExactly(

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With agents that have no history. */
+/** Runs {@code timeline} against fake agents that have no node history. */
 final class TimelineCommandTest {
     @TempDir
     private Path home;
@@ -30,7 +30,7 @@ final class TimelineCommandTest {
             run(cluster, "kv", "delete", "<b>|", "--yes");
 
             CtlRun run = run(cluster, "timeline", "-o", "markdown");
-            CtlRun unanswered = run(cluster, "timeline", "--prometheus", "127.0.0.1:1", "--timeout", "300ms");
+            CtlRun withoutPrometheus = run(cluster, "timeline", "--prometheus", "127.0.0.1:1", "--timeout", "300ms");
 
             assertThat(run.code()).isEqualTo(ExitCode.OK);
             assertThat(run.out())
@@ -38,8 +38,8 @@ final class TimelineCommandTest {
                     .contains(
                             ": kv delete \\<b\\>\\|",
                             "- node1, node2, node3: node history requires version 1.2 or later");
-            assertThat(unanswered.code()).isEqualTo(ExitCode.PARTIAL);
-            assertThat(unanswered.out()).contains("kv delete", "prometheus: alerts missing");
+            assertThat(withoutPrometheus.code()).isEqualTo(ExitCode.PARTIAL);
+            assertThat(withoutPrometheus.out()).contains("kv delete", "prometheus: alerts missing");
         }
     }
 

@@ -30,7 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** Half a day of three nodes, from midnight to noon, into which a test writes what happens. node1 leads at first. */
+/** The history of three nodes from midnight to noon, to which a test adds its events. node1 leads at first. */
 final class TimelineFixture {
     static final TimeRange TIME_RANGE = new TimeRange(at("00:00"), at("12:00"));
 
@@ -65,10 +65,10 @@ final class TimelineFixture {
         return LocalDate.of(2026, 12, 17).atTime(LocalTime.parse(time)).toInstant(ZoneOffset.UTC);
     }
 
-    /** @param details names and values in turn */
+    /** @param details alternating names and values */
     TimelineFixture event(String time, String node, String code, String... details) {
-        Instant there = at(time).plus(clockAhead.getOrDefault(node, Duration.ZERO));
-        events.get(node).add(new HistoryEvent(there.toEpochMilli(), code, map(details)));
+        Instant nodeTime = at(time).plus(clockAhead.getOrDefault(node, Duration.ZERO));
+        events.get(node).add(new HistoryEvent(nodeTime.toEpochMilli(), code, map(details)));
         return this;
     }
 
@@ -80,8 +80,8 @@ final class TimelineFixture {
         return map;
     }
 
-    /** In each minute from one time to the other: counts are added, states replaced. */
-    TimelineFixture count(String since, String until, String node, HistoryMetric historyMetric, long figure) {
+    /** Records the value in each minute of the period. It is added to a counter, and replaces a gauge. */
+    TimelineFixture count(String since, String until, String node, HistoryMetric historyMetric, long value) {
         for (Instant time = at(since); time.isBefore(at(until)); time = time.plusSeconds(60)) {
             HistorySample before = minutes.get(node).getOrDefault(time, HistorySample.of(time, Map.of()));
             minutes.get(node)
@@ -90,7 +90,7 @@ final class TimelineFixture {
                             HistorySample.of(
                                     time,
                                     each -> each == historyMetric
-                                            ? each.kind().merge(before.get(each), figure)
+                                            ? each.kind().merge(before.get(each), value)
                                             : before.get(each)));
         }
         return this;
@@ -104,7 +104,7 @@ final class TimelineFixture {
                 .count("00:00", "12:00", "node1", HistoryMetric.KEYS, 5000);
     }
 
-    /** @param operation {@code null} for a request that belongs to none */
+    /** Adds an entry to node1's audit log. {@code operation} is an operation's ID, or {@code null}. */
     TimelineFixture request(
             String time, String operator, String operation, String action, int status, String... target) {
         requests.add(new TimelineAuditEntry(
@@ -131,7 +131,8 @@ final class TimelineFixture {
         return this;
     }
 
-    TimelineFixture summary(String first, String last, String action, int count, int deletedKeys) {
+    /** Adds one audit entry that summarizes several requests. */
+    TimelineFixture requestSummary(String first, String last, String action, int count, int deletedKeys) {
         return request(
                 last,
                 null,

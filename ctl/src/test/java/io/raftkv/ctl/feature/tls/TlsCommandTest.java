@@ -45,7 +45,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** On two hosts whose {@code /etc/raftkv} is a directory of the test, and where no agent runs. */
+/**
+ * Runs the {@code tls} commands against two fake hosts without agents. The fake ssh maps each host's
+ * {@code /etc/raftkv} to a test directory.
+ */
 final class TlsCommandTest {
     private static final String SSH = """
             #!/bin/sh
@@ -76,8 +79,8 @@ final class TlsCommandTest {
         for (String host : List.of("host1", "host2")) {
             Files.writeString(Files.createDirectory(home.resolve(host)).resolve("config.yaml"), WITH_TLS);
         }
-        String nobody = ",http=https://127.0.0.1:" + FreePortFinder.choose(1).get(0);
-        succeed("context add prod --node id=node1,ssh=host1" + nobody + " --node id=node2,ssh=host2" + nobody);
+        String unusedUrl = ",http=https://127.0.0.1:" + FreePortFinder.choose(1).get(0);
+        succeed("context add prod --node id=node1,ssh=host1" + unusedUrl + " --node id=node2,ssh=host2" + unusedUrl);
         succeed("tls init");
         ca = home.resolve("ca/prod");
     }
@@ -97,19 +100,19 @@ final class TlsCommandTest {
 
     @Test
     void shouldInstallNodeCertificateWithoutExposingPrivateKey() throws IOException {
-        String theirs = TestAuthority.named("clients").pem();
-        Files.writeString(Files.createDirectory(home.resolve("host1/tls")).resolve("ca.pem"), theirs);
+        String externalPem = TestAuthority.named("clients").pem();
+        Files.writeString(Files.createDirectory(home.resolve("host1/tls")).resolve("ca.pem"), externalPem);
 
         CtlRun run = succeed("tls add node1 --name KV.example.com");
 
-        X509Certificate own = own("host1");
-        assertThat(CertificateNames.of(own).names())
+        X509Certificate certificate = nodeCertificate("host1");
+        assertThat(CertificateNames.of(certificate).names())
                 .contains("node1", "kv.example.com", "fd00:0:0:0:0:0:0:7", "127.0.0.1", "member.raftkv")
                 .doesNotContain("0.0.0.0");
         assertThat(Duration.between(
-                        own.getNotBefore().toInstant(), own.getNotAfter().toInstant()))
+                        certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant()))
                 .isBetween(Duration.ofDays(824), Duration.ofDays(825));
-        assertThat(home.resolve("host1/tls/ca.pem")).hasContent(theirs + Files.readString(ca.resolve("ca.pem")));
+        assertThat(home.resolve("host1/tls/ca.pem")).hasContent(externalPem + Files.readString(ca.resolve("ca.pem")));
         assertThat(mode(home.resolve("host1/tls/node.pem"))).isEqualTo("rw-r-----");
         assertThat(hosts.calls()).contains("root:raftkv");
         assertThat(hosts.calls() + run.out() + run.err()).doesNotContain("PRIVATE KEY");
@@ -121,30 +124,30 @@ final class TlsCommandTest {
     @Test
     void shouldRenewOfflineAndReportNodesNotUsingNewCertificate() throws IOException {
         succeed("tls add node1 --name kv.example.com");
-        X509Certificate before = own("host1");
+        X509Certificate before = nodeCertificate("host1");
         succeed("tls renew --dry-run");
-        assertThat(own("host1")).isEqualTo(before);
+        assertThat(nodeCertificate("host1")).isEqualTo(before);
 
         CtlRun run = run("tls renew");
 
         assertThat(run.code()).isEqualTo(ExitCode.PARTIAL);
         assertThat(run.err()).contains("node1 has a new certificate, but has not confirmed", "raftkvctl tls add node2");
-        assertThat(own("host1").getPublicKey()).isNotEqualTo(before.getPublicKey());
-        assertThat(CertificateNames.of(own("host1")).names())
+        assertThat(nodeCertificate("host1").getPublicKey()).isNotEqualTo(before.getPublicKey());
+        assertThat(CertificateNames.of(nodeCertificate("host1")).names())
                 .containsExactlyInAnyOrderElementsOf(CertificateNames.of(before).names());
     }
 
     @Test
     void shouldShowButNotModifyExternallyIssuedCertificate() throws IOException {
-        String theirs = TestAuthority.named("Example Corp").member(-9, -1).pem();
+        String externalPem = TestAuthority.named("Example Corp").member(-9, -1).pem();
         Path file = Files.writeString(
-                Files.createDirectory(home.resolve("host1/tls")).resolve("node.pem"), theirs);
+                Files.createDirectory(home.resolve("host1/tls")).resolve("node.pem"), externalPem);
 
         assertThat(run("tls renew node1").code()).isEqualTo(ExitCode.REFUSED);
         assertThat(run("tls add node1").err()).contains("is signed by Example Corp");
         CtlRun shown = run("tls show");
 
-        assertThat(file).hasContent(theirs);
+        assertThat(file).hasContent(externalPem);
         assertThat(shown.out()).containsPattern("node1 +http +Example Corp +\\S+ \\(expired\\)");
         assertThat(shown.err()).contains("node2 did not report", "there is no /etc/raftkv/tls/node.pem");
         assertThat(shown.code()).isEqualTo(ExitCode.PARTIAL);
@@ -187,8 +190,8 @@ final class TlsCommandTest {
         try (Invocation invocation = invocation()) {
             NodeEntry member = invocation.context().nodes().get(0);
             NodeEntry newcomer = invocation.context().nodes().get(1);
-            ConfigFile ours = configuration(WITH_TLS);
-            assertThat(JoiningNodeCertificateIssuer.of(invocation.certificates(), member, ours, newcomer))
+            ConfigFile config = configuration(WITH_TLS);
+            assertThat(JoiningNodeCertificateIssuer.of(invocation.certificates(), member, config, newcomer))
                     .isEmpty();
             succeed("tls add node1");
             for (String other : List.of("", WITH_TLS.replace("ca.pem", "company.pem"))) {
@@ -197,14 +200,14 @@ final class TlsCommandTest {
                         .isEmpty();
             }
 
-            JoiningNodeCertificateIssuer.of(invocation.certificates(), member, ours, newcomer)
+            JoiningNodeCertificateIssuer.of(invocation.certificates(), member, config, newcomer)
                     .orElseThrow()
-                    .install(ours, "# a mark");
+                    .install(config, "# a mark");
 
-            assertThat(CertificateNames.of(own("host2")).names()).contains("node2", "member.raftkv");
+            assertThat(CertificateNames.of(nodeCertificate("host2")).names()).contains("node2", "member.raftkv");
             assertThat(home.resolve("host2/tls/ca.pem")).hasSameTextualContentAs(ca.resolve("ca.pem"));
-            assertThat(JoiningNodeCertificateIssuer.of(invocation.certificates(), member, ours, newcomer))
-                    .as("it has one now")
+            assertThat(JoiningNodeCertificateIssuer.of(invocation.certificates(), member, config, newcomer))
+                    .as("the new node already has a certificate")
                     .isEmpty();
         }
     }
@@ -212,14 +215,14 @@ final class TlsCommandTest {
     @Test
     void shouldReplaceCaOnlyWhenItCannotSignAndKeepOldKeyFile() throws IOException {
         succeed("tls add node1");
-        X509Certificate old = authorities().get(0);
+        X509Certificate old = trustedCas().get(0);
         assertThat(run("tls init --replace --yes").err()).contains("is not lost", "tls renew --new-ca");
         Files.writeString(ca.resolve("ca.key"), "half a key");
         assertThat(run("tls renew").err()).contains("tls init --replace");
 
         succeed("tls init --replace --yes");
 
-        assertThat(authorities()).hasSize(2).endsWith(old);
+        assertThat(trustedCas()).hasSize(2).endsWith(old);
         try (Stream<Path> retired = Files.list(ca.resolve("retired"))) {
             assertThat(retired)
                     .singleElement()
@@ -232,12 +235,12 @@ final class TlsCommandTest {
     @Test
     void shouldRecoverOldCaFromNodesWhenCaDirectoryIsLost() throws IOException {
         succeed("tls add node1");
-        X509Certificate old = authorities().get(0);
+        X509Certificate old = trustedCas().get(0);
         Files.move(ca, home.resolve("lost"));
 
         succeed("tls init --replace --yes");
 
-        assertThat(authorities()).hasSize(2).endsWith(old);
+        assertThat(trustedCas()).hasSize(2).endsWith(old);
         assertThat(new LocalCaRotator(ca).former()).containsExactly(old);
         assertThat(List.of(mode(ca), mode(ca.resolve("ca.key")))).containsExactly("rwx------", "rw-------");
     }
@@ -246,10 +249,10 @@ final class TlsCommandTest {
     void shouldChainToUnexpiredPreviousCas() throws IOException {
         IssuedCertificate expired = TestAuthority.days(-9, -1).authority("CA of prod");
         IssuedCertificate first = authority().own();
-        X509Certificate useless = TestAuthority.days(-9, -1).crossSign(expired, first.certificate());
-        CertificateAuthority.writePublic(ca.resolve("cross.pem"), List.of(useless));
+        X509Certificate expiredCrossCertificate = TestAuthority.days(-9, -1).crossSign(expired, first.certificate());
+        CertificateAuthority.writePublic(ca.resolve("cross.pem"), List.of(expiredCrossCertificate));
         for (int change = 0; change < 2; change++) {
-            beginChange();
+            beginCaRotation();
             new LocalCaRotator(ca).finish();
         }
 
@@ -259,13 +262,13 @@ final class TlsCommandTest {
                 .extracting(CertificateNames::issuer)
                 .containsExactly("CA 3 of prod", "CA 2 of prod", "CA of prod");
         assertThat(authority().isCrossSignedBy(first.certificate())).isTrue();
-        assertThat(authorities()).hasSize(1);
+        assertThat(trustedCas()).hasSize(1);
     }
 
     @Test
     void shouldKeepBothKeysWhenRotationIsInterruptedAndRolledBack() throws IOException {
         IssuedCertificate old = authority().own();
-        beginChange();
+        beginCaRotation();
         IssuedCertificate next = authority().own();
         Files.move(ca.resolve("ca.key"), ca.resolve("ca.key.next"));
         CertificateAuthority.writePrivate(ca.resolve("ca.key"), PemFiles.text(old.key()));
@@ -274,7 +277,7 @@ final class TlsCommandTest {
         new LocalCaRotator(ca).rollBack();
 
         assertThat(authority().own()).isEqualTo(old);
-        assertThat(authorities()).containsExactly(old.certificate());
+        assertThat(trustedCas()).containsExactly(old.certificate());
         try (Stream<Path> retired = Files.list(ca.resolve("retired"))) {
             assertThat(retired.map(Files::isRegularFile)).containsExactly(true, true);
         }
@@ -284,38 +287,38 @@ final class TlsCommandTest {
     void shouldAutoRenewOnlyInLastThirdOfValidityAndTolerateFailure() throws IOException {
         succeed("tls add node1");
         succeed("tls add node2");
-        X509Certificate young = own("host2");
+        X509Certificate recent = nodeCertificate("host2");
         IssuedCertificate old =
                 TestAuthority.days(-70, 30).issueNode(authority().own(), "node1", List.of("kv.example.com"));
         Files.writeString(home.resolve("host1/tls/node.pem"), old.pem());
         try (Invocation invocation = invocation()) {
-            ExpiringCertificateRenewer due = ExpiringCertificateRenewer.of(
+            ExpiringCertificateRenewer renewer = ExpiringCertificateRenewer.of(
                     invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context());
-            assertThat(due.addedTo(new Plan("", List.of(), List.of())).consequences())
+            assertThat(renewer.addedTo(new Plan("", List.of(), List.of())).consequences())
                     .singleElement()
                     .asString()
                     .startsWith("the certificates of node1 are renewed");
             Files.move(home.resolve("host1"), home.resolve("away"));
-            due.renew();
+            renewer.renew();
             Files.move(home.resolve("away"), home.resolve("host1"));
-            assertThat(own("host1")).isEqualTo(old.certificate());
+            assertThat(nodeCertificate("host1")).isEqualTo(old.certificate());
 
-            due.renew();
+            renewer.renew();
 
             assertThat(invocation.context().nodes()).allMatch(invocation.certificates()::hasValidCertificate);
         }
-        assertThat(CertificateNames.of(own("host1")).names()).contains("kv.example.com");
-        assertThat(own("host2")).isEqualTo(young);
+        assertThat(CertificateNames.of(nodeCertificate("host1")).names()).contains("kv.example.com");
+        assertThat(nodeCertificate("host2")).isEqualTo(recent);
     }
 
-    private void beginChange() throws IOException {
+    private void beginCaRotation() throws IOException {
         CertificateAuthority old = authority();
         List<X509Certificate> former = List.of(old.own().certificate());
         IssuedCertificate next = CertificateAuthority.createSuccessor("prod", former);
         new LocalCaRotator(ca).begin(next, former, Optional.of(old.crossSign(next.certificate())));
     }
 
-    private List<X509Certificate> authorities() throws IOException {
+    private List<X509Certificate> trustedCas() throws IOException {
         return PemFiles.certificates(ca.resolve("ca.pem"));
     }
 
@@ -337,7 +340,7 @@ final class TlsCommandTest {
         return ConfigFile.read("config.yaml", new StringReader(text));
     }
 
-    private X509Certificate own(String host) throws IOException {
+    private X509Certificate nodeCertificate(String host) throws IOException {
         return PemFiles.certificates(home.resolve(host + "/tls/node.pem")).get(0);
     }
 

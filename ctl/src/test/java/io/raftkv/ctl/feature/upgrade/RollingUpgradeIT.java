@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("seeded")
 final class RollingUpgradeIT {
     private static final ReleasedAgent OLDEST = ReleasedAgent.V1_0_0;
-    private static final int STRIDE_MAX = 3;
+    private static final int KILL_INTERVAL_MAX = 3;
     /** One journal record for the start, and two for the step of each of three nodes. */
     private static final int RECORDS_OF_AN_UPGRADE = 7;
     /** Allows for several leadership transfers and elections on a busy machine. */
@@ -108,14 +108,17 @@ final class RollingUpgradeIT {
                 .toList();
     }
 
-    /** Whether it was upgraded, is being upgraded, or waits for its turn. Programs watch and lock as soon as they can. */
+    /**
+     * Kills a random node, which may be upgraded, upgrading or still waiting. Clients also use watches and locks as
+     * soon as the nodes support them.
+     */
     @Test
     @Tag("weekly-processes")
     void shouldResumeUpgradeAfterCrashedNodeRecovers() throws Exception {
         startPlayground(OLDEST);
         Map<String, String> agents = program.agents();
         String victim = List.copyOf(agents.keySet()).get(random.nextInt(agents.size()));
-        // Not before the first step: an upgrade that has changed nothing ends, and cannot be resumed.
+        // The first step must have begun, because an upgrade that has changed nothing ends and cannot be resumed.
         int records = Math.max(2, 1 + random.nextInt(RECORDS_OF_AN_UPGRADE));
         try (ContinuousWriter writer = ContinuousWriter.start(List.copyOf(agents.values()));
                 VerifiedClients clients =
@@ -141,19 +144,20 @@ final class RollingUpgradeIT {
         }
     }
 
-    /** @return how often raftkvctl was killed on its way */
+    /** Upgrades the cluster while repeatedly killing and resuming raftkvctl, and returns the number of kills. */
     private int upgradeKilledAndResumed() throws Exception {
         Process process = program.start(upgrade(KillableCtl.AGENT));
         String id = program.awaitOperation(process);
         int kills = 0;
         int records = 0;
-        while (program.killAfterRecords(process, id, records + Campaign.scaled(1 + random.nextInt(STRIDE_MAX), 1))) {
+        while (program.killAfterRecords(
+                process, id, records + Campaign.scaled(1 + random.nextInt(KILL_INTERVAL_MAX), 1))) {
             kills++;
-            records = program.recordsOf(id) + 1; // that of the resumption
+            records = program.recordsOf(id) + 1; // resuming adds a record
             process = program.start("op", "resume", id);
         }
         process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
-        // Also when it is done: a process killed right after that has left its lease.
+        // Resume even a completed upgrade, because the killed process may not have released its lease.
         program.succeed("op", "resume", id);
         return kills;
     }
@@ -166,16 +170,16 @@ final class RollingUpgradeIT {
                 "upgrade", "plan", "--package", KillableCtl.AGENT.toString(), "--context", "playground", "node2");
         assertThat(plan.out()).contains("rollback becomes impossible once a client uses a TTL or a session");
 
-        CtlRun ended = program.ctl(upgrade(build("exit 1"), "node2"));
-        assertThat(ended.code()).as(ended.err()).isEqualTo(ExitCode.ROLLED_BACK);
-        assertThat(ended.err()).contains("node2 was unhealthy", "and was rolled back");
+        CtlRun exiting = program.ctl(upgrade(build("exit 1"), "node2"));
+        assertThat(exiting.code()).as(exiting.err()).isEqualTo(ExitCode.ROLLED_BACK);
+        assertThat(exiting.err()).contains("node2 was unhealthy", "and was rolled back");
         assertThat(versions()).containsExactly(OLDEST.version());
         program.succeed("upgrade", "rollback", "--context", "playground", "--yes");
 
-        CtlRun sick =
+        CtlRun loggingErrors =
                 program.ctl(upgrade(build("echo \"$(date -u -d '1 minute' +%FT%T.000Z) ERROR  it hurts\""), "node2"));
-        assertThat(sick.code()).as(sick.err()).isEqualTo(ExitCode.ROLLED_BACK);
-        assertThat(sick.err()).contains("has logged an error since it started", "it hurts");
+        assertThat(loggingErrors.code()).as(loggingErrors.err()).isEqualTo(ExitCode.ROLLED_BACK);
+        assertThat(loggingErrors.err()).contains("has logged an error since it started", "it hurts");
         assertThat(versions()).containsExactly(OLDEST.version());
         program.succeed("upgrade", "rollback", "--context", "playground", "--yes");
 
@@ -201,8 +205,8 @@ final class RollingUpgradeIT {
         assertThat(rollback.err()).contains("has logged an error since it started", "unrelated");
     }
 
-    /** A build that answers questions like a good one, and then does this before it starts. */
-    private Path build(String first) throws IOException {
+    /** Returns an agent build that passes the preflight checks, but runs a shell command before each real start. */
+    private Path build(String command) throws IOException {
         Path build = Files.createTempDirectory(home, "build");
         Files.createDirectories(build.resolve("bin"));
         Files.createDirectories(build.resolve("lib"));
@@ -210,7 +214,7 @@ final class RollingUpgradeIT {
                 #!/bin/sh
                 case "$*" in *--formats* | *--validate*) ;; *) %s ;; esac
                 exec %s/bin/raftkv-agent "$@"
-                """.formatted(first, KillableCtl.AGENT));
+                """.formatted(command, KillableCtl.AGENT));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
         return build;
     }
@@ -232,12 +236,12 @@ final class RollingUpgradeIT {
     }
 
     private void requireNothingLost(ContinuousWriter writer) {
-        TreeSet<String> promised = writer.acknowledged();
-        Set<String> there =
+        TreeSet<String> acknowledged = writer.acknowledged();
+        Set<String> stored =
                 new HashSet<>(program.succeed("kv", "list", "written/", "-o", "name", "--context", "playground")
                         .outLines());
-        assertThat(promised).isNotEmpty();
-        promised.removeAll(there);
-        assertThat(promised).as("acknowledged and not there").isEmpty();
+        assertThat(acknowledged).isNotEmpty();
+        acknowledged.removeAll(stored);
+        assertThat(acknowledged).as("acknowledged keys that are missing").isEmpty();
     }
 }

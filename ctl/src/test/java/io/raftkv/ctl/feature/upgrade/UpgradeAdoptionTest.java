@@ -25,14 +25,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A second administrator finishes an upgrade on a simulated cluster. */
+/**
+ * Tests adoption, in which a second administrator finishes an upgrade after the workstation that started it is lost.
+ * Each of the three steps moves one simulated node from binary "1" to binary "2".
+ */
 final class UpgradeAdoptionTest {
     @TempDir
     private Path directory;
 
     private SimulatedCluster cluster;
 
-    private TwoAdministrators interrupted(Loss loss) throws IOException {
+    private TwoAdministrators interruptUpgrade(Loss loss) throws IOException {
         cluster = SimulatedCluster.calm(1, 3);
         TwoAdministrators team = new TwoAdministrators(
                 directory,
@@ -63,7 +66,7 @@ final class UpgradeAdoptionTest {
                         new SimulatedUpdate(cluster, node -> parameters.of(node).to()));
     }
 
-    private void repeat(TwoAdministrators team) {
+    private void repeatCommandAsSecond(TwoAdministrators team) {
         team.repeatAsSecond(invocation -> new UpgradeAdoption(
                 invocation.context(),
                 cluster,
@@ -74,10 +77,11 @@ final class UpgradeAdoptionTest {
     @Test
     void shouldFinishAfterEachStepAndRestartEachNodeOnce() {
         forEachLoss(3, loss -> {
-            try (TwoAdministrators team = interrupted(loss)) {
+            try (TwoAdministrators team = interruptUpgrade(loss)) {
+                // The record is not trusted to name the package, so the command has to be repeated.
                 assertThatThrownBy(team::resumeAsSecond).hasMessageContaining("name its inputs");
 
-                repeat(team);
+                repeatCommandAsSecond(team);
 
                 team.assertFinished(3);
                 assertThat(cluster.nodes())
@@ -88,8 +92,8 @@ final class UpgradeAdoptionTest {
     }
 
     @Test
-    void shouldRollBackWithoutInputs() throws IOException {
-        try (TwoAdministrators team = interrupted(new Loss(2, true))) {
+    void shouldRollBackWithoutThePackage() throws IOException {
+        try (TwoAdministrators team = interruptUpgrade(new Loss(2, true))) {
             team.as(SECOND, invocation -> takeover(invocation).abort(recorded(invocation)));
 
             assertThat(cluster.nodes())
@@ -105,10 +109,10 @@ final class UpgradeAdoptionTest {
         "\"outage_accepted\":false, \"outage_accepted\":true"
     })
     void shouldRefuseAnAlteredRecord(String original, String replacement) throws IOException {
-        try (TwoAdministrators team = interrupted(new Loss(1, false))) {
+        try (TwoAdministrators team = interruptUpgrade(new Loss(1, false))) {
             team.alterRecord(original, replacement);
 
-            assertThatThrownBy(() -> repeat(team)).hasMessageContaining("nothing was changed");
+            assertThatThrownBy(() -> repeatCommandAsSecond(team)).hasMessageContaining("nothing was changed");
             assertThat(cluster.nodes()).allMatch(node -> node.boots() == 1);
         }
     }

@@ -12,33 +12,34 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
+/** A node writes a newer on-disk format only after a feature needs it, which then prevents a downgrade. */
 final class UpgradePreflightTest {
-    private static final Map<String, Integer> FIRST = Map.of("command", 1, "snapshot", 1);
-    private static final Map<String, Integer> TIMED = Map.of("command", 2, "snapshot", 2);
-    private static final AgentBinaryInfo EARLIER = new AgentBinaryInfo("1.1.0", "a", FIRST, FIRST, null);
-    private static final AgentBinaryInfo LATER = new AgentBinaryInfo("1.2.0", "b", FIRST, FIRST, TIMED);
+    private static final Map<String, Integer> INITIAL = Map.of("command", 1, "snapshot", 1);
+    private static final Map<String, Integer> TTL = Map.of("command", 2, "snapshot", 2);
+    private static final AgentBinaryInfo OLD_BINARY = new AgentBinaryInfo("1.1.0", "a", INITIAL, INITIAL, null);
+    private static final AgentBinaryInfo TTL_BINARY = new AgentBinaryInfo("1.2.0", "b", INITIAL, INITIAL, TTL);
     private static final Map<String, Integer> CONSUL = Map.of("command", 3, "snapshot", 3);
-    private static final AgentBinaryInfo LATEST = new AgentBinaryInfo("1.2.0", "c", FIRST, FIRST, CONSUL);
-    private static final VersionResponse UNUSED =
-            new VersionResponse("1.2.0", "b", "", "17", "node1", "", 1, FIRST, FIRST);
+    private static final AgentBinaryInfo CONSUL_BINARY = new AgentBinaryInfo("1.2.0", "c", INITIAL, INITIAL, CONSUL);
+    private static final VersionResponse FRESH_NODE =
+            new VersionResponse("1.2.0", "b", "", "17", "node1", "", 1, INITIAL, INITIAL);
 
     private final Map<String, String> unreadable = new TreeMap<>();
 
     @Test
     void shouldAllowDowngradeUntilNewFormatIsUsed() {
-        UpgradePreflight.compareFormats("node1", UNUSED, EARLIER, unreadable);
-        UpgradePreflight.compareFormats("node1", UNUSED, LATER, unreadable);
-        UpgradePreflight.compareFormats("node1", UNUSED.withFormats(TIMED), LATER, unreadable);
+        UpgradePreflight.compareFormats("node1", FRESH_NODE, OLD_BINARY, unreadable);
+        UpgradePreflight.compareFormats("node1", FRESH_NODE, TTL_BINARY, unreadable);
+        UpgradePreflight.compareFormats("node1", FRESH_NODE.withFormats(TTL), TTL_BINARY, unreadable);
 
         assertThat(unreadable).isEmpty();
     }
 
     @Test
     void shouldNameConsulApiAsReasonBecauseNoTtlMayHaveBeenUsed() {
-        for (AgentBinaryInfo older : List.of(EARLIER, LATER)) {
+        for (AgentBinaryInfo older : List.of(OLD_BINARY, TTL_BINARY)) {
             assertThatExceptionOfType(CtlException.class)
                     .isThrownBy(() ->
-                            UpgradePreflight.compareFormats("node1", UNUSED.withFormats(CONSUL), older, unreadable))
+                            UpgradePreflight.compareFormats("node1", FRESH_NODE.withFormats(CONSUL), older, unreadable))
                     .withMessageContaining("the Consul API has been enabled")
                     .withMessageNotContaining("TTL");
         }
@@ -46,25 +47,25 @@ final class UpgradePreflightTest {
 
     @Test
     void shouldRecordFirstFormatVersionThatPreviousBinaryCannotRead() {
-        assertThat(UpgradePreflight.firstUnreadable(LATEST, EARLIER::canRead)).isEqualTo(TIMED);
-        assertThat(UpgradePreflight.firstUnreadable(LATEST, LATER::canRead)).isEqualTo(CONSUL);
-        assertThat(UpgradePreflight.firstUnreadable(LATEST, LATEST::canRead)).isEmpty();
+        assertThat(UpgradePreflight.firstUnreadable(CONSUL_BINARY, OLD_BINARY::canRead)).isEqualTo(TTL);
+        assertThat(UpgradePreflight.firstUnreadable(CONSUL_BINARY, TTL_BINARY::canRead)).isEqualTo(CONSUL);
+        assertThat(UpgradePreflight.firstUnreadable(CONSUL_BINARY, CONSUL_BINARY::canRead)).isEmpty();
     }
 
     @Test
     void shouldWarnOnlyAboutFeaturesThatPreviousBinaryLacks() {
-        assertThat(DowngradeBarrier.triggers(EARLIER::canRead))
+        assertThat(DowngradeBarrier.triggers(OLD_BINARY::canRead))
                 .hasValue(
                         "a client uses a TTL or a session, or the Consul API is enabled, or the revision history is enabled, or an etcd client uses a nested transaction");
-        assertThat(DowngradeBarrier.triggers(LATEST::canRead))
+        assertThat(DowngradeBarrier.triggers(CONSUL_BINARY::canRead))
                 .hasValue("the revision history is enabled, or an etcd client uses a nested transaction");
         assertThat(DowngradeBarrier.triggers((format, version) -> true)).isEmpty();
     }
 
     @Test
     void shouldNameRevisionHistoryAsReasonBecauseConsulApiMayBeDisabled() {
-        VersionResponse used = UNUSED.withFormats(Map.of("command", 4, "snapshot", 4));
-        for (AgentBinaryInfo older : List.of(EARLIER, LATEST)) {
+        VersionResponse used = FRESH_NODE.withFormats(Map.of("command", 4, "snapshot", 4));
+        for (AgentBinaryInfo older : List.of(OLD_BINARY, CONSUL_BINARY)) {
             assertThatExceptionOfType(CtlException.class)
                     .isThrownBy(() -> UpgradePreflight.compareFormats("node1", used, older, unreadable))
                     .withMessageContaining("the revision history has been enabled")
@@ -72,13 +73,13 @@ final class UpgradePreflightTest {
         }
     }
 
-    /** Tokens are in the way too, but revoking them would not help. */
+    /** Tokens also prevent this downgrade, but the error must name the TTL, because revoking them would not help. */
     @Test
     void shouldExplainWhatPreventsDowngradeAndSuggestAlternatives() {
-        VersionResponse used = UNUSED.withFormats(TIMED).withFormats(Map.of("access", 2));
+        VersionResponse used = FRESH_NODE.withFormats(TTL).withFormats(Map.of("access", 2));
 
         assertThatExceptionOfType(CtlException.class)
-                .isThrownBy(() -> UpgradePreflight.compareFormats("node1", used, EARLIER, unreadable))
+                .isThrownBy(() -> UpgradePreflight.compareFormats("node1", used, OLD_BINARY, unreadable))
                 .withMessageContaining("a TTL or a session has been used")
                 .satisfies(refusal -> {
                     assertThat(refusal.exitCode()).isEqualTo(ExitCode.REFUSED);

@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Shows that the campaign's checks detect violations, which a correct cluster never produces. */
+/**
+ * Shows that the checks of the {@link OperationsCampaign} detect violations, which a correct cluster never produces. A
+ * request is written as {@code METHOD KEY START_MILLIS END_MILLIS STATUS REVISION EPOCH}.
+ */
 final class CampaignChecksTest {
     private static final AnnouncedLoss NO_LOSS = new AnnouncedLoss(1, 1, Long.MAX_VALUE, false);
+    /** A restore from epoch 1 to epoch 2 that keeps the writes of the first 500 ms. */
     private static final AnnouncedLoss RESTORE = new AnnouncedLoss(1, 2, 500, false);
 
     @Test
@@ -72,6 +76,7 @@ final class CampaignChecksTest {
         return check.violations();
     }
 
+    /** The holder of fencing token 5 keeps running after token 6 is granted. The lock's TTL is 15 seconds. */
     private static List<LockCheck.Heartbeat> overlapUntil(long millis) {
         return List.of(
                 new LockCheck.Heartbeat(0, 5, 100),

@@ -12,7 +12,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the rounds that the properties {@code raftkv.rounds} and {@code raftkv.seed} select. */
+/**
+ * Runs the campaign rounds that the properties {@code raftkv.rounds} and {@code raftkv.seed} select. A {@link Round}
+ * injects a fault, runs a runbook procedure and follows the printed advice. An aged cluster has been restored once, and
+ * all of its members have been replaced.
+ */
 final class LabCampaignIT {
     /** Leaves time for the build and the last round within 30 minutes. */
     private static final Duration RANDOM_DURATION = Duration.ofMinutes(20);
@@ -26,7 +30,7 @@ final class LabCampaignIT {
 
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
-    void shouldKeepEveryPromiseWhileSomethingElseIsWrong() throws Exception {
+    void shouldRunProceduresDuringFaultsWithoutUnannouncedDataLoss() throws Exception {
         long seed = Long.getLong("raftkv.seed", Instant.now().getEpochSecond());
         String selection = System.getProperty("raftkv.rounds", "random");
         List<RoundSpec> rounds = switch (selection) {

@@ -6,7 +6,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The campaign rounds that run on every change, and before every release. */
+/**
+ * The campaign rounds that run on every change, and before every release. A {@link Round} is written as
+ * {@code PROCEDURE:FAULT:INTERRUPTION}.
+ */
 @Timeout(value = 25, unit = TimeUnit.MINUTES)
 final class LabFixedRoundsIT {
     @Test

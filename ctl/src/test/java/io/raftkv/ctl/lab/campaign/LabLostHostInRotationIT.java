@@ -22,7 +22,7 @@ final class LabLostHostInRotationIT {
         try (Lab lab = Lab.up(4, LabOption.WORKSTATION, LabOption.DATA_DISKS)) {
             Workstation workstation = new Workstation(lab, transcript);
             Deployment deployment = new Deployment(lab, workstation);
-            deployment.create(false, false);
+            deployment.create(/* withEtcdApi= */ false, /* aged= */ false);
             long epoch = deployment.view().epoch();
             String lost = "node2";
             Path certificate = lab.file(lost, "/etc/raftkv/tls/node.pem");

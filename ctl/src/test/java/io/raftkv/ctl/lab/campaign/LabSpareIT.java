@@ -20,31 +20,31 @@ final class LabSpareIT {
 
     @Test
     @Tag("release-hosts")
-    void shouldKeepWritingWithoutAnyCommand() throws Exception {
+    void shouldPromoteTheSpareAutomaticallyAndLoseNoWrite() throws Exception {
         Path transcript = Path.of("target/spare.txt");
         Files.deleteIfExists(transcript);
         try (Lab lab = Lab.up(4, LabOption.WORKSTATION, LabOption.DATA_DISKS)) {
             Workstation workstation = new Workstation(lab, transcript);
             Deployment deployment = new Deployment(lab, workstation);
-            deployment.create(false, false);
+            deployment.create(/* withEtcdApi= */ false, /* aged= */ false);
             workstation.require("raftkvctl join node4 node4 --install --spare --zone c --yes");
             workstation.require("raftkvctl cluster placement --zone node1=a,node2=b,node3=c --swap-after 15s");
             DataModel model = new DataModel(workstation, false);
             long epoch = deployment.view().epoch();
-            AnnouncedLoss nothing = AnnouncedLoss.of(List.of(), epoch, epoch, 0);
+            AnnouncedLoss noLoss = AnnouncedLoss.of(List.of(), epoch, epoch, 0);
 
             surviveARebootAndThenTheLossOfZoneC(workstation, deployment);
-            model.verify(nothing);
+            model.verify(noLoss);
             deployment.powerOnAll();
             workstation.require("raftkvctl wait --for=caught-up --timeout 3m");
 
             ClusterView before = deployment.view();
-            String lastSwap = swap(workstation).path("finished_ms").asText();
+            String lastSwap = lastSwapStatus(workstation).path("finished_ms").asText();
             deployment.powerOff(before.leader());
             Await.that(
                     "the spare has a vote",
                     TIMEOUT,
-                    () -> !swap(workstation)
+                    () -> !lastSwapStatus(workstation)
                             .path("finished_ms")
                             .asText(lastSwap)
                             .equals(lastSwap));
@@ -53,7 +53,7 @@ final class LabSpareIT {
                     .extracting(Finding::code)
                     .contains("VOTER_SWAPPED");
             deployment.powerOff(before.membersExcept(before.leader()).get(0));
-            model.verify(nothing);
+            model.verify(noLoss);
 
             deployment.powerOnAll();
             workstation.require("raftkvctl wait --for=caught-up --timeout 3m");
@@ -65,7 +65,7 @@ final class LabSpareIT {
             JsonNode status = workstation.queryJson("raftkvctl status");
             assertThat(status.path("voters").asInt()).isEqualTo(3);
             assertThat(status.path("placement").path("spares")).hasSize(1);
-            model.verify(nothing);
+            model.verify(noLoss);
             new BackupCheck(workstation, model).verify(new Random(1));
         }
     }
@@ -76,7 +76,7 @@ final class LabSpareIT {
         try (Lab lab = Lab.up(5, LabOption.WORKSTATION, LabOption.DATA_DISKS)) {
             Workstation workstation = new Workstation(lab, Path.of("target/spare-link.txt"));
             Deployment deployment = new Deployment(lab, workstation);
-            deployment.create(false, false);
+            deployment.create(/* withEtcdApi= */ false, /* aged= */ false);
             workstation.require("raftkvctl join node4 node4 --install --spare --zone c --yes");
             workstation.require("raftkvctl leader transfer --to node1");
             workstation.require("raftkvctl cluster placement --zone node1=a,node2=b,node3=c --leader-zone b");
@@ -117,20 +117,20 @@ final class LabSpareIT {
         Await.that(
                 "the spare has the vote of zone b",
                 TIMEOUT,
-                () -> swap(workstation).has("finished_ms"));
+                () -> lastSwapStatus(workstation).has("finished_ms"));
         assertThat(Finding.of(workstation, Finding.DOCTOR))
                 .extracting(Finding::code)
                 .contains("VOTERS_NOT_SPREAD");
         deployment.powerOnAll();
         Await.that("zone b has its vote again", TIMEOUT, () -> {
-            JsonNode swap = swap(workstation);
+            JsonNode swap = lastSwapStatus(workstation);
             return swap.path("spare").asText().equals("node2") && swap.has("finished_ms");
         });
         deployment.powerOff("node3");
         deployment.powerOff("node4");
     }
 
-    private static JsonNode swap(Workstation workstation) throws Exception {
+    private static JsonNode lastSwapStatus(Workstation workstation) throws Exception {
         return workstation.queryJson("raftkvctl status").path("placement").path("swap");
     }
 }

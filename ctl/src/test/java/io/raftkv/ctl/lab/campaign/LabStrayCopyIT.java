@@ -26,13 +26,13 @@ final class LabStrayCopyIT {
         try (Lab lab = Lab.up(4, LabOption.WORKSTATION, LabOption.DATA_DISKS)) {
             Workstation workstation = new Workstation(lab, transcript);
             Deployment deployment = new Deployment(lab, workstation);
-            deployment.create(false, false);
+            deployment.create(/* withEtcdApi= */ false, /* aged= */ false);
             workstation.require("raftkvctl join node4 node4 --install --nonvoter --yes");
             workstation.require("raftkvctl backup create /root/old.tar.gz");
             DataModel model = new DataModel(workstation, false);
             long realEpoch = deployment.view().epoch();
-            AnnouncedLoss nothing = AnnouncedLoss.of(List.of(), realEpoch, realEpoch, 0);
-            model.verify(nothing);
+            AnnouncedLoss noLoss = AnnouncedLoss.of(List.of(), realEpoch, realEpoch, 0);
+            model.verify(noLoss);
 
             serveCopyOnNode4(lab, workstation);
             Await.that(

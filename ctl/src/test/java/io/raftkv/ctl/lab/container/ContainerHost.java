@@ -60,14 +60,14 @@ final class ContainerHost implements AutoCloseable {
 
     /** Runs a script that must succeed, and returns its output. */
     String require(String script) throws Exception {
-        Lab.Ended ended = run(script);
+        Lab.Result ended = run(script);
         assertThat(ended.status()).as("%s%n%s", script, ended.output()).isZero();
         return ended.output().strip();
     }
 
     /** Runs a script that must fail, and returns its output. As in an operator's shell, errexit is off. */
     String requireFailure(int status, String script) throws Exception {
-        Lab.Ended ended = run("set +e; " + script);
+        Lab.Result ended = run("set +e; " + script);
         assertThat(ended.status()).as("%s%n%s", script, ended.output()).isEqualTo(status);
         return ended.output();
     }
@@ -80,7 +80,7 @@ final class ContainerHost implements AutoCloseable {
         return Files.readAllLines(home.resolve(file));
     }
 
-    Lab.Ended run(String script) throws IOException, InterruptedException {
+    Lab.Result run(String script) throws IOException, InterruptedException {
         Path output = Files.createTempFile(home, "output", null);
         Process shell = new ProcessBuilder(
                         "timeout",
@@ -92,7 +92,7 @@ final class ContainerHost implements AutoCloseable {
                 .redirectOutput(output.toFile())
                 .start();
         shell.getOutputStream().close();
-        Lab.Ended ended = new Lab.Ended(shell.waitFor(), Files.readString(output));
+        Lab.Result ended = new Lab.Result(shell.waitFor(), Files.readString(output));
         Files.writeString(
                 Lab.PROJECT.resolve("ctl/target/containers.log"),
                 Instant.now() + " $ " + script + "\n" + ended.output(),

@@ -33,7 +33,7 @@ final class LabComposeIT {
     }
 
     @Test
-    void shouldInitializeOnceUndoAndRestartOnlyNodesThatTheQuorumCanSpare() throws Exception {
+    void shouldInitializeOnlyOnceUndoChangesAndKeepQuorumDuringRestarts() throws Exception {
         createCluster();
         assertThat(host.requireFailure(6, "ctl cluster init --yes")).contains("already a member");
         assertThat(host.require("podman port --all | grep -e '->'").lines())

@@ -91,7 +91,7 @@ final class LabStatefulSetIT {
                 "upgrade rollback",
                 "config apply --set logging.level=debug",
                 "etcd enable")) {
-            Lab.Ended refused = host.run("ctl " + command + " --yes");
+            Lab.Result refused = host.run("ctl " + command + " --yes");
             assertThat(refused.status()).as(command).isNotZero();
             assertThat(refused.output()).as(command).contains("runbook show containers");
         }
