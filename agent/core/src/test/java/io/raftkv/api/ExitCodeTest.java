@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The numbers that scripts rely on (ADR 5). */
+/** Pins the exit codes in {@code agent/docs/exit-codes.md}, because scripts rely on them. */
 final class ExitCodeTest {
-    private static final Map<ErrorCode, Integer> TABLE = new EnumMap<>(Map.ofEntries(
+    private static final Map<ErrorCode, Integer> EXIT_CODE_BY_ERROR = new EnumMap<>(Map.ofEntries(
             Map.entry(ErrorCode.BAD_REQUEST, 2),
             Map.entry(ErrorCode.UNAUTHENTICATED, 5),
             Map.entry(ErrorCode.FORBIDDEN, 5),
@@ -44,7 +44,7 @@ final class ExitCodeTest {
     @ParameterizedTest
     @EnumSource(ErrorCode.class)
     void shouldMapEveryAgentError(ErrorCode code) {
-        assertThat(ExitCode.of(code).value()).isEqualTo(TABLE.get(code));
+        assertThat(ExitCode.of(code).value()).isEqualTo(EXIT_CODE_BY_ERROR.get(code));
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Over every cluster of up to seven voters, and every number of them that counts. */
+/** Checks the quorum arithmetic for every cluster of up to seven voters and every number of available voters. */
 final class QuorumTest {
     private static final int VOTERS_MAX = 7;
 
@@ -13,17 +13,17 @@ final class QuorumTest {
         for (int voters = 1; voters <= VOTERS_MAX; voters++) {
             Quorum quorum = new Quorum(voters);
             assertThat(quorum.faultTolerance()).isEqualTo((voters - 1) / 2);
-            for (int counting = 0; counting <= voters; counting++) {
-                assertThat(quorum.isReachedBy(counting))
-                        .as("%s of %s", counting, voters)
-                        .isEqualTo(2 * counting > voters);
-                assertThat(quorum.isReachedBy(counting - quorum.spare(counting)))
-                        .as("%s of %s, without those that it can spare", counting, voters)
+            for (int available = 0; available <= voters; available++) {
+                assertThat(quorum.isReachedBy(available))
+                        .as("%s of %s", available, voters)
+                        .isEqualTo(2 * available > voters);
+                assertThat(quorum.isReachedBy(available - quorum.spare(available)))
+                        .as("%s of %s, without those that it can spare", available, voters)
                         .isTrue();
             }
         }
         assertThat(new Quorum(0).faultTolerance()).isZero();
-        assertThat(new Quorum(0).isReachedBy(0)).as("nobody decides").isFalse();
+        assertThat(new Quorum(0).isReachedBy(0)).as("a cluster without voters has no quorum").isFalse();
     }
 
     @Test

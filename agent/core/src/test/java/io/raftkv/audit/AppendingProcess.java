@@ -3,7 +3,10 @@ package io.raftkv.audit;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Appends lines to a trail as fast as it can: a process that {@link RotatingAuditWriterTest} starts twice. */
+/**
+ * Appends lines to an audit log as fast as possible. {@link RotatingAuditWriterTest} starts two of these processes. The
+ * arguments are the directory, the writer's name and the number of lines.
+ */
 final class AppendingProcess {
     static final int SIZE_BYTES_MAX = 2_000;
 

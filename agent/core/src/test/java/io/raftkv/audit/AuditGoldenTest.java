@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A trail of version 1 is read, and written, byte for byte as it was when it was released. */
+/** Checks that an audit log in the released format version 1 is read and rewritten byte for byte. */
 final class AuditGoldenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/testdata/audit-v1");
 

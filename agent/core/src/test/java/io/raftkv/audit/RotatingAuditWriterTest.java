@@ -98,7 +98,7 @@ final class RotatingAuditWriterTest {
         assertThatThrownBy(() -> files.append("x")).isInstanceOf(IOException.class);
     }
 
-    /** A writer that was stopped while it rotates must not stop the others. */
+    /** A process that is suspended during a rotation must not block the other writers. They postpone the rotation. */
     @Test
     void shouldKeepWritingWhileAnotherWriterHoldsRotationLock() throws IOException {
         RotatingAuditWriter files = new RotatingAuditWriter(directory, 10 * LINE_BYTES, 3);
@@ -115,7 +115,7 @@ final class RotatingAuditWriterTest {
         assertThat(read(files)).isEqualTo(backwards(13, 1));
     }
 
-    /** Real processes, which rotate under each other's hands: every line is there once, and whole. */
+    /** Both processes rotate the same files concurrently. Every line must appear exactly once, and complete. */
     @Test
     void shouldNotLoseOrTearLinesWithTwoWriterProcesses() throws Exception {
         int lines = 3000;
@@ -147,11 +147,15 @@ final class RotatingAuditWriterTest {
         assertThat(older).hasSizeGreaterThan(10);
         for (String name : older) {
             assertThat(Files.size(directory.resolve(name)))
-                    .as("%s was put aside once, when it was full", name)
+                    .as("%s was rotated only when it was full", name)
                     .isGreaterThan(AppendingProcess.SIZE_BYTES_MAX - 2 * 30);
         }
     }
 
+    /**
+     * Appends numbered lines of {@link #LINE_BYTES} bytes each. The writer's constructor takes the maximum file size
+     * and the number of files to keep.
+     */
     private static void append(RotatingAuditWriter files, int first, int last) throws IOException {
         for (int i = first; i <= last; i++) {
             files.append(String.format(LINE, i));

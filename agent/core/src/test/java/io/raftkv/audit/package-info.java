@@ -1,2 +1,2 @@
-/** Tests of audit trails as files: rotation, torn lines, several writers. */
+/** Tests of audit log files: rotation, torn lines and concurrent writers. */
 package io.raftkv.audit;

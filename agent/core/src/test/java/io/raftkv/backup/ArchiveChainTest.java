@@ -20,7 +20,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Archives that continue each other are one history, or refused. */
+/**
+ * Tests that a full backup and its incremental backups are restored only if they form one continuous log. The first
+ * archive has a snapshot at index 20 and the entries up to 40, and the second has the entries 41 to 60. All entries
+ * have term 3, and an entry's timestamp is 1000 plus its index.
+ */
 class ArchiveChainTest {
     private static final UUID OTHER = UUID.fromString("00000000-0000-4000-8000-000000000002");
 
@@ -45,7 +49,6 @@ class ArchiveChainTest {
         restored = directory.resolve("restored");
     }
 
-    /** The log is written the same way, whoever writes it. */
     @Test
     void shouldExtractSameFilesAsEquivalentFullBackup() throws IOException {
         BackupFixture.extract(RestorePoint.endOf(List.of(first, second)), restored, Optional.empty());
@@ -99,6 +102,7 @@ class ArchiveChainTest {
         requireNotContinued(2, new LogPosition(BackupFixture.TERM, 40), 60, "from epoch 1");
     }
 
+    /** Asserts that the node cannot create an incremental backup for a parent with this epoch and last entry. */
     private void requireNotContinued(long epoch, LogPosition last, long upToIndex, String reason) {
         BackupStart start = new BackupStart.Continuation("b-1", BackupFixture.CLUSTER, epoch, last, 0);
         BackupSource source =
@@ -114,6 +118,7 @@ class ArchiveChainTest {
                 .hasMessageContaining(reason);
     }
 
+    /** Returns the second backup with another cluster ID, epoch or preceding log position. */
     private VerifiedBackup variant(UUID clusterId, long epoch, LogPosition follows) {
         return new VerifiedBackup(
                 second.archive(),
@@ -132,7 +137,7 @@ class ArchiveChainTest {
 
     @Test
     void shouldLeaveNothingWhenAnArchiveChangedAfterItWasVerified() throws IOException {
-        // All checksums of tar and gzip are right: the digest alone tells.
+        // The rewritten archive has valid tar and gzip checksums, so only the SHA-256 digest reveals the change.
         List<TarBytes.Entry> entries = TarBytes.read(first.archive());
         TarBytes.Entry table = entries.get(entries.size() - 2);
         assertThat(table.name()).endsWith(".sst");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ArchiveInputTest {
-    /** Linux answers a read at the beginning of its own memory as it does one of a broken sector: EIO. */
+    /** Reading the start of this file fails with EIO on Linux, as reading a bad sector does. */
     private static final Path UNREADABLE = Path.of("/proc/self/mem");
 
     @Test
@@ -30,6 +30,7 @@ final class ArchiveInputTest {
 
     @Test
     void shouldNameAnEtcdSnapshot(@TempDir Path directory) throws IOException {
+        // The start of a bbolt meta page, with the magic number 0xED0CDAED in little-endian order.
         byte[] firstPage =
                 Arrays.copyOf(HexFormat.of().parseHex("00000000000000000400000000000000edda0ced02000000"), 4096);
         Path snapshot = Files.write(directory.resolve("snapshot.db"), firstPage);

@@ -10,7 +10,7 @@ import java.util.Random;
 final class ArchiveMutations {
     private ArchiveMutations() {}
 
-    /** Cuts, flips, zeros, or copies bytes to another place. */
+    /** Truncates the archive, flips a bit, zeroes a range, or copies a range to another offset. */
     static byte[] ofBytes(Random random, byte[] original) {
         byte[] changed = original.clone();
         switch (random.nextInt(4)) {
@@ -31,7 +31,7 @@ final class ArchiveMutations {
         return changed;
     }
 
-    /** Takes an entry away, adds one again, or changes its type, content or name. */
+    /** Removes or duplicates a tar entry, or changes its type, content or name. */
     static List<Entry> ofEntries(Random random, List<Entry> original) {
         List<Entry> changed = new ArrayList<>(original);
         int at = random.nextInt(changed.size());

@@ -23,33 +23,34 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Archives that every format wrote stay readable, and the present one is written the same today, byte by byte below
- * gzip: what deflate makes is zlib's choice. To write those of the present format anew: {@code -Dgolden.write=true}.
+ * Checks that archives of every format version stay readable, and that the current code still writes the same bytes.
+ * The uncompressed tar streams are compared, because the compressed bytes depend on the zlib version. To regenerate the
+ * golden files of version 2 and later, run with {@code -Dgolden.write=true}.
  */
 class BackupGoldenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/testdata");
-    private static final Path FIRST = GOLDEN.resolve("backup-v1");
-    private static final Path ALONE = GOLDEN.resolve("backup-v2/alone.tar.gz");
-    private static final Path CONTINUATION = GOLDEN.resolve("backup-v2/continuation.tar.gz");
+    private static final Path VERSION_ONE = GOLDEN.resolve("backup-v1");
+    private static final Path GOLDEN_FULL = GOLDEN.resolve("backup-v2/alone.tar.gz");
+    private static final Path GOLDEN_INCREMENTAL = GOLDEN.resolve("backup-v2/continuation.tar.gz");
 
     @TempDir
     Path directory;
 
-    private Path alone;
-    private Path continuation;
+    private Path full;
+    private Path incremental;
 
     @BeforeEach
     void write() throws IOException {
         BackupFixture node = new BackupFixture(directory.resolve("data"));
         node.writeLog(1, 60);
         node.writeSnapshot(20);
-        alone = directory.resolve("alone.tar.gz");
-        continuation = directory.resolve("continuation.tar.gz");
-        BackupManifest parent = node.write(20, 50, alone).manifest();
-        node.writeContinuation(parent, 55, continuation);
+        full = directory.resolve("alone.tar.gz");
+        incremental = directory.resolve("continuation.tar.gz");
+        BackupManifest parent = node.write(20, 50, full).manifest();
+        node.writeContinuation(parent, 55, incremental);
         if (Boolean.getBoolean("golden.write")) {
-            Files.createDirectories(ALONE.getParent());
-            for (Path golden : List.of(ALONE, CONTINUATION)) {
+            Files.createDirectories(GOLDEN_FULL.getParent());
+            for (Path golden : List.of(GOLDEN_FULL, GOLDEN_INCREMENTAL)) {
                 Files.deleteIfExists(golden);
                 Files.copy(directory.resolve(golden.getFileName()), golden);
             }
@@ -58,21 +59,21 @@ class BackupGoldenTest {
 
     @Test
     void shouldReadTheArchiveOfFormatOne() throws IOException {
-        VerifiedBackup verified = requireReadable(FIRST.resolve("raftkv-20250109-123045.tar.gz"));
+        VerifiedBackup verified = requireReadable(VERSION_ONE.resolve("raftkv-20250109-123045.tar.gz"));
         assertThat(verified.state()).isEmpty();
         assertThat(verified.knownState().index()).isEqualTo(20);
     }
 
     @Test
     void shouldReadFormatOneArchiveWithoutManifestChecksum() throws IOException {
-        requireReadable(FIRST.resolve("snapshot-manifest-without-checksum.tar.gz"));
+        requireReadable(VERSION_ONE.resolve("snapshot-manifest-without-checksum.tar.gz"));
     }
 
     @Test
     void shouldReadTheArchivesOfFormatTwo() throws IOException {
-        VerifiedBackup first = requireReadable(ALONE);
+        VerifiedBackup first = requireReadable(GOLDEN_FULL);
         assertThat(first.state()).contains(BackupFixture.stateAt(50));
-        VerifiedBackup second = BackupFixture.verify(CONTINUATION);
+        VerifiedBackup second = BackupFixture.verify(GOLDEN_INCREMENTAL);
         assertThat(second.snapshot()).isEmpty();
         assertThat(second.parent()).contains("b-20250109T123045Z");
         RestorePoint end = RestorePoint.endOf(List.of(first, second));
@@ -83,6 +84,10 @@ class BackupGoldenTest {
         assertThat(BackupFixture.tree(target)).hasSize(6);
     }
 
+    /**
+     * Each golden full backup has a snapshot at index 20 and the entries up to 50. It extracts to six files: four
+     * snapshot files, the snapshot's manifest and one WAL segment.
+     */
     private VerifiedBackup requireReadable(Path golden) throws IOException {
         VerifiedBackup verified = BackupFixture.verify(golden);
         assertThat(verified.follows()).isEqualTo(new LogPosition(BackupFixture.TERM, 20));
@@ -95,22 +100,23 @@ class BackupGoldenTest {
 
     @Test
     void shouldMatchFormatTwoGoldenFiles() throws IOException {
-        assertThat(manifestOf(alone)).isEqualTo(manifestOf(ALONE));
-        assertThat(manifestOf(continuation)).isEqualTo(manifestOf(CONTINUATION));
-        assertThat(tarOf(alone)).isEqualTo(tarOf(ALONE));
-        assertThat(tarOf(continuation)).isEqualTo(tarOf(CONTINUATION));
+        assertThat(manifestOf(full)).isEqualTo(manifestOf(GOLDEN_FULL));
+        assertThat(manifestOf(incremental)).isEqualTo(manifestOf(GOLDEN_INCREMENTAL));
+        assertThat(tarOf(full)).isEqualTo(tarOf(GOLDEN_FULL));
+        assertThat(tarOf(incremental)).isEqualTo(tarOf(GOLDEN_INCREMENTAL));
     }
 
+    /** Enabling the Consul API requires format version 3, and enabling the revision history requires version 4. */
     @ParameterizedTest
     @ValueSource(ints = {3, 4})
-    void shouldTakeTheVersionOfTheNewestCommand(int version) throws IOException {
+    void shouldUseTheFormatVersionThatItsCommandsRequire(int version) throws IOException {
         Path golden = GOLDEN.resolve("backup-v" + version + "/continuation.tar.gz");
         BackupFixture node = new BackupFixture(directory.resolve("consul"));
         node.writeLog(1, 50);
         List<Command> enable = List.of(
                 version == 3 ? new Command.EnableConsul(Bytes.utf8("dc1")) : new Command.EnableHistory(1000, 4096, 0));
         node.writeLog(51, 51, CommandCodec.encode(new CommandGroup(1051, ClockReading.NONE, enable)));
-        VerifiedBackup parent = BackupFixture.verify(ALONE);
+        VerifiedBackup parent = BackupFixture.verify(GOLDEN_FULL);
         Path written = directory.resolve("consul.tar.gz");
         node.writeContinuation(parent.manifest().orElseThrow(), 51, written);
         if (Boolean.getBoolean("golden.write")) {

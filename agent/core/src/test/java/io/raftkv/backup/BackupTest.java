@@ -35,7 +35,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests writing, verifying and extracting backups, and their compatibility with {@code tar} in both directions. */
+/**
+ * Tests writing, verifying and extracting backups, and their compatibility with {@code tar} in both directions. The
+ * node has the log entries 1 to 60 and a snapshot at index 20. {@code node.write(20, 50, archive)} backs up that
+ * snapshot and the entries up to 50. An entry's timestamp is 1000 plus its index.
+ */
 class BackupTest {
     @TempDir
     Path directory;
@@ -130,7 +134,7 @@ class BackupTest {
     }
 
     @Test
-    void shouldRejectArchiveWithTrailingData() throws IOException {
+    void shouldAcceptTrailingZerosButRejectOtherTrailingData() throws IOException {
         node.write(20, 50, archive);
         Files.write(archive, new byte[1000], StandardOpenOption.APPEND);
         assertThat(BackupFixture.verify(archive).last().index()).isEqualTo(50);

@@ -24,11 +24,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The frames of {@code agent/docs/formats/encryption.md}, whole and in every way spoilt. */
+/**
+ * Tests the backup encryption format of {@code agent/docs/formats/encryption.md}, which is a header followed by
+ * separately authenticated frames. Every modification must be detected.
+ */
 @Tag("seeded")
 final class EncryptedArchiveTest {
-    private static final int FRAME = EncryptionHeader.FRAME_BYTES;
-    private static final int STORED = FRAME + FrameCipher.TAG_BYTES;
+    private static final int PLAIN_FRAME_BYTES = EncryptionHeader.FRAME_BYTES;
+    private static final int STORED_FRAME_BYTES = PLAIN_FRAME_BYTES + FrameCipher.TAG_BYTES;
+    private static final int ROOT_UID = 0;
     private static final String GOLDEN_KEY =
             "raftkv-backup-key-1 000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f\n";
 
@@ -83,14 +87,14 @@ final class EncryptedArchiveTest {
     void shouldRoundTripStreamsOfAnySize() {
         Campaign.of("encrypted streams", 60, 2000).forEachSeed(seed -> {
             Random random = new Random(seed);
-            int around = FRAME * random.nextInt(4);
+            int around = PLAIN_FRAME_BYTES * random.nextInt(4);
             int size = Math.max(0, around + random.nextInt(5) - 2);
             byte[] plain = random(seed, size);
 
             byte[] stored = encrypt(plain);
 
             assertThat(decrypt(stored)).isEqualTo(plain);
-            int frames = Math.max(1, (size + FRAME - 1) / FRAME);
+            int frames = Math.max(1, (size + PLAIN_FRAME_BYTES - 1) / PLAIN_FRAME_BYTES);
             assertThat(stored).hasSize(EncryptionHeader.SIZE_BYTES + size + frames * FrameCipher.TAG_BYTES);
         });
     }
@@ -117,10 +121,10 @@ final class EncryptedArchiveTest {
 
     @Test
     void shouldDetectTruncationAtEachFrameBoundary() throws IOException {
-        byte[] stored = encrypt(random(2, 4 * FRAME + 100));
+        byte[] stored = encrypt(random(2, 4 * PLAIN_FRAME_BYTES + 100));
 
         for (int frames = 1; frames <= 4; frames++) {
-            int length = EncryptionHeader.SIZE_BYTES + frames * STORED;
+            int length = EncryptionHeader.SIZE_BYTES + frames * STORED_FRAME_BYTES;
             assertRefused(
                     Arrays.copyOf(stored, length),
                     frames + " frames",
@@ -131,18 +135,18 @@ final class EncryptedArchiveTest {
 
     @Test
     void shouldDetectTrailingData() throws IOException {
-        byte[] full = encrypt(random(3, 2 * FRAME));
+        byte[] full = encrypt(random(3, 2 * PLAIN_FRAME_BYTES));
         assertRefused(Arrays.copyOf(full, full.length + 1), "one byte", "frame 1 should be the last one");
         byte[] small = encrypt(random(3, 100));
-        for (int more : new int[] {1, 16, 100, STORED}) {
+        for (int more : new int[] {1, 16, 100, STORED_FRAME_BYTES}) {
             assertRefused(Arrays.copyOf(small, small.length + more), more + " bytes");
         }
     }
 
     @Test
     void shouldDetectReorderedRepeatedMissingOrForeignFrames() throws IOException {
-        byte[] stored = encrypt(random(4, 5 * FRAME));
-        byte[] other = encrypt(random(5, 5 * FRAME));
+        byte[] stored = encrypt(random(4, 5 * PLAIN_FRAME_BYTES));
+        byte[] other = encrypt(random(5, 5 * PLAIN_FRAME_BYTES));
         for (int one = 0; one < 5; one++) {
             for (int two = 0; two < 5; two++) {
                 if (one != two) {
@@ -160,29 +164,30 @@ final class EncryptedArchiveTest {
         byte[] changed = stored.clone();
         System.arraycopy(
                 from,
-                EncryptionHeader.SIZE_BYTES + frame * STORED,
+                EncryptionHeader.SIZE_BYTES + frame * STORED_FRAME_BYTES,
                 changed,
-                EncryptionHeader.SIZE_BYTES + at * STORED,
-                STORED);
+                EncryptionHeader.SIZE_BYTES + at * STORED_FRAME_BYTES,
+                STORED_FRAME_BYTES);
         return changed;
     }
 
     private static byte[] withoutFrame(byte[] stored, int frame) {
-        int at = EncryptionHeader.SIZE_BYTES + frame * STORED;
-        byte[] changed = Arrays.copyOf(stored, stored.length - STORED);
-        System.arraycopy(stored, at + STORED, changed, at, stored.length - at - STORED);
+        int at = EncryptionHeader.SIZE_BYTES + frame * STORED_FRAME_BYTES;
+        byte[] changed = Arrays.copyOf(stored, stored.length - STORED_FRAME_BYTES);
+        System.arraycopy(stored, at + STORED_FRAME_BYTES, changed, at, stored.length - at - STORED_FRAME_BYTES);
         return changed;
     }
 
     @Test
     void shouldReturnNoDataFromUnauthenticatedFrame() throws IOException {
-        byte[] stored = encrypt(random(6, FRAME + 10));
+        byte[] stored = encrypt(random(6, PLAIN_FRAME_BYTES + 10));
         stored[stored.length - 1] ^= 1;
         EncryptionHeader header =
                 EncryptionHeader.decode(directory, Arrays.copyOf(stored, EncryptionHeader.SIZE_BYTES));
         try (var input =
                 DecryptingInputStream.open(directory, new ByteArrayInputStream(stored), header, Optional.of(key))) {
-            assertThat(input.readNBytes(FRAME)).isEqualTo(Arrays.copyOf(random(6, FRAME + 10), FRAME));
+            assertThat(input.readNBytes(PLAIN_FRAME_BYTES)).isEqualTo(Arrays.copyOf(random(6, PLAIN_FRAME_BYTES + 10),
+                    PLAIN_FRAME_BYTES));
             assertThatThrownBy(input::read).hasMessageContaining("frame 1");
             assertThatThrownBy(input::available).as("it stays failed").hasMessageContaining("frame 1");
         }
@@ -214,13 +219,13 @@ final class EncryptedArchiveTest {
     void shouldAcceptAGroupReadableKeyFileOnlyIfRootOwnsIt() {
         Set<PosixFilePermission> mountedSecret = PosixFilePermissions.fromString("r--r-----");
 
-        assertThat(BackupKey.isExposed(mountedSecret, 0)).isFalse();
+        assertThat(BackupKey.isExposed(mountedSecret, ROOT_UID)).isFalse();
         assertThat(BackupKey.isExposed(mountedSecret, 1000)).isTrue();
-        assertThat(BackupKey.isExposed(PosixFilePermissions.fromString("r--r--r--"), 0))
+        assertThat(BackupKey.isExposed(PosixFilePermissions.fromString("r--r--r--"), ROOT_UID))
                 .isTrue();
     }
 
-    /** The last copy of a key may be one on paper. */
+    /** The only remaining copy of a key may be on paper. */
     @Test
     void shouldReadManuallyRetypedKey() throws IOException {
         Path file = directory.resolve("key");
@@ -242,7 +247,9 @@ final class EncryptedArchiveTest {
                 .hasMessageEndingWith("64 hexadecimal digits (0-9, a-f), but has 63 letters and digits there");
     }
 
-    /** Made by a program that was written from the page alone. */
+    /**
+     * The golden file was created by an independent implementation that was written from the format's documentation.
+     */
     @Test
     void shouldReadTheGoldenFile() throws IOException {
         Path file = directory.resolve("golden-key");

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.backup.TarBytes.Entry;
 import io.raftkv.campaign.Campaign;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,8 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Archives made to harm, or harmed: refused, or exactly what was backed up; nothing is written outside the target. */
+/**
+ * Tests that a malicious or corrupt archive is either rejected or restores only what was backed up, and that nothing is
+ * written outside the target directory.
+ *
+ * <p>The characters are tar's entry types: '0' is a file, '5' a directory, 'L' a GNU long name and 'x' a pax header.
+ * The octal size 077777777777 is 8 GiB, the largest that fits in a header.
+ */
 @Tag("slow")
 class MaliciousArchiveTest {
     private static final long SEED = Long.getLong("archive.seed", 20_250_109);
@@ -37,10 +40,10 @@ class MaliciousArchiveTest {
     private Path hostile;
     private Path target;
     private List<Entry> entries;
-    private Map<String, String> honest;
+    private Map<String, String> originalFiles;
 
     @BeforeEach
-    void makeHonestArchive() throws IOException {
+    void createValidArchive() throws IOException {
         BackupFixture node = new BackupFixture(directory.resolve("data"));
         node.writeLog(1, 60);
         node.writeSnapshot(20);
@@ -50,13 +53,13 @@ class MaliciousArchiveTest {
         node.write(20, 50, archive);
         entries = TarBytes.read(archive);
         BackupFixture.extract(BackupFixture.verify(archive), target);
-        honest = BackupFixture.tree(target);
+        originalFiles = BackupFixture.tree(target);
         run("rm", "-r", target.toString());
     }
 
     @Test
     void shouldAcceptTheSameEntriesWrittenByAnotherTar() throws IOException {
-        requireHarmless(entries);
+        requireRejectedOrIntact(entries);
         assertThat(BackupFixture.verify(hostile).last().index()).isEqualTo(50);
     }
 
@@ -103,8 +106,9 @@ class MaliciousArchiveTest {
             List<Entry> changed = new ArrayList<>(entries);
             changed.remove(missing);
             if (missing.name().equals(TOP + "MANIFEST.json")) {
-                // Without it this is what plain tar makes: the snapshot's own manifest is the proof then.
-                requireHarmless(changed);
+                // Without the manifest, this is a plain tar archive, which is verified with the snapshot's own
+                // manifest.
+                requireRejectedOrIntact(changed);
             } else {
                 requireRefused(changed);
             }
@@ -127,7 +131,7 @@ class MaliciousArchiveTest {
         requireRefused(withManifest("\"follows\"", "\"followed\""));
     }
 
-    /** A parser has other words for each of these, and none that help at night. */
+    /** The JSON parser reports each of these differently, and none of its messages would help an operator. */
     @ParameterizedTest
     @ValueSource(strings = {"\0\0\0\0\0", "\0x", "\uFFFF", "", "<html>"})
     void shouldReportManifestWithCorruptFirstBytes(String beginning) throws IOException {
@@ -137,7 +141,7 @@ class MaliciousArchiveTest {
                 .hasMessage("backup " + hostile + ": its MANIFEST.json is corrupt");
     }
 
-    /** Nothing of it may be unpacked to memory or disk: the sizes are known before. */
+    /** The headers declare the sizes, so the archive can be rejected before anything is unpacked to memory or disk. */
     @Test
     void shouldRejectArchiveBombsImmediately() throws IOException {
         long huge = 1L << 40;
@@ -164,16 +168,20 @@ class MaliciousArchiveTest {
         return changed;
     }
 
+    /**
+     * A small archive without a manifest may expand to 8 GiB. The second file declares 1 TiB but ends after 1 MiB, so
+     * reading its content would report a truncation instead of the limit.
+     */
     @Test
     void shouldRefuseAPlainArchiveOfZerosWithoutReadingThemAll() throws IOException {
-        byte[] chunk = new byte[1 << 20];
-        try (OutputStream output = new GZIPOutputStream(Files.newOutputStream(hostile))) {
-            Path small = directory.resolve("small.tar.gz");
-            TarBytes.write(small, List.of(new Entry("bomb", '0', 077777777777L, new byte[0])));
-            output.write(new GZIPInputStream(Files.newInputStream(small)).readNBytes(512));
-            output.write(chunk);
-            Files.delete(small);
-        }
+        TarBytes.write(
+                hostile,
+                List.of(
+                        Entry.file("small", new byte[1]),
+                        pax("size", String.valueOf(1L << 40)),
+                        Entry.file("bomb", new byte[1 << 20])));
+
+        assertThatThrownBy(() -> BackupFixture.verify(hostile)).hasMessageContaining("it unpacks to more than");
         requireRefused();
     }
 
@@ -184,7 +192,7 @@ class MaliciousArchiveTest {
         byte[] original = Files.readAllBytes(archive);
         for (int count = 0; count < ARCHIVES; count++) {
             Files.write(hostile, ArchiveMutations.ofBytes(random, original));
-            requireHarmless();
+            requireRejectedOrIntact();
         }
     }
 
@@ -192,7 +200,7 @@ class MaliciousArchiveTest {
     void shouldRejectOrRestoreExactlyWhenEntriesAreModified() throws IOException {
         Random random = new Random(SEED + 1);
         for (int count = 0; count < ARCHIVES; count++) {
-            requireHarmless(ArchiveMutations.ofEntries(random, entries));
+            requireRejectedOrIntact(ArchiveMutations.ofEntries(random, entries));
         }
     }
 
@@ -238,12 +246,12 @@ class MaliciousArchiveTest {
         requireNothingLeft();
     }
 
-    private void requireHarmless(List<Entry> changed) throws IOException {
+    private void requireRejectedOrIntact(List<Entry> changed) throws IOException {
         TarBytes.write(hostile, changed);
-        requireHarmless();
+        requireRejectedOrIntact();
     }
 
-    private void requireHarmless() throws IOException {
+    private void requireRejectedOrIntact() throws IOException {
         Map<String, String> extracted = null;
         String refusal = null;
         try {
@@ -251,10 +259,10 @@ class MaliciousArchiveTest {
             BackupFixture.extract(verified, target);
             extracted = BackupFixture.tree(target);
             if (verified.manifest().isPresent()) {
-                assertThat(extracted).isEqualTo(honest);
+                assertThat(extracted).isEqualTo(originalFiles);
             } else {
-                // Read as a plain archive: the snapshot is whole in any case, the log may be left out with a warning.
-                assertThat(honest).containsAllEntriesOf(extracted);
+                // Without a manifest, the snapshot must be complete, but the log may be skipped with a warning.
+                assertThat(originalFiles).containsAllEntriesOf(extracted);
                 assertThat(extracted.keySet()).anyMatch(path -> path.startsWith("snapshots/snapshot-20/MANIFEST"));
             }
             run("rm", "-r", target.toString());
@@ -266,7 +274,7 @@ class MaliciousArchiveTest {
         requireTheSameInOnePass(extracted, refusal);
     }
 
-    /** A restore verifies while it unpacks, and comes to the same result, word for word. */
+    /** A restore verifies while it extracts, and must produce the same files or the same error message. */
     private void requireTheSameInOnePass(Map<String, String> extracted, String refusal) throws IOException {
         try {
             BackupFixture.restore(hostile, target);
@@ -280,7 +288,7 @@ class MaliciousArchiveTest {
 
     private void requireNothingLeft() throws IOException {
         if (Files.exists(target)) {
-            Files.delete(target); // which fails unless it is empty
+            Files.delete(target); // Fails unless the directory is empty.
         }
         requireNothingOutside();
     }

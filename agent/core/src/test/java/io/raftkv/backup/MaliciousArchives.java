@@ -15,7 +15,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 
-/** Archives made to harm, or harmed, out of an honest one. Small files all of them, whatever they claim to hold. */
+/** Derives malicious or corrupt archives from a valid archive. All of them are small, whatever size they declare. */
 public final class MaliciousArchives {
     private static final long HUGE_BYTES = 077777777777L;
     private static final int ENTRIES = 200_100;
@@ -31,13 +31,13 @@ public final class MaliciousArchives {
         DEVICE("an entry of type '[346]'"),
         HUGE_FILE("is not in the manifest|unpacks to more than"),
         HUGE_HEADER("a header of \\d+ bytes"),
-        /** A file of gigabytes, of which a small member of zeros after the other comes. */
+        /** A header that declares 8 GiB, followed by many small gzip members that contain only zeros. */
         MANY_MEMBERS("incomplete"),
         MANY_ENTRIES("more than 200000 entries"),
         CUT("incomplete|corrupt"),
         FLIPPED("."),
         WRONG_DIGEST("SHA-256 differs from the manifest|different"),
-        /** The archive's own manifest says so, that of its snapshot does not. */
+        /** The archive's manifest has another cluster ID than its snapshot's manifest. */
         OTHER_CLUSTER("does not match|its log is not intact: "),
         NEWER_FORMAT("format version|version 99");
 
@@ -47,25 +47,25 @@ public final class MaliciousArchives {
             this.reason = Pattern.compile(reason);
         }
 
-        /** Whether this tells what is wrong. */
+        /** Returns whether an error message describes this defect. */
         public boolean isToldBy(String message) {
             return reason.matcher(message).find();
         }
     }
 
-    private final byte[] honest;
+    private final byte[] original;
     private final List<Entry> entries;
     private final String top;
     private byte[] manyEntries = new byte[0];
 
-    /** @param archive of our own, with a snapshot and a log */
+    /** @param archive a valid RaftKV backup with a snapshot and a log */
     public MaliciousArchives(Path archive) throws IOException {
-        honest = Files.readAllBytes(archive);
+        original = Files.readAllBytes(archive);
         entries = TarBytes.read(archive);
         top = entries.get(0).name();
     }
 
-    /** Writes one. */
+    /** Writes an archive with the defect to {@code target}. */
     public void write(Harm harm, Random random, Path target) throws IOException {
         switch (harm) {
             case TRAVERSAL -> {
@@ -84,10 +84,10 @@ public final class MaliciousArchives {
                         target, with(random, new Entry("evil", "Lx".charAt(random.nextInt(2)), HUGE_BYTES, evil())));
             case MANY_MEMBERS -> manyMembers(target);
             case MANY_ENTRIES -> manyEntries(target);
-            case CUT -> Files.write(target, Arrays.copyOf(honest, 1 + random.nextInt(honest.length - 1)));
+            case CUT -> Files.write(target, Arrays.copyOf(original, 1 + random.nextInt(original.length - 1)));
             case FLIPPED -> {
-                byte[] changed = honest.clone();
-                // Longer than what nobody reads of a member's header, so that it always matters.
+                byte[] changed = original.clone();
+                // The range is longer than the unchecked part of a gzip header, so the change is always detectable.
                 int from = random.nextInt(changed.length - FLIPPED_BYTES);
                 for (int at = from; at < from + FLIPPED_BYTES; at++) {
                     changed[at] ^= (byte) (1 << random.nextInt(8));

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An archive that continues another one is as untrusted as that: refused, or exactly the entries that were backed up.
+ * Tests that a modified incremental backup is either rejected or restores exactly the entries that were backed up. Its
+ * parent ends at index 40, and it contains the entries 41 to 60.
  */
 class MaliciousIncrementalArchiveTest {
     private static final long SEED = Long.getLong("archive.seed", 20_250_109);
@@ -26,12 +27,12 @@ class MaliciousIncrementalArchiveTest {
     @TempDir
     Path directory;
 
-    private Path first;
+    private Path fullBackup;
     private Path honest;
     private Path hostile;
     private Path target;
     private List<Entry> entries;
-    private Map<String, String> restored;
+    private Map<String, String> originalFiles;
     private int refused;
 
     @BeforeEach
@@ -39,22 +40,22 @@ class MaliciousIncrementalArchiveTest {
         BackupFixture node = new BackupFixture(directory.resolve("data"));
         node.writeLog(1, 60);
         node.writeSnapshot(20);
-        first = directory.resolve("first.tar.gz");
+        fullBackup = directory.resolve("first.tar.gz");
         honest = directory.resolve("honest.tar.gz");
         hostile = directory.resolve("hostile.tar.gz");
         target = directory.resolve("target");
-        BackupManifest parent = node.write(20, 40, first).manifest();
+        BackupManifest parent = node.write(20, 40, fullBackup).manifest();
         node.writeContinuation(parent, 60, honest);
         entries = TarBytes.read(honest);
         Files.copy(honest, hostile);
         restore();
-        restored = BackupFixture.tree(target);
+        originalFiles = BackupFixture.tree(target);
         new LocalDisk().deleteTree(target);
     }
 
     private void restore() throws IOException {
         RestorePoint end = new RestorePointSearch(new LocalDisk(), Optional.empty())
-                .find(List.of(first, hostile), RestoreTarget.LATEST, BackupProgressListener.NONE);
+                .find(List.of(fullBackup, hostile), RestoreTarget.LATEST, BackupProgressListener.NONE);
         BackupFixture.extract(end, target, Optional.empty());
     }
 
@@ -69,7 +70,7 @@ class MaliciousIncrementalArchiveTest {
             } else {
                 TarBytes.write(hostile, ArchiveMutations.ofEntries(random, entries));
             }
-            requireHarmless();
+            requireRejectedOrIntact();
         }
         assertThat(refused).isGreaterThan(ARCHIVES / 2);
     }
@@ -87,6 +88,7 @@ class MaliciousIncrementalArchiveTest {
         requireRefused("\"format_version\" : 2", "\"format_version\" : 1");
     }
 
+    /** Replaces text in the incremental backup's manifest, and asserts that the restore is rejected. */
     private void requireRefused(String from, String to) throws IOException {
         int before = refused;
         TarBytes.write(
@@ -95,7 +97,7 @@ class MaliciousIncrementalArchiveTest {
                         .map(entry ->
                                 entry.name().endsWith(BackupManifest.FILE_NAME) ? changed(entry, from, to) : entry)
                         .toList());
-        requireHarmless();
+        requireRejectedOrIntact();
         assertThat(refused).as("%s instead of %s", to, from).isEqualTo(before + 1);
     }
 
@@ -105,10 +107,10 @@ class MaliciousIncrementalArchiveTest {
         return Entry.file(manifest.name(), text.replace(from, to).getBytes(StandardCharsets.UTF_8));
     }
 
-    private void requireHarmless() throws IOException {
+    private void requireRejectedOrIntact() throws IOException {
         try {
             restore();
-            assertThat(BackupFixture.tree(target)).isEqualTo(restored);
+            assertThat(BackupFixture.tree(target)).isEqualTo(originalFiles);
         } catch (BackupInvalidException e) {
             refused++;
             assertThat(e).hasMessageContaining(hostile.toString());

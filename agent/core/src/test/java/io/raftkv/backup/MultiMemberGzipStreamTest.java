@@ -19,12 +19,16 @@ final class MultiMemberGzipStreamTest {
         assertThat(archivedBytes(0, 4 * MIB)).isLessThan(MIB / 10);
     }
 
-    /** The zeros show which part was stored. */
+    /**
+     * After a sample that does not shrink, the stream stores the next 8 MiB uncompressed. The input is 1 MiB of random
+     * bytes followed by zeros, so the output's size shows how much was stored.
+     */
     @Test
     void shouldStoreTheDataAfterAnIncompressibleSampleAndThenCompressAgain() throws IOException {
         assertThat(archivedBytes(MIB, 20 * MIB)).isBetween(8 * MIB, 9 * MIB);
     }
 
+    /** Compresses random bytes that are padded with zeros, checks the round trip, and returns the compressed size. */
     private static int archivedBytes(int randomBytes, int totalBytes) throws IOException {
         byte[] random = new byte[randomBytes];
         new Random(1).nextBytes(random);

@@ -13,11 +13,11 @@ import java.util.Locale;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** Tar archives byte by byte, also such as no honest tar would write. */
+/** Reads and writes gzipped tar archives without validation, so that tests can create malformed archives. */
 final class TarBytes {
     private static final int BLOCK_BYTES = 512;
 
-    /** One entry as it stands in an archive; {@code claimedSize} is what its header says. */
+    /** A tar entry. {@code claimedSize} is the size in its header, which may differ from the content's length. */
     record Entry(String name, char type, long claimedSize, byte[] content) {
         static Entry file(String name, byte[] content) {
             return new Entry(name, '0', content.length, content);

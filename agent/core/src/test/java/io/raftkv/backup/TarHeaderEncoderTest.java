@@ -15,7 +15,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sizes around 8 GiB, where octal digits end; what else is in a header, {@link BackupGoldenTest} compares. */
+/**
+ * Tests file sizes around 8 GiB, the limit of tar's octal size field. {@link BackupGoldenTest} covers the other fields.
+ */
 class TarHeaderEncoderTest {
     private static final long OCTAL_MAX = (8L << 30) - 1;
 
@@ -35,7 +37,7 @@ class TarHeaderEncoderTest {
         }
     }
 
-    /** The content is a hole that takes no room on the disk. */
+    /** Writes the archive as a sparse file, so that it needs almost no disk space. */
     private static void writeSparse(Path archive, long size) throws IOException {
         byte[] header = TarHeaderEncoder.file("top/000012.sst", size, Instant.EPOCH);
         try (FileChannel file = FileChannel.open(archive, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

@@ -24,25 +24,25 @@ public final class Campaign {
         this.firstSeed = firstSeed;
     }
 
-    /** One run; everything random in it follows from the seed. */
+    /** One run of a test, which must derive all of its randomness from the seed. */
     @FunctionalInterface
     public interface Run {
         void run(long seed) throws Exception;
     }
 
     /**
-     * @param name what is printed, a few words
-     * @param runs how many runs in the default build
-     * @param tortureRuns how many under {@code -Ptorture}
+     * @param name a short description for the output
+     * @param runs the number of runs in the default build
+     * @param tortureRuns the number of runs under {@code -Ptorture}
      */
     public static Campaign of(String name, int runs, int tortureRuns) {
         long first = Long.getLong("raftkv.seed", TORTURE ? System.currentTimeMillis() : 1);
         return new Campaign(name, Integer.getInteger("raftkv.runs", scaled(runs, tortureRuns)), first);
     }
 
-    /** A figure that is not a number of runs, such as operations or faults: the small one, or that of a torture run. */
-    public static int scaled(int figure, int tortureFigure) {
-        return TORTURE ? tortureFigure : figure;
+    /** Returns {@code tortureValue} under {@code -Ptorture}, and {@code value} otherwise. */
+    public static int scaled(int value, int tortureValue) {
+        return TORTURE ? tortureValue : value;
     }
 
     public long firstSeed() {

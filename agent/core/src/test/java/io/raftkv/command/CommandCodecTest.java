@@ -14,6 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Tests the binary encoding of Raft log entries against each format version's golden file,
+ * {@code testdata/command-vN/group.hex}. The commands' values are arbitrary.
+ */
 class CommandCodecTest {
     private static final CommandGroup GOLDEN = new CommandGroup(
             1_700_000_000_000L,
@@ -132,6 +136,7 @@ class CommandCodecTest {
 
     @Test
     void shouldRejectNestingThatWouldExhaustTheStack() {
+        // A version 5 header, followed by transactions that are nested 100,000 levels deep.
         byte[] encoded =
                 HexFormat.of().parseHex("05" + "00".repeat(24) + "000000010c" + "000000000000000104".repeat(100_000));
 
@@ -240,7 +245,7 @@ class CommandCodecTest {
                 CommandCodecTest.class.getResourceAsStream("/testdata/command-v" + version + "/group.hex")) {
             StringBuilder hex = new StringBuilder();
             for (String line : new String(golden.readAllBytes(), StandardCharsets.UTF_8).split("\n", -1)) {
-                // Three blanks end the bytes of a line; what follows explains them.
+                // In each line, the text after three spaces is a comment.
                 hex.append(line.replaceFirst(" {3,}.*", "").replace(" ", ""));
             }
             return HexFormat.of().parseHex(hex);

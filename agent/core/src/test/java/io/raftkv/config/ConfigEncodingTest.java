@@ -13,7 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files and variables as editors, Windows and Docker leave them. */
+/**
+ * Tests configuration files and variables with the encodings, quotes and line endings that editors, Windows and Docker
+ * produce.
+ */
 class ConfigEncodingTest {
     private static final Path INPUTS = Path.of("src/test/resources/inputs");
     private static final String SECRET = "0123456789abcdef0123456789abcdef";
@@ -48,6 +51,7 @@ class ConfigEncodingTest {
                 .isEqualTo(Path.of("/srv/raftkv/node1"));
     }
 
+    /** Version 1.0.0 kept the carriage return in the path. Using the stripped path would ignore the existing data. */
     @Test
     void shouldRefuseToStartIfVersionOneStoredDataUnderUnstrippedPath() throws Exception {
         String written = directory.resolve("data") + "\r";
@@ -74,7 +78,10 @@ class ConfigEncodingTest {
                 .hasMessageEndingWith("move that directory to " + directory.resolve("data/node1"));
     }
 
-    /** Version 1.0.0 counted them, and the members derive their common token from the secret. */
+    /**
+     * Version 1.0.0 treated quotes and whitespace as part of the secret. The members derive the cluster token from the
+     * secret, so stripping them would break authentication in a mixed-version cluster.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"\"" + SECRET + "\"", SECRET + "\r", " " + SECRET})
     void shouldKeepEveryByteOfASecretAndWarn(String secret) throws Exception {
@@ -87,6 +94,7 @@ class ConfigEncodingTest {
                 .noneMatch(warning -> warning.contains(SECRET));
     }
 
+    /** A UTF-16 file is decoded and stripped, but a UTF-8 byte order mark stays part of the secret, with a warning. */
     @Test
     void shouldReadSecretFileSavedOnWindows() throws Exception {
         Path file = Files.write(

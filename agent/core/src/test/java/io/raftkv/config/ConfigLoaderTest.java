@@ -16,6 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/**
+ * Tests loading the agent's configuration from flags, variables and a file, on a host named host4 with 64 GiB of RAM.
+ */
 class ConfigLoaderTest {
     private static final String SECRET = "0123456789abcdef0123456789abcdef";
 
@@ -65,6 +68,10 @@ class ConfigLoaderTest {
         assertThat(wal.segmentSizeBytes()).isEqualTo(64 << 20);
     }
 
+    /**
+     * Sets each key's variable to an invalid value. The resulting error proves that the variable was read. Three keys
+     * accept any text.
+     */
     @Test
     void shouldSupportEveryKeyAsEnvironmentVariable() throws Exception {
         for (ConfigKey<?> key : ConfigKeys.all()) {
@@ -113,7 +120,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void shouldNameTheCommandForASettingWithoutAKeyAndMakeNoDistantGuess() {
+    void shouldSuggestAnAlternativeForAnUnknownKeyButNoDissimilarKey() {
         assertProblem(
                 "raft.zone: unknown key; set zones and spares with raftkvctl cluster placement",
                 "raft: {zone: rack-2}");
@@ -216,7 +223,7 @@ class ConfigLoaderTest {
         assertProblem("raft.join_addr: 'node1' is not an address such as", "raft: {join_addr: node1}");
     }
 
-    /** Containers of Docker Compose have such names, and agents cannot call each other by them. */
+    /** Docker Compose generates such container names, but agents cannot use them in URLs. */
     @Test
     void shouldSuggestFixForUnderscoreInHostName() throws Exception {
         String remedy = "a host name in a URL cannot contain an underscore: use another name for that host";
@@ -296,14 +303,14 @@ class ConfigLoaderTest {
     @Test
     void shouldWarnWhenRateLimitCannotIdentifyForwardedRequests() throws Exception {
         String limited = "limits: {rate_limit: 10}\nraft: {enabled: %s}\n";
-        assertThat(load(String.format(limited, true)).warnings()).anyMatch(ConfigLoaderTest::isOfTheRateLimit);
-        assertThat(load(String.format(limited, false)).warnings()).noneMatch(ConfigLoaderTest::isOfTheRateLimit);
+        assertThat(load(String.format(limited, true)).warnings()).anyMatch(ConfigLoaderTest::isRateLimitWarning);
+        assertThat(load(String.format(limited, false)).warnings()).noneMatch(ConfigLoaderTest::isRateLimitWarning);
         assertThat(load(String.format(limited, true) + "auth: {cluster_token: shared-by-the-members}")
                         .warnings())
-                .noneMatch(ConfigLoaderTest::isOfTheRateLimit);
+                .noneMatch(ConfigLoaderTest::isRateLimitWarning);
     }
 
-    private static boolean isOfTheRateLimit(String warning) {
+    private static boolean isRateLimitWarning(String warning) {
         return warning.startsWith("limits.rate_limit is set but auth.cluster_token is not");
     }
 
@@ -319,6 +326,9 @@ class ConfigLoaderTest {
 
     @Test
     void shouldDefaultToHalfOfHostMemoryUpToTwoGibibytes() throws Exception {
+        host.memoryBytes = 64L << 30;
+        assertThat(load().config().limits().memoryBytes()).isEqualTo(2L << 30);
+
         host.memoryBytes = 1L << 30;
         assertThat(load().config().limits().memoryBytes()).isEqualTo(512 << 20);
         assertProblem("limits.memory: '1MiB' is not between 128MiB and 1TiB, or auto", "limits: {memory: 1MiB}");
@@ -332,7 +342,11 @@ class ConfigLoaderTest {
         assertThat(budget.readCacheBytes()).isEqualTo(64 << 20);
     }
 
-    /** Each would mean something else than it says. A node that has served with it survives an update all the same. */
+    /**
+     * Versions 1.0 and 1.1 accepted these settings, but not with their apparent meaning. A node that already has Raft
+     * state only warns, so that it still starts after an upgrade. The value {@code packaged} stands for the packaged
+     * environment file.
+     */
     @ParameterizedTest
     @CsvSource({
         "RAFTKV_AUTH_ENABLED, true, write RAFTKV_AUTH__ENABLED",
@@ -347,7 +361,7 @@ class ConfigLoaderTest {
         environment.put(variable, value.equals("packaged") ? packaged.toString() : value);
 
         assertProblem(problem);
-        host.served = true;
+        host.hasRaftState = true;
 
         assertThat(load().warnings()).anySatisfy(warning -> assertThat(warning).contains(problem));
         assertThat(load().response().doubts()).singleElement().asString().contains(problem);
@@ -359,11 +373,11 @@ class ConfigLoaderTest {
     void shouldValidateWithServiceEnvironmentFile() throws Exception {
         Path config = Files.writeString(file(), "auth: {enabled: true}");
         Files.writeString(directory.resolve("raftkv.env"), "# secrets\nRAFTKV_JWT_SECRET=\"" + SECRET + "\"\n");
-        Map<String, String> own = Map.of("RAFTKV_RAFT__NODE_ID", "node9");
+        Map<String, String> processVariables = Map.of("RAFTKV_RAFT__NODE_ID", "node9");
 
-        Map<String, String> all = EnvironmentFileReader.serviceEnvironment(Optional.of(config), own);
+        Map<String, String> all = EnvironmentFileReader.serviceEnvironment(Optional.of(config), processVariables);
 
-        assertThat(all).containsAllEntriesOf(own).containsEntry("RAFTKV_JWT_SECRET", SECRET);
+        assertThat(all).containsAllEntriesOf(processVariables).containsEntry("RAFTKV_JWT_SECRET", SECRET);
         assertThat(ConfigLoader.load(new ConfigSources(Map.of(), all, Optional.of(config)), host)
                         .config()
                         .auth()

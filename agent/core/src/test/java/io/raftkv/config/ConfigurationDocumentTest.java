@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** {@code agent/docs/configuration.md} says what the code says, key by key. */
+/** Checks that {@code agent/docs/configuration.md} lists every key with the default and description from the code. */
 class ConfigurationDocumentTest {
     @Test
     void shouldDocumentEveryKeyAsDefinedInCode() throws Exception {

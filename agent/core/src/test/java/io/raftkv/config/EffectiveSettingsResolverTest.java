@@ -126,14 +126,14 @@ final class EffectiveSettingsResolverTest {
     @Test
     void shouldFingerprintSecretsWithoutRevealingThem() throws Exception {
         String yaml = "auth: {enabled: true, jwt_secret: " + SECRET + "}";
-        String mark = setting(load(yaml, Map.of(), Map.of()).settings(), "auth.jwt_secret")
+        String fingerprint = setting(load(yaml, Map.of(), Map.of()).settings(), "auth.jwt_secret")
                 .value()
                 .orElseThrow();
         String other = setting(file(yaml.replace("0123", "9123")).settings(), "auth.jwt_secret")
                 .value()
                 .orElseThrow();
 
-        assertThat(mark).matches("\\*\\*\\*[0-9a-f]{4}").isNotEqualTo(other);
+        assertThat(fingerprint).matches("\\*\\*\\*[0-9a-f]{4}").isNotEqualTo(other);
         assertThat(load(yaml, Map.of(), Map.of()).settings().toString())
                 .doesNotContain(SECRET)
                 .doesNotContain(SECRET.substring(0, 8));

@@ -25,7 +25,7 @@ final class EnvironmentFileReaderTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"A=b c", "  A = b c \r\n", "A=\"b c\"", "A='b c'", "A=b \\\nc", "A=old\n# A=x\n; A=y\nA=b c"})
-    void shouldReadWhatSystemdReads(String text) throws IOException {
+    void shouldParseTheFileAsSystemdDoes(String text) throws IOException {
         Optional<Path> configuration = configurationNextTo(text);
 
         assertThat(EnvironmentFileReader.serviceEnvironment(configuration, Map.of()))

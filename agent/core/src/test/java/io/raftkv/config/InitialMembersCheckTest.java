@@ -16,6 +16,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Tests the detection of mistakes in {@code raft.initial_members}, which must list the members' HTTP addresses. This
+ * node is host4, with the HTTP port 8080 and the Raft port 7000. A mistake is only a warning, unless it prevents the
+ * node from ever becoming a member.
+ */
 class InitialMembersCheckTest {
     private static final String RAFT_ADDRESSES = "host4:7000,host5:7000";
 
@@ -95,6 +100,7 @@ class InitialMembersCheckTest {
         flags.putAll(Map.of("tls.enabled", "true", "tls.certificate", pem, "tls.key", pem));
         assertThat(warnings("http://host4:8080")).singleElement().asString().contains("requires TLS");
 
+        // During a migration to TLS, this setting lets the members still use plaintext.
         flags.put("tls.plain", "used");
         assertThat(warnings("http://host4:8080,https://host5:8080")).isEmpty();
     }

@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
-/** {@code packaging/config/config.yaml} shows every default, and is a configuration itself. */
+/** Checks that {@code packaging/config/config.yaml} shows every default and is a valid configuration. */
 class PackagedConfigurationTest {
     private static final Path FILE = Path.of("../../packaging/config/config.yaml");
-    /** They cannot be set while their section is off, so the file names them in comments. */
-    private static final Set<ConfigKey<?>> ONLY_WHEN_ON =
+    /** These keys cannot be set while their section is disabled, so the file has them only in comments. */
+    private static final Set<ConfigKey<?>> ONLY_WHEN_ENABLED =
             Set.of(ConfigKeys.TLS_PLAIN, ConfigKeys.RAFT_TLS_PLAIN, ConfigKeys.AUTH_ANONYMOUS);
-    /** Version 1.1 would refuse to start with a file that sets it, and the way back to that version is open. */
-    private static final Set<ConfigKey<?>> UNKNOWN_BEFORE =
+    /** Version 1.1 would refuse to start with these keys in the file, which would prevent a rollback. */
+    private static final Set<ConfigKey<?>> UNKNOWN_TO_VERSION_1_1 =
             Set.of(ConfigKeys.WATCH_HISTORY, ConfigKeys.BACKUP_MAX_SIZE, ConfigKeys.BACKUP_MAX_AGE);
 
     @Test
@@ -27,7 +27,7 @@ class PackagedConfigurationTest {
         Map<String, String> expected = new TreeMap<>();
         ConfigKeys.all().stream()
                 .filter(key -> !key.defaultText().isEmpty())
-                .filter(key -> !ONLY_WHEN_ON.contains(key) && !UNKNOWN_BEFORE.contains(key))
+                .filter(key -> !ONLY_WHEN_ENABLED.contains(key) && !UNKNOWN_TO_VERSION_1_1.contains(key))
                 .forEach(key -> expected.put(key.name(), key.defaultText()));
 
         Map<String, String> shown = new TreeMap<>();

@@ -34,15 +34,15 @@ class StartupValidationTest {
 
     @Test
     void shouldRejectKeyThatDoesNotMatchCertificate() throws Exception {
-        tls("tls", "node.pem", "node.key");
+        enableTls("tls", "node.pem", "node.key");
         load();
-        tls("tls", "node.pem", "other.key");
+        enableTls("tls", "node.pem", "other.key");
         assertProblem("tls.key: " + directory.resolve("other.key") + " does not belong to the certificate in ");
     }
 
     @Test
     void shouldRefuseAnExpiredCertificate() {
-        tls("tls", "expired.pem", "expired.pem");
+        enableTls("tls", "expired.pem", "expired.pem");
         assertProblem("tls.certificate: " + directory.resolve("expired.pem") + " expired at ");
     }
 
@@ -50,9 +50,9 @@ class StartupValidationTest {
     void shouldRejectUntrustedRaftCertificate() throws Exception {
         flags.put("raft.enabled", "true");
         flags.put("raft.tls.ca", directory.resolve("node.pem").toString());
-        tls("raft.tls", "node.pem", "node.key");
+        enableTls("raft.tls", "node.pem", "node.key");
         load();
-        tls("raft.tls", "other.pem", "other.key");
+        enableTls("raft.tls", "other.pem", "other.key");
         assertProblem("other.pem is not signed by any CA in " + directory.resolve("node.pem"));
         flags.put("raft.enabled", "false");
         load();
@@ -67,8 +67,8 @@ class StartupValidationTest {
         flags.put("raft.tls.peer_name", "member.raftkv");
         assertProblem("raft.tls.peer_name: is set, but raft.tls.enabled is false");
         flags.putAll(Map.of("raft.tls.ca", ca.toString(), "tls.ca", ca.toString(), "tls.client_auth", "true"));
-        tls("raft.tls", "member.pem", "member.pem");
-        tls("tls", "member.pem", "member.pem");
+        enableTls("raft.tls", "member.pem", "member.pem");
+        enableTls("tls", "member.pem", "member.pem");
         assertThat(load().warnings()).noneMatch(warning -> warning.contains("act as a member"));
 
         flags.put("raft.advertise_addr", "127.0.0.2:7000");
@@ -87,7 +87,7 @@ class StartupValidationTest {
                 + " -addext subjectAltName=IP:::1");
         String ca = directory.resolve("server.pem").toString();
         flags.putAll(Map.of("raft.enabled", "true", "server.advertise_http", "https://[::1]:8080", "tls.ca", ca));
-        tls("tls", "server.pem", "node.key");
+        enableTls("tls", "server.pem", "node.key");
         assertThat(PortTlsFilesResolver.validate(load().config())).isEmpty();
 
         flags.put("tls.client_auth", "true");
@@ -97,7 +97,7 @@ class StartupValidationTest {
                 .contains("usage clientAuth");
 
         flags.putAll(Map.of("tls.client_auth", "false", "raft.tls.ca", ca));
-        tls("raft.tls", "server.pem", "node.key");
+        enableTls("raft.tls", "server.pem", "node.key");
         assertThat(PortTlsFilesResolver.validate(load().config()))
                 .singleElement()
                 .asString()
@@ -107,7 +107,7 @@ class StartupValidationTest {
     @Test
     void shouldWarnAboutAnHttpCertificateThatOtherMembersWouldReject() throws Exception {
         flags.putAll(Map.of("raft.enabled", "true", "server.advertise_http", "https://kv.corp:8080"));
-        tls("tls", "node.pem", "node.key");
+        enableTls("tls", "node.pem", "node.key");
 
         assertThat(String.join("; ", PortTlsFilesResolver.validate(load().config())))
                 .contains("no subject alternative name", "advertised host kv.corp", "the system's trust store");
@@ -134,7 +134,7 @@ class StartupValidationTest {
         assertProblem("server.advertise_http: 'http://node1:80800' is not a URL");
     }
 
-    private void tls(String section, String certificate, String key) {
+    private void enableTls(String section, String certificate, String key) {
         flags.put(section + ".enabled", "true");
         flags.put(section + ".certificate", directory.resolve(certificate).toString());
         flags.put(section + ".key", directory.resolve(key).toString());

@@ -3,13 +3,13 @@ package io.raftkv.config;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A machine that a test describes. */
+/** A fake host whose name, memory and name resolution a test can set. */
 final class TestHost implements HostInfo {
     String name = "host4";
     String loopback = "";
     String unresolved;
     long memoryBytes = 64L << 30;
-    boolean served;
+    boolean hasRaftState;
 
     @Override
     public String name() {
@@ -17,13 +17,13 @@ final class TestHost implements HostInfo {
     }
 
     @Override
-    public Optional<Boolean> isLoopback(String asked) {
-        return asked.equals(unresolved) ? Optional.empty() : Optional.of(asked.equals(loopback));
+    public Optional<Boolean> isLoopback(String hostName) {
+        return hostName.equals(unresolved) ? Optional.empty() : Optional.of(hostName.equals(loopback));
     }
 
     @Override
     public boolean hasRaftState(Path dataDirectory) {
-        return served;
+        return hasRaftState;
     }
 
     @Override

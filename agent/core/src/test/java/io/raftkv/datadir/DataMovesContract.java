@@ -20,7 +20,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the data moves that every data directory must support, whether or not the directory can be renamed. */
+/**
+ * Tests the moves with which a restore or a rebuild replaces a node's data directory and rolls back. Every data
+ * directory must support them, whether or not it can be renamed. The old data consists of the files {@code before} and
+ * {@code deep/.er}, and the restored data of {@code snapshots/new}. Old data is moved to {@code aside} instead of being
+ * deleted.
+ */
 abstract class DataMovesContract {
     static final Instant NOW = Instant.parse("2026-01-09T12:30:45Z");
 
@@ -33,11 +38,11 @@ abstract class DataMovesContract {
 
     Path data;
     Path aside;
-    DataLocation place;
+    DataLocation location;
     private Closeable directorySetup;
 
     /** Turns the data directory into the kind under test. Closing the result reverts the change. */
-    abstract Closeable make(Path dataDirectory) throws IOException;
+    abstract Closeable prepare(Path dataDirectory) throws IOException;
 
     @BeforeEach
     void createDataDirectory() throws IOException {
@@ -46,10 +51,10 @@ abstract class DataMovesContract {
         Files.writeString(data.resolve("before"), "x");
         Files.writeString(data.resolve("deep/.er"), "y");
         Files.writeString(data.resolve("LOCK"), "");
-        directorySetup = make(data);
+        directorySetup = prepare(data);
         aside = MovableDataDirectory.setAsidePath(LocalDataMover.FILES, data, NOW)
                 .orElseThrow();
-        place = new DataLocation(data, Optional.of(aside), "9f2c");
+        location = new DataLocation(data, Optional.of(aside), "9f2c");
     }
 
     @AfterEach
@@ -57,38 +62,38 @@ abstract class DataMovesContract {
         directorySetup.close();
     }
 
-    final MovableDataDirectory moved(Disk disk) {
+    final MovableDataDirectory movable(Disk disk) {
         LocalFiles files = new LocalFiles(disk);
-        return new MovableDataDirectory(files, LocalDataMover.of(files), place);
+        return new MovableDataDirectory(files, LocalDataMover.of(files), location);
     }
 
-    final MovableDataDirectory moved() {
-        return moved(new LocalDisk());
+    final MovableDataDirectory movable() {
+        return movable(new LocalDisk());
     }
 
-    final void unpack(MovableDataDirectory moved) throws IOException {
-        moved.move(DataMove.BEGIN_UNPACKING);
-        Path snapshots = Files.createDirectories(place.unpacking().resolve("snapshots"));
+    final void unpack(MovableDataDirectory movable) throws IOException {
+        movable.move(DataMove.BEGIN_UNPACKING);
+        Path snapshots = Files.createDirectories(location.unpacking().resolve("snapshots"));
         Files.writeString(snapshots.resolve("new"), "n");
-        moved.move(DataMove.END_UNPACKING);
+        movable.move(DataMove.END_UNPACKING);
     }
 
-    final void restore(MovableDataDirectory moved) throws IOException {
-        unpack(moved);
-        moved.move(DataMove.PUT_IN_PLACE);
+    final void restore(MovableDataDirectory movable) throws IOException {
+        unpack(movable);
+        movable.move(DataMove.PUT_IN_PLACE);
     }
 
-    private static void rollBack(MovableDataDirectory moved) throws IOException {
-        moved.move(DataMove.TAKE_OUT);
-        moved.move(DataMove.DISCARD);
+    private static void rollBack(MovableDataDirectory movable) throws IOException {
+        movable.move(DataMove.TAKE_OUT);
+        movable.move(DataMove.DISCARD);
     }
 
     /** Returns the sorted names of all entries in the work directory, except for the data directory. */
-    final List<String> besideTheData() throws IOException {
-        if (!Files.exists(place.workDirectory())) {
+    final List<String> workDirectoryEntries() throws IOException {
+        if (!Files.exists(location.workDirectory())) {
             return List.of();
         }
-        try (Stream<Path> names = Files.list(place.workDirectory())) {
+        try (Stream<Path> names = Files.list(location.workDirectory())) {
             return names.filter(path -> !path.equals(data))
                     .map(path -> path.getFileName().toString())
                     .sorted()
@@ -96,11 +101,11 @@ abstract class DataMovesContract {
         }
     }
 
-    final void assertAsBefore(String when) throws IOException {
+    final void assertOldDataInPlace(String when) throws IOException {
         assertThat(data.resolve("before")).as(when).hasContent("x");
         assertThat(data.resolve("deep/.er")).as(when).hasContent("y");
         assertThat(data.resolve("snapshots")).as(when).doesNotExist();
-        assertThat(besideTheData()).as(when).isEmpty();
+        assertThat(workDirectoryEntries()).as(when).isEmpty();
     }
 
     private void assertRestored(String when) {
@@ -112,13 +117,13 @@ abstract class DataMovesContract {
 
     @Test
     void shouldInstallUnpackedDataAndKeepOldData() throws IOException {
-        restore(moved());
+        restore(movable());
         assertRestored("at the end");
         assertThat(Files.getOwner(data.resolve("snapshots"))).isEqualTo(Files.getOwner(directory));
         assertThat(Files.getPosixFilePermissions(aside)).isEqualTo(Files.getPosixFilePermissions(data));
 
-        moved().move(DataMove.TIDY);
-        assertThat(besideTheData()).containsExactly("data.backup.20260109-123045");
+        movable().move(DataMove.TIDY);
+        assertThat(workDirectoryEntries()).containsExactly("data.backup.20260109-123045");
         assertThat(MovableDataDirectory.setAsidePath(LocalDataMover.FILES, data, NOW))
                 .as("a second path within the same second gets a suffix")
                 .contains(aside.resolveSibling("data.backup.20260109-123045-2"));
@@ -126,40 +131,40 @@ abstract class DataMovesContract {
 
     @Test
     void shouldRollBackIdempotently() throws IOException {
-        restore(moved());
+        restore(movable());
         for (int attempt = 0; attempt < 2; attempt++) {
-            rollBack(moved());
-            assertAsBefore("attempt " + attempt);
+            rollBack(movable());
+            assertOldDataInPlace("attempt " + attempt);
         }
     }
 
     @Test
     void shouldKeepDataWrittenAfterRestoreOnRollback() throws IOException {
-        restore(moved());
+        restore(movable());
         Files.createDirectory(data.resolve("raft"));
         Files.writeString(data.resolve("written-since"), "y");
 
-        assertThat(moved().move(DataMove.TAKE_OUT)).contains(place.aborted());
-        assertThat(moved().move(DataMove.TAKE_OUT))
+        assertThat(movable().move(DataMove.TAKE_OUT)).contains(location.aborted());
+        assertThat(movable().move(DataMove.TAKE_OUT))
                 .as("a repeated move has no effect")
                 .isEmpty();
-        moved().move(DataMove.DISCARD);
+        movable().move(DataMove.DISCARD);
 
-        assertThat(place.aborted().resolve("written-since")).hasContent("y");
+        assertThat(location.aborted().resolve("written-since")).hasContent("y");
         assertThat(data.resolve("before")).hasContent("x");
     }
 
     @Test
     void shouldNotOverwriteDataCreatedBetweenMoves() throws IOException {
-        unpack(moved());
-        moved().move(DataMove.SET_ASIDE);
+        unpack(movable());
+        movable().move(DataMove.SET_ASIDE);
         Files.createDirectories(data);
         Files.writeString(data.resolve("new"), "z");
 
-        assertThatThrownBy(() -> moved().move(DataMove.PUT_IN_PLACE))
+        assertThatThrownBy(() -> movable().move(DataMove.PUT_IN_PLACE))
                 .isInstanceOfSatisfying(
                         OfflineException.class, e -> assertThat(e.exitCode()).isEqualTo(AgentExitCode.REFUSED));
-        assertThatThrownBy(() -> moved().move(DataMove.PUT_BACK)).isInstanceOf(OfflineException.class);
+        assertThatThrownBy(() -> movable().move(DataMove.PUT_BACK)).isInstanceOf(OfflineException.class);
 
         assertThat(data.resolve("new")).hasContent("z");
         assertThat(aside.resolve("before")).hasContent("x");
@@ -170,19 +175,19 @@ abstract class DataMovesContract {
         FailingRenames disk;
         for (int rename = 1; ; rename++) {
             disk = new FailingRenames(rename);
-            if (!fails(moved(disk), this::restore)) {
+            if (!fails(movable(disk), this::restore)) {
                 break;
             }
-            moved().move(DataMove.DISCARD);
-            assertAsBefore("rename " + rename + " failed");
+            movable().move(DataMove.DISCARD);
+            assertOldDataInPlace("rename " + rename + " failed");
         }
         assertThat(disk.isReached()).isFalse();
         assertRestored("no rename failed");
     }
 
-    private static boolean fails(MovableDataDirectory moved, Moves moves) {
+    private static boolean fails(MovableDataDirectory movable, Moves moves) {
         try {
-            moves.run(moved);
+            moves.run(movable);
             return false;
         } catch (IOException failure) {
             return true;
@@ -199,19 +204,19 @@ abstract class DataMovesContract {
                 String when = "killed before rename " + rename;
                 disk = FailingRenames.killedBefore(rename);
                 rename++;
-                fails(moved(disk), this::restore);
+                fails(movable(disk), this::restore);
                 if (resumes) {
-                    if (!moved().isUnpacked()) {
-                        unpack(moved());
+                    if (!movable().isUnpacked()) {
+                        unpack(movable());
                     }
-                    if (!moved().isInstalled()) {
-                        moved().move(DataMove.PUT_IN_PLACE);
+                    if (!movable().isInstalled()) {
+                        movable().move(DataMove.PUT_IN_PLACE);
                     }
-                    assertThat(moved().isInstalled()).as(when).isTrue();
+                    assertThat(movable().isInstalled()).as(when).isTrue();
                     assertRestored(when);
                 }
-                rollBack(moved());
-                assertAsBefore(when);
+                rollBack(movable());
+                assertOldDataInPlace(when);
             } while (disk.isReached());
             assertThat(rename).isGreaterThan(2);
         }
@@ -222,13 +227,13 @@ abstract class DataMovesContract {
         FailingRenames disk;
         int rename = 1;
         do {
-            restore(moved());
+            restore(movable());
             String when = "killed before rename " + rename;
             disk = FailingRenames.killedBefore(rename);
             rename++;
-            fails(moved(disk), DataMovesContract::rollBack);
-            rollBack(moved());
-            assertAsBefore(when);
+            fails(movable(disk), DataMovesContract::rollBack);
+            rollBack(movable());
+            assertOldDataInPlace(when);
         } while (disk.isReached());
         assertThat(rename).isGreaterThan(2);
     }
@@ -239,37 +244,37 @@ abstract class DataMovesContract {
      */
     @Test
     void shouldProvideEmptyDirectoryForRejoiningNode() throws IOException {
-        moved().move(DataMove.SET_ASIDE);
-        moved().move(DataMove.PROVIDE);
+        movable().move(DataMove.SET_ASIDE);
+        movable().move(DataMove.PROVIDE);
         assertThat(data).isDirectory();
         assertThat(Files.getPosixFilePermissions(data)).isEqualTo(Files.getPosixFilePermissions(aside));
-        assertThat(moved().wasOpenedAfterSetAside()).isFalse();
+        assertThat(movable().wasOpenedAfterSetAside()).isFalse();
 
-        assertThat(moved().move(DataMove.KEEP)).isEmpty();
-        moved().move(DataMove.PUT_BACK);
-        assertAsBefore("after the rollback");
+        assertThat(movable().move(DataMove.KEEP)).isEmpty();
+        movable().move(DataMove.PUT_BACK);
+        assertOldDataInPlace("after the rollback");
     }
 
     @Test
     void shouldDetectThatNodeAlreadyRejoined() throws IOException {
         Files.createDirectory(data.resolve("raft"));
-        assertThat(moved().wasOpenedAfterSetAside())
+        assertThat(movable().wasOpenedAfterSetAside())
                 .as("before the old data is set aside")
                 .isFalse();
-        moved().move(DataMove.SET_ASIDE);
-        moved().move(DataMove.PROVIDE);
+        movable().move(DataMove.SET_ASIDE);
+        movable().move(DataMove.PROVIDE);
         Files.createDirectory(data.resolve("raft"));
-        assertThat(moved().wasOpenedAfterSetAside()).isTrue();
+        assertThat(movable().wasOpenedAfterSetAside()).isTrue();
     }
 
     @Test
     void shouldDeleteTheDataOfARemovedMember() throws IOException {
         Path removed = MovableDataDirectory.setAsidePathForRemoved(LocalDataMover.FILES, data, NOW)
                 .orElseThrow();
-        place = new DataLocation(data, Optional.of(removed), "9f2c");
+        location = new DataLocation(data, Optional.of(removed), "9f2c");
         for (int attempt = 0; attempt < 2; attempt++) {
-            moved().move(DataMove.DELETE);
-            assertThat(moved().isOccupied()).isFalse();
+            movable().move(DataMove.DELETE);
+            assertThat(movable().isOccupied()).isFalse();
             assertThat(removed).doesNotExist();
         }
     }

@@ -12,11 +12,14 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The power fails inside each single change of each move: all of the old data is left, and who comes next ends right. */
+/**
+ * Cuts the power during each disk operation of a data directory move. The old data must survive, and the next process
+ * must be able to either complete the move or undo it.
+ */
 final class DataMovesPowerCutTest {
     private static final Path DATA = Path.of("/srv/kv");
 
-    /** Files in memory belong to nobody. */
+    /** The simulated disk has no owners or permissions. */
     private static final class MemoryFiles extends LocalFiles {
         private final boolean mounted;
 
@@ -37,22 +40,22 @@ final class DataMovesPowerCutTest {
         void copyOwnership(Path dataDirectory, Path tree) {}
     }
 
-    private final class Life {
+    private final class Scenario {
         private final SimulatedDisk disk;
-        private final MovableDataDirectory moved;
+        private final MovableDataDirectory movable;
 
-        Life(boolean mounted, boolean unpacked, long seed) throws IOException {
+        Scenario(boolean mounted, boolean unpacked, long seed) throws IOException {
             disk = new SimulatedDisk(seed);
             write(DATA.resolve("deep/old"));
             write(DATA.resolve("older"));
             MemoryFiles files = new MemoryFiles(disk, mounted);
-            Path beside = mounted ? DATA.resolve("set-aside") : DATA.getParent();
-            DataLocation place = new DataLocation(DATA, Optional.of(beside.resolve("kv.backup.1")), "9f2c");
-            moved = new MovableDataDirectory(files, LocalDataMover.of(files), place);
+            Path workDirectory = mounted ? DATA.resolve("set-aside") : DATA.getParent();
+            DataLocation location = new DataLocation(DATA, Optional.of(workDirectory.resolve("kv.backup.1")), "9f2c");
+            movable = new MovableDataDirectory(files, LocalDataMover.of(files), location);
             if (unpacked) {
-                moved.move(DataMove.BEGIN_UNPACKING);
-                write(place.unpacking().resolve("new"));
-                moved.move(DataMove.END_UNPACKING);
+                movable.move(DataMove.BEGIN_UNPACKING);
+                write(location.unpacking().resolve("new"));
+                movable.move(DataMove.END_UNPACKING);
             }
         }
 
@@ -65,58 +68,58 @@ final class DataMovesPowerCutTest {
             disk.syncDirectory(path.getParent());
         }
 
-        /** @return false once there was nothing left that the power could have cut short */
-        boolean isCutIn(DataMove move, long change, Survival survival) throws IOException {
-            long at = disk.operations() + change;
+        /** Runs the move with a power cut at its nth disk operation. Returns false if the move had fewer operations. */
+        boolean moveWithPowerCut(DataMove move, long operation, Survival survival) throws IOException {
+            long at = disk.operations() + operation;
             disk.cutPowerAt(at);
             try {
-                moved.move(move);
+                movable.move(move);
             } catch (IOException powerCut) {
-                // the next process sees what is left
+                // The next process continues from the state that survived.
             }
             boolean reached = disk.operations() >= at;
             disk.crash(survival);
             return reached;
         }
 
-        private boolean holds(Path directory) throws IOException {
+        private boolean hasOldData(Path directory) throws IOException {
             return disk.exists(directory.resolve("deep/old")) && disk.exists(directory.resolve("older"));
         }
 
-        void requireAsBefore(String when) throws IOException {
-            assertThat(holds(DATA)).as("the old data is back, %s", when).isTrue();
+        void assertOldDataInPlace(String when) throws IOException {
+            assertThat(hasOldData(DATA)).as("the old data is back, %s", when).isTrue();
             assertThat(disk.exists(DATA.resolve("new"))).as(when).isFalse();
         }
 
-        void requireAside(String when) throws IOException {
-            assertThat(holds(moved.location().aside().orElseThrow()))
+        void assertOldDataSetAside(String when) throws IOException {
+            assertThat(hasOldData(movable.location().aside().orElseThrow()))
                     .as("the old data is aside, %s", when)
                     .isTrue();
         }
     }
 
-    private void cutEverywhere(boolean mounted, DataMove move, DataMove undo) throws IOException {
+    private void cutPowerAtEveryOperation(boolean mounted, DataMove move, DataMove undo) throws IOException {
         boolean restores = move == DataMove.PUT_IN_PLACE;
         for (Survival survival : Survival.values()) {
             boolean reached = true;
-            for (long change = 1; reached; change++) {
-                String when = move + " cut at change " + change + ", " + survival + " survives";
-                Life goesOn = new Life(mounted, restores, change);
-                reached = goesOn.isCutIn(move, change, survival);
-                goesOn.moved.move(move);
-                goesOn.requireAside(when);
-                assertThat(goesOn.disk.exists(DATA.resolve("new"))).as(when).isEqualTo(restores);
+            for (long operation = 1; reached; operation++) {
+                String when = move + " cut at change " + operation + ", " + survival + " survives";
+                Scenario resumed = new Scenario(mounted, restores, operation);
+                reached = resumed.moveWithPowerCut(move, operation, survival);
+                resumed.movable.move(move);
+                resumed.assertOldDataSetAside(when);
+                assertThat(resumed.disk.exists(DATA.resolve("new"))).as(when).isEqualTo(restores);
 
-                Life goesBack = new Life(mounted, restores, change);
-                goesBack.isCutIn(move, change, survival);
-                goesBack.moved.move(undo);
-                goesBack.requireAsBefore(when);
+                Scenario undone = new Scenario(mounted, restores, operation);
+                undone.moveWithPowerCut(move, operation, survival);
+                undone.movable.move(undo);
+                undone.assertOldDataInPlace(when);
 
-                Life cutAgain = new Life(mounted, restores, change);
-                cutAgain.moved.move(move);
-                cutAgain.isCutIn(undo, change, survival);
-                cutAgain.moved.move(undo);
-                cutAgain.requireAsBefore("and " + undo + " " + when);
+                Scenario cutDuringUndo = new Scenario(mounted, restores, operation);
+                cutDuringUndo.movable.move(move);
+                cutDuringUndo.moveWithPowerCut(undo, operation, survival);
+                cutDuringUndo.movable.move(undo);
+                cutDuringUndo.assertOldDataInPlace("and " + undo + " " + when);
             }
         }
     }
@@ -124,12 +127,12 @@ final class DataMovesPowerCutTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldLoseNothingWhileDataIsSetAside(boolean mounted) throws IOException {
-        cutEverywhere(mounted, DataMove.SET_ASIDE, DataMove.PUT_BACK);
+        cutPowerAtEveryOperation(mounted, DataMove.SET_ASIDE, DataMove.PUT_BACK);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldLoseNothingWhileARestoreIsPutInPlace(boolean mounted) throws IOException {
-        cutEverywhere(mounted, DataMove.PUT_IN_PLACE, DataMove.TAKE_OUT);
+        cutPowerAtEveryOperation(mounted, DataMove.PUT_IN_PLACE, DataMove.TAKE_OUT);
     }
 }

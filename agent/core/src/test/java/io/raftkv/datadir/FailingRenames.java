@@ -8,17 +8,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 
-/**
- * The local disk, where one chosen rename fails, or nothing can be changed from that one on, as by a process that was
- * killed.
- */
+/** A local disk on which one chosen rename fails. To simulate a killed process, all later changes can fail as well. */
 final class FailingRenames implements Disk {
     private final Disk disk = new LocalDisk();
     private final int failingRename;
     private final boolean kills;
     private int renames;
 
-    /** @param failingRename 1 for the first */
+    /** @param failingRename the number of the rename that fails, starting at 1 */
     FailingRenames(int failingRename) {
         this(failingRename, false);
     }
@@ -28,12 +25,12 @@ final class FailingRenames implements Disk {
         this.kills = kills;
     }
 
-    /** @param rename that does not happen any more, nor anything after it */
+    /** Returns a disk on which the given rename and all later changes fail. */
     static FailingRenames killedBefore(int rename) {
         return new FailingRenames(rename, true);
     }
 
-    /** Whether there was a rename to fail at all. */
+    /** Returns whether the chosen rename has been attempted. */
     boolean isReached() {
         return renames >= failingRename;
     }

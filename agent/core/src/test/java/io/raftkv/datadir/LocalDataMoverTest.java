@@ -14,30 +14,31 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A data directory among others, which is renamed. {@link MountedDirectoryIT} has those that cannot be. */
+/** Runs the contract on an ordinary directory, which can be renamed. {@link MountedDirectoryIT} covers mount points. */
 final class LocalDataMoverTest extends DataMovesContract {
     @Override
-    Closeable make(Path dataDirectory) {
+    Closeable prepare(Path dataDirectory) {
         return () -> {};
     }
 
     private void assertFailure(int rename, AgentExitCode code) {
-        assertThatThrownBy(() -> restore(moved(new FailingRenames(rename))))
+        assertThatThrownBy(() -> restore(movable(new FailingRenames(rename))))
                 .isInstanceOfSatisfying(
                         OfflineException.class, e -> assertThat(e.exitCode()).isEqualTo(code));
     }
 
+    /** A restore's three renames finish the unpacking, set the old data aside, and install the new data. */
     @Test
     void shouldDistinguishUnchangedFromRolledBack() throws IOException {
-        assertThatThrownBy(() -> restore(moved(new FailingRenames(1)))).isInstanceOf(IOException.class);
-        moved().move(DataMove.DISCARD);
-        assertAsBefore("it could not unpack");
+        assertThatThrownBy(() -> restore(movable(new FailingRenames(1)))).isInstanceOf(IOException.class);
+        movable().move(DataMove.DISCARD);
+        assertOldDataInPlace("it could not unpack");
         assertFailure(2, AgentExitCode.REFUSED);
-        moved().move(DataMove.DISCARD);
+        movable().move(DataMove.DISCARD);
         assertFailure(3, AgentExitCode.ROLLED_BACK);
     }
 
-    /** The new data would lie beside the link, and not on the disk that it leads to. */
+    /** The restored data would end up next to the link, instead of on the disk that the link points to. */
     @Test
     void shouldNotReplaceALink() throws IOException {
         Path link = Files.createSymbolicLink(directory.resolve("link"), data);
@@ -47,32 +48,34 @@ final class LocalDataMoverTest extends DataMovesContract {
 
     @Test
     void shouldRestoreIntoMissingDirectory() throws IOException {
-        place = new DataLocation(directory.resolve("deep").resolve("fresh"), Optional.empty(), "9f2c");
-        restore(moved());
-        assertThat(place.data().resolve("snapshots/new")).exists();
+        location = new DataLocation(directory.resolve("deep").resolve("fresh"), Optional.empty(), "9f2c");
+        restore(movable());
+        assertThat(location.data().resolve("snapshots/new")).exists();
     }
 
-    /** The lock is one as the agent's, held by this process. */
+    /** This process takes the same file lock that a running agent holds. */
     @Test
     void shouldNotMoveDataLockedByAgent() throws IOException {
         try (FileChannel agent = FileChannel.open(data.resolve("LOCK"), StandardOpenOption.WRITE)) {
             agent.lock();
             for (DataMove move :
                     new DataMove[] {DataMove.REQUIRE_UNUSED, DataMove.SET_ASIDE, DataMove.PUT_BACK, DataMove.DELETE}) {
-                assertThatThrownBy(() -> moved().move(move))
+                assertThatThrownBy(() -> movable().move(move))
                         .as(move.name())
                         .isInstanceOfSatisfying(
                                 OfflineException.class,
                                 e -> assertThat(e.exitCode()).isEqualTo(AgentExitCode.IN_USE));
             }
         }
-        assertAsBefore("an agent used it");
+        assertOldDataInPlace("an agent used it");
     }
 
+    /**
+     * Only data that was set aside under a removed member's name may be deleted, and this location has a backup's name.
+     */
     @Test
     void shouldRefuseToDeleteDataOfReturningMember() {
-        assertThatThrownBy(() -> moved().move(DataMove.DELETE))
-                .as("of a member that comes back")
+        assertThatThrownBy(() -> movable().move(DataMove.DELETE))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThat(aside.resolve("before")).hasContent("x");
     }

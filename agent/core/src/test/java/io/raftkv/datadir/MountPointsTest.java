@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 final class MountPointsTest {
-    /** proc(5): optional fields come after the mount point, and blanks in a path are octal. */
+    /**
+     * In the mountinfo format of proc(5), the mount point is the fifth field, and special characters are octal escapes.
+     */
     @Test
     void shouldParseMountPoints() {
         MountPoints mounts = MountPoints.parse("""

@@ -13,13 +13,14 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /**
- * A data directory that is a volume of its own, as {@code /var/lib/raftkv} often is: no rename moves it. Needs root.
+ * Runs the contract on a data directory that is a mount point, as {@code /var/lib/raftkv} often is, and that therefore
+ * cannot be renamed. Requires root.
  */
 final class MountedDirectoryIT extends DataMovesContract {
     private Mount mount;
 
     @Override
-    Closeable make(Path dataDirectory) {
+    Closeable prepare(Path dataDirectory) {
         mount = Mount.of(dataDirectory);
         return () -> mount.close();
     }
@@ -27,10 +28,10 @@ final class MountedDirectoryIT extends DataMovesContract {
     @Test
     void shouldKeepTheOldDataOnItsOwnFileSystem() throws IOException {
         Files.createDirectory(data.resolve("lost+found"));
-        restore(moved());
+        restore(movable());
         assertThat(aside).isEqualTo(data.resolve("set-aside/data.backup.20260109-123045"));
         assertThat(data.resolve("lost+found")).as("belongs to the file system").exists();
-        assertThat(data.resolve("LOCK")).as("keeps agents out all the while").exists();
+        assertThat(data.resolve("LOCK")).as("keeps agents out during the move").exists();
         assertThat(aside.resolve("lost+found")).doesNotExist();
         assertThat(data.resolve("set-aside/moving")).doesNotExist();
     }
@@ -40,20 +41,20 @@ final class MountedDirectoryIT extends DataMovesContract {
         Files.delete(data.resolve("deep/.er"));
         Files.delete(data.resolve("deep"));
         Files.delete(data.resolve("before"));
-        moved().move(DataMove.SET_ASIDE);
-        assertThat(moved().isSetAside()).isTrue();
+        movable().move(DataMove.SET_ASIDE);
+        assertThat(movable().isSetAside()).isTrue();
         assertThat(aside).isEmptyDirectory();
-        moved().move(DataMove.PUT_BACK);
-        assertThat(besideTheData()).isEmpty();
+        movable().move(DataMove.PUT_BACK);
+        assertThat(workDirectoryEntries()).isEmpty();
     }
 
-    /** After a reboot: what is under the mount point is another disk. */
+    /** If the volume is not mounted after a reboot, the path refers to another file system. */
     @Test
     void shouldNotContinueWhileVolumeIsUnmounted() throws IOException {
-        unpack(moved());
+        unpack(movable());
         mount.close();
         try {
-            assertThatThrownBy(() -> moved().move(DataMove.PUT_IN_PLACE))
+            assertThatThrownBy(() -> movable().move(DataMove.PUT_IN_PLACE))
                     .hasMessageContaining(data + " was a separate file system")
                     .isInstanceOfSatisfying(
                             OfflineException.class,
@@ -61,7 +62,7 @@ final class MountedDirectoryIT extends DataMovesContract {
         } finally {
             mount = Mount.of(data);
         }
-        moved().move(DataMove.PUT_IN_PLACE);
+        movable().move(DataMove.PUT_IN_PLACE);
         assertThat(aside.resolve("before")).hasContent("x");
     }
 }

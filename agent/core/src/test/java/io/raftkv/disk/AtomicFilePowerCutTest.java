@@ -16,40 +16,40 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A small file over many lives that end by a power cut or a kill inside a call: it is the old one or the new one whole,
- * what was acknowledged stays, and what a life has read is never taken back.
+ * Repeatedly writes and deletes a file while power cuts and kills interrupt the process. After each restart, the file
+ * must have the complete old or new content. Content that was acknowledged or read must never be lost.
  */
 @Tag("seeded")
 class AtomicFilePowerCutTest {
     private static final int RUNS = 200;
     private static final int TORTURE_RUNS = 2_000;
-    private static final int LIVES = 12;
+    private static final int RESTARTS = 12;
     private static final Path FILE = Path.of("/data/raft/file");
 
     @Test
     void shouldContainCompleteOldOrNewContent() {
         Campaign.of("power cuts of a small file", RUNS, TORTURE_RUNS)
-                .forEachSeed(seed -> new Lives(new Random(seed)).run());
+                .forEachSeed(seed -> new Simulation(new Random(seed)).run());
     }
 
-    private static final class Lives {
+    private static final class Simulation {
         private final Random random;
         private final SimulatedDisk disk;
-        /** By their text; the empty one stands for no file. */
-        private Set<String> possible = Set.of("");
+        /** The contents that the next read may return. The empty string means that the file does not exist. */
+        private Set<String> allowedContents = Set.of("");
 
-        Lives(Random random) {
+        Simulation(Random random) {
             this.random = random;
             this.disk = new SimulatedDisk(random.nextLong());
         }
 
         void run() throws IOException {
-            for (int life = 0; life < LIVES; life++) {
+            for (int restart = 0; restart < RESTARTS; restart++) {
                 disk.cutPowerAt(disk.operations() + 1 + random.nextInt(40));
                 try {
-                    live();
+                    changeUntilInterrupted();
                 } catch (SimulatedDisk.PowerCut e) {
-                    // Inside any call, reading too: it forces.
+                    // Even a read can be interrupted, because it calls fsync.
                 }
                 if (random.nextInt(3) == 0) {
                     disk.kill();
@@ -57,12 +57,12 @@ class AtomicFilePowerCutTest {
                     disk.crash(Survival.values()[random.nextInt(3)]);
                 }
             }
-            requirePossible();
+            assertAllowedContent();
         }
 
-        private void live() throws IOException {
+        private void changeUntilInterrupted() throws IOException {
             disk.createDirectories(FILE.getParent());
-            requirePossible();
+            assertAllowedContent();
             while (true) {
                 if (random.nextInt(6) == 0) {
                     change("", () -> new AtomicFile(disk, FILE).delete());
@@ -79,26 +79,26 @@ class AtomicFilePowerCutTest {
         }
 
         private void change(String next, Change change) throws IOException {
-            Set<String> before = possible;
-            possible = new HashSet<>(before);
-            possible.add(next);
+            Set<String> before = allowedContents;
+            allowedContents = new HashSet<>(before);
+            allowedContents.add(next);
             change.make();
-            possible = Set.of(next);
+            allowedContents = Set.of(next);
         }
 
-        private void requirePossible() throws IOException {
+        private void assertAllowedContent() throws IOException {
             Optional<byte[]> found =
                     disk.isDirectory(FILE.getParent()) ? new AtomicFile(disk, FILE).read() : Optional.empty();
-            String text = found.map(Lives::text).orElse("");
-            assertThat(text).isIn(possible);
+            String text = found.map(Simulation::text).orElse("");
+            assertThat(text).isIn(allowedContents);
             if (!text.isEmpty()) {
-                // Whoever has read it acts on it. That there is no file may still change: a name that was deleted and
-                // not forced comes back.
-                possible = Set.of(text);
+                // A reader acts on the content, so the content must now be durable. A missing file has no such
+                // guarantee, because a deletion that was not synced can be undone.
+                allowedContents = Set.of(text);
             }
         }
 
-        /** Long runs of one letter are shortened; a mixture still shows. */
+        /** Abbreviates runs of one letter, so that a mix of two contents is still visible. */
         private static String text(byte[] content) {
             String letters = new String(content, StandardCharsets.US_ASCII);
             return content.length + " bytes: " + letters.replaceAll("(.)\\1{9,}", "$1...");

@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.nio.file.Paths;
 import org.junit.jupiter.api.Test;
 
-/** After a power cut at any moment: the old content or the new one, and the new one once {@code write} returned. */
+/**
+ * Tests that a power cut leaves either the old or the new content, and always the new content once {@code write} has
+ * returned.
+ */
 class AtomicFileTest {
     private static final Path DIRECTORY = Paths.get("/data");
     private static final Path FILE = DIRECTORY.resolve("identity");
@@ -49,7 +52,7 @@ class AtomicFileTest {
             try {
                 new AtomicFile(disk, FILE).write(NEW);
             } catch (SimulatedDisk.PowerCut e) {
-                // The process is killed in the middle; the machine lives on for a while.
+                // The exception only interrupts the write. The kill below keeps the unsynced data readable.
             }
             disk.kill();
             byte[] read = new AtomicFile(disk, FILE).read().orElseThrow();

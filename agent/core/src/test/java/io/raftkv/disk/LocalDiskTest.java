@@ -26,7 +26,9 @@ class LocalDiskTest {
         assertThat(disk.exists(directory.resolve("nowhere"))).isFalse();
     }
 
-    /** A start that took a place it cannot look into for an empty one would found beside data. */
+    /**
+     * A node that mistook an inaccessible data directory for an empty one would bootstrap despite its existing data.
+     */
     @Test
     void shouldNotTreatInaccessiblePathAsAbsent() throws IOException {
         Path noDirectory = Files.createFile(directory.resolve("file"));

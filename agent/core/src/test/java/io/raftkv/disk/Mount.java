@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Something mounted until the end of a test, or of the process. Needs root. */
+/** A mount that lasts until it is closed or the JVM exits. Requires root. */
 public final class Mount implements Closeable {
     private final Path mountPoint;
     private final Thread atExit = new Thread(this::unmount);
@@ -17,7 +17,7 @@ public final class Mount implements Closeable {
         Runtime.getRuntime().addShutdownHook(atExit);
     }
 
-    /** @param arguments of {@code mount}, without the mount point */
+    /** @param arguments the arguments of {@code mount}, without the mount point */
     public static Mount at(Path mountPoint, String... arguments) {
         List<String> command = new ArrayList<>(List.of("mount"));
         command.addAll(List.of(arguments));
@@ -26,7 +26,7 @@ public final class Mount implements Closeable {
         return new Mount(mountPoint);
     }
 
-    /** Makes a directory a mount point, with all that is in it and whoever uses it. */
+    /** Bind-mounts a directory onto itself, which makes it a mount point with the same contents. */
     public static Mount of(Path directory) {
         return at(directory, "--bind", directory.toString());
     }

@@ -37,7 +37,8 @@ final class OutputFileTest {
 
     @ParameterizedTest
     @CsvSource({"DEFAULT, rw-r-----", "PRIVATE_IF_NEW, rw-r-----", "PRIVATE, rw-------"})
-    void shouldFollowALinkAndKeepTheMode(OutputMode requested, String expected) throws IOException {
+    void shouldFollowALinkAndKeepTheModeUnlessPrivateIsRequired(OutputMode requested, String expected)
+            throws IOException {
         Path file = Files.writeString(directory.resolve("file"), "old content");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         Path link = Files.createSymbolicLink(directory.resolve("link"), Path.of("file"));
@@ -72,6 +73,7 @@ final class OutputFileTest {
         assertThat(directory.toFile().list()).containsExactly("file");
     }
 
+    /** A pipe can be read only once, so {@link TextFileReader} must return the cached content for the second read. */
     @Test
     void shouldWriteToAPipeThatIsReadOnlyOnce() throws Exception {
         Path pipe = pipe();

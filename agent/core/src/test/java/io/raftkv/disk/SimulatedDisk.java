@@ -34,7 +34,7 @@ public final class SimulatedDisk implements Disk {
     private long powerCutAt = Long.MAX_VALUE;
     private long fsyncsBeforeFailure = -1;
     private long usableBytes = Long.MAX_VALUE;
-    private int life;
+    private int generation;
 
     public SimulatedDisk(long seed) {
         this.random = new Random(seed);
@@ -67,14 +67,14 @@ public final class SimulatedDisk implements Disk {
         tree.crash(() -> survives(survival));
         powerCutAt = Long.MAX_VALUE;
         fsyncsBeforeFailure = -1;
-        life++;
+        generation++;
     }
 
     /** Simulates a process kill without a power cut. Open files become invalid, but unsynced writes stay readable. */
     public synchronized void kill() {
         powerCutAt = Long.MAX_VALUE;
         fsyncsBeforeFailure = -1;
-        life++;
+        generation++;
     }
 
     private boolean survives(Survival survival) {
@@ -102,17 +102,17 @@ public final class SimulatedDisk implements Disk {
     public synchronized DiskFile create(Path file) throws IOException {
         SimulatedInode inode = new SimulatedInode(now());
         change(() -> tree.add(file, inode, now()));
-        return new SimulatedFile(this, inode, life, true);
+        return new SimulatedFile(this, inode, generation, true);
     }
 
     @Override
     public synchronized DiskFile openForWriting(Path file) throws IOException {
-        return new SimulatedFile(this, tree.file(file), life, true);
+        return new SimulatedFile(this, tree.file(file), generation, true);
     }
 
     @Override
     public synchronized DiskFile openForReading(Path file) throws IOException {
-        return new SimulatedFile(this, tree.file(file), life, false);
+        return new SimulatedFile(this, tree.file(file), generation, false);
     }
 
     @Override
@@ -270,7 +270,7 @@ public final class SimulatedDisk implements Disk {
     }
 
     private void requireOpen(SimulatedFile file) throws IOException {
-        if (file.life() != life || file.closed()) {
+        if (file.generation() != generation || file.closed()) {
             throw new IOException("this file was open before the power cut, or is closed");
         }
     }

@@ -3,18 +3,18 @@ package io.raftkv.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** An open file of a {@link SimulatedDisk}; dead after a crash. */
+/** An open file of a {@link SimulatedDisk}. It becomes invalid after a crash or a kill. */
 final class SimulatedFile implements DiskFile {
     private final SimulatedDisk disk;
     private final SimulatedInode inode;
-    private final int life;
+    private final int generation;
     private final boolean writable;
     private volatile boolean closed;
 
-    SimulatedFile(SimulatedDisk disk, SimulatedInode inode, int life, boolean writable) {
+    SimulatedFile(SimulatedDisk disk, SimulatedInode inode, int generation, boolean writable) {
         this.disk = disk;
         this.inode = inode;
-        this.life = life;
+        this.generation = generation;
         this.writable = writable;
     }
 
@@ -22,8 +22,8 @@ final class SimulatedFile implements DiskFile {
         return inode;
     }
 
-    int life() {
-        return life;
+    int generation() {
+        return generation;
     }
 
     boolean closed() {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The same text, however it was saved, or what is wrong with it. */
+/** Tests that text is decoded from every supported encoding, and that other input is rejected with a diagnosis. */
 class TextFileReaderTest {
     private static final String TEXT = "city: Zürich\r\nsign: 😀\n";
 

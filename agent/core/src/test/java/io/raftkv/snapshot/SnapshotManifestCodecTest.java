@@ -57,7 +57,7 @@ class SnapshotManifestCodecTest {
                 .isEqualTo(GOLDEN);
     }
 
-    /** Each of these is a manifest that could have been written. */
+    /** Each edit produces a plausible manifest, so only the checksum can reveal it. */
     @ParameterizedTest
     @CsvSource({"node2:7000,node3:7000", "\"epoch\" : 3,\"epoch\" : 2", "1700000000123,1700000000122", "Voter,Nonvoter"
     })

@@ -32,48 +32,49 @@ final class CertificateReloaderTest {
 
     @Test
     void shouldKeepActiveCertificateAndReportProblemUntilFilesAreValid() throws IOException {
-        CertificateReloader files = new CertificateReloader(
+        CertificateReloader reloader = new CertificateReloader(
                 PortTlsFiles.ofRaft(node, node, ca, Optional.of(new PeerName(MEMBER, "127.0.0.1"))));
         IssuedCertificate next = authority.member();
 
-        assertRefused(files, new IssuedCertificate(next.certificate(), first.key()).pem(), "does not belong to");
-        assertRefused(files, next.pem().substring(0, next.pem().length() / 2), "is not complete");
-        assertRefused(files, "", "contains no PEM certificate");
-        assertRefused(files, authority.member(-2, -1).pem(), "expired at");
-        assertRefused(files, authority.member(1, 2).pem(), "is not valid until");
-        assertRefused(files, TestAuthority.named("theirs").member().pem(), "is not signed by any CA");
-        assertRefused(files, authority.server("127.0.0.1").pem(), "lacks the name member.raftkv");
-        assertRefused(files, authority.server(MEMBER).pem(), "lacks the name 127.0.0.1");
+        assertRefused(reloader, new IssuedCertificate(next.certificate(), first.key()).pem(), "does not belong to");
+        assertRefused(reloader, next.pem().substring(0, next.pem().length() / 2), "is not complete");
+        assertRefused(reloader, "", "contains no PEM certificate");
+        assertRefused(reloader, authority.member(-2, -1).pem(), "expired at");
+        assertRefused(reloader, authority.member(1, 2).pem(), "is not valid until");
+        assertRefused(reloader, TestAuthority.named("theirs").member().pem(), "is not signed by any CA");
+        assertRefused(reloader, authority.server("127.0.0.1").pem(), "lacks the name member.raftkv");
+        assertRefused(reloader, authority.server(MEMBER).pem(), "lacks the name 127.0.0.1");
         Files.delete(node);
-        lookTwice(files);
-        assertThat(files.problem()).contains(node + ": no such file or directory");
+        pollTwice(reloader);
+        assertThat(reloader.problem()).contains(node + ": no such file or directory");
 
         put(node, next.pem());
-        lookTwice(files);
-        assertThat(files.problem()).isEmpty();
-        assertThat(files.current().certificate()).isEqualTo(next.certificate());
+        pollTwice(reloader);
+        assertThat(reloader.problem()).isEmpty();
+        assertThat(reloader.current().certificate()).isEqualTo(next.certificate());
     }
 
     @Test
     void shouldNotReportProblemWhenKeyIsUpdatedAfterCertificate() throws IOException {
         Path key = put(directory.resolve("node.key"), PemFiles.text(first.key()));
-        CertificateReloader files = new CertificateReloader(PortTlsFiles.ofHttp(node, key, Optional.empty()));
+        CertificateReloader reloader = new CertificateReloader(PortTlsFiles.ofHttp(node, key, Optional.empty()));
         IssuedCertificate next = authority.member();
 
         put(node, PemFiles.text(next.certificate()));
-        files.reloadIfChanged();
-        assertThat(files.problem()).isEmpty();
+        reloader.reloadIfChanged();
+        assertThat(reloader.problem()).isEmpty();
         put(key, PemFiles.text(next.key()));
-        lookTwice(files);
+        pollTwice(reloader);
 
-        assertThat(files.current().certificate()).isEqualTo(next.certificate());
+        assertThat(reloader.current().certificate()).isEqualTo(next.certificate());
     }
 
+    /** Kubernetes updates a mounted secret by replacing its {@code ..data} link. */
     @Test
     void shouldReloadWhenDirectorySymlinkIsSwapped() throws IOException {
         Path data = Files.createSymbolicLink(directory.resolve("..data"), Path.of("."));
         Path link = Files.createSymbolicLink(directory.resolve("tls.pem"), Path.of("..data/node.pem"));
-        CertificateReloader files = new CertificateReloader(PortTlsFiles.ofHttp(link, link, Optional.empty()));
+        CertificateReloader reloader = new CertificateReloader(PortTlsFiles.ofHttp(link, link, Optional.empty()));
         IssuedCertificate next = authority.member();
         put(Files.createDirectory(directory.resolve("..2")).resolve("node.pem"), next.pem());
 
@@ -81,26 +82,26 @@ final class CertificateReloaderTest {
                 Files.createSymbolicLink(directory.resolve("..new"), Path.of("..2")),
                 data,
                 StandardCopyOption.ATOMIC_MOVE);
-        lookTwice(files);
+        pollTwice(reloader);
 
-        assertThat(files.current().certificate()).isEqualTo(next.certificate());
+        assertThat(reloader.current().certificate()).isEqualTo(next.certificate());
     }
 
     @Test
     void shouldAcceptAdditionalCaButRejectTruncatedCaOrRemovedIssuer() throws IOException {
-        CertificateReloader files = new CertificateReloader(PortTlsFiles.ofHttp(node, node, Optional.of(ca)));
+        CertificateReloader reloader = new CertificateReloader(PortTlsFiles.ofHttp(node, node, Optional.of(ca)));
         String other = TestAuthority.named("next").pem();
 
         put(ca, authority.pem() + other.substring(0, 100));
-        lookTwice(files);
-        assertThat(files.problem().orElseThrow()).contains("ca.pem is not complete");
+        pollTwice(reloader);
+        assertThat(reloader.problem().orElseThrow()).contains("ca.pem is not complete");
         put(ca, other);
-        lookTwice(files);
-        assertThat(files.problem().orElseThrow()).contains("is not signed by any CA");
+        pollTwice(reloader);
+        assertThat(reloader.problem().orElseThrow()).contains("is not signed by any CA");
         put(ca, authority.pem() + other);
-        lookTwice(files);
+        pollTwice(reloader);
 
-        assertThat(files.current().authorities()).hasSize(2);
+        assertThat(reloader.current().authorities()).hasSize(2);
     }
 
     @Test
@@ -118,16 +119,17 @@ final class CertificateReloaderTest {
                 .isFalse();
     }
 
-    private void assertRefused(CertificateReloader files, String text, String reason) throws IOException {
+    private void assertRefused(CertificateReloader reloader, String text, String reason) throws IOException {
         put(node, text);
-        lookTwice(files);
+        pollTwice(reloader);
 
-        assertThat(files.problem().orElseThrow()).contains(node.toString(), reason);
-        assertThat(files.current().certificate()).isEqualTo(first.certificate());
+        assertThat(reloader.problem().orElseThrow()).contains(node.toString(), reason);
+        assertThat(reloader.current().certificate()).isEqualTo(first.certificate());
     }
 
-    private static void lookTwice(CertificateReloader files) {
-        files.reloadIfChanged();
-        files.reloadIfChanged();
+    /** The reloader loads changed files only after two consecutive polls have found them identical. */
+    private static void pollTwice(CertificateReloader reloader) {
+        reloader.reloadIfChanged();
+        reloader.reloadIfChanged();
     }
 }

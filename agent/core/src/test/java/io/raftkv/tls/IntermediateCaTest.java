@@ -14,7 +14,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts and reloads with certificates from a CA that has a root and an intermediate. */
+/**
+ * Tests startup and reloading with a certificate that an intermediate CA issued. {@code issuing} is that CA's name and
+ * key, and {@code intermediate} and {@code expired} are certificates for it that the root signed. {@code days} takes a
+ * validity period in days from now.
+ */
 final class IntermediateCaTest {
     private static final String HOST = "kv.corp";
 
@@ -29,18 +33,18 @@ final class IntermediateCaTest {
 
     @Test
     void shouldSortTheChainAndSkipDuplicatesAndReplacedIntermediates() throws IOException {
-        X509Certificate own = leaf.certificate();
-        X509Certificate top = root.certificate();
+        X509Certificate nodeCertificate = leaf.certificate();
+        X509Certificate rootCertificate = root.certificate();
         for (List<X509Certificate> order : List.of(
-                List.of(own, top, intermediate),
-                List.of(top, intermediate, own),
-                List.of(intermediate, own, top),
-                List.of(own, own, expired, intermediate, top, intermediate))) {
+                List.of(nodeCertificate, rootCertificate, intermediate),
+                List.of(rootCertificate, intermediate, nodeCertificate),
+                List.of(intermediate, nodeCertificate, rootCertificate),
+                List.of(nodeCertificate, nodeCertificate, expired, intermediate, rootCertificate, intermediate))) {
             put(node(), text(order) + PemFiles.text(leaf.key()));
 
-            TlsCredentials read = TlsCredentials.read(raft(top));
+            TlsCredentials read = TlsCredentials.read(raft(rootCertificate));
 
-            assertThat(read.chain().certificates()).containsExactly(own, intermediate, top);
+            assertThat(read.chain().certificates()).containsExactly(nodeCertificate, intermediate, rootCertificate);
             assertThat(read.warnings()).isEmpty();
             assertThat(CertificateChain.of(order)).isEqualTo(read.chain());
         }
@@ -51,52 +55,54 @@ final class IntermediateCaTest {
         for (List<X509Certificate> authorities : List.of(
                 List.<X509Certificate>of(), List.of(root.certificate()), List.of(root.certificate(), intermediate))) {
             install(leaf, intermediate);
-            CertificateReloader port = new CertificateReloader(http(HOST, authorities));
+            CertificateReloader reloader = new CertificateReloader(http(HOST, authorities));
             IssuedCertificate next = leafFor(HOST);
 
-            assertRejected(port, "'other' did not sign", next, intermediateNamed("other"));
-            assertRejected(port, "'issuing' did not sign", next, intermediateNamed("issuing"));
-            assertRejected(port, "'issuing', which expired at", next, expired);
-            assertRejected(port, "intermediate", next);
-            assertRejected(port, "not for this node's advertised host", leafFor("web.corp", "localhost"), intermediate);
-            assertRejected(port, "serverAuth", days(-1, 30).issueClient(issuing, HOST), intermediate);
-            assertAccepted(port, next, intermediate);
+            assertRejected(reloader, "'other' did not sign", next, intermediateNamed("other"));
+            assertRejected(reloader, "'issuing' did not sign", next, intermediateNamed("issuing"));
+            assertRejected(reloader, "'issuing', which expired at", next, expired);
+            assertRejected(reloader, "intermediate", next);
+            assertRejected(reloader, "not for this node's advertised host", leafFor("web.corp", "localhost"),
+                    intermediate);
+            assertRejected(reloader, "serverAuth", days(-1, 30).issueClient(issuing, HOST), intermediate);
+            assertAccepted(reloader, next, intermediate);
         }
     }
 
     @Test
     void shouldRequireAKnownNameWhenTheCertificateNeverHadTheAdvertisedHost() throws IOException {
         install(leaf, intermediate);
-        CertificateReloader port = new CertificateReloader(http("container", List.of()));
+        CertificateReloader reloader = new CertificateReloader(http("container", List.of()));
 
-        assertThat(port.current().warnings()).isEmpty();
-        assertRejected(port, "the active certificate is for kv.corp", leafFor("web.corp", "localhost"), intermediate);
-        assertAccepted(port, leafFor(HOST, "new.corp"), intermediate);
+        assertThat(reloader.current().warnings()).isEmpty();
+        assertRejected(reloader, "the active certificate is for kv.corp", leafFor("web.corp", "localhost"),
+                intermediate);
+        assertAccepted(reloader, leafFor(HOST, "new.corp"), intermediate);
     }
 
     @Test
     void shouldRejectAnIssuerThatIsNotACa() throws IOException {
         install(leaf, intermediate);
-        CertificateReloader port = new CertificateReloader(raft(root.certificate()));
+        CertificateReloader reloader = new CertificateReloader(raft(root.certificate()));
         IssuedCertificate server = days(-1, 30).issueNode(root, "server", List.of("web.corp"));
 
         assertRejected(
-                port,
+                reloader,
                 "fails path validation",
                 days(-1, 30).issueNode(server, "node", List.of(HOST)),
                 server.certificate());
     }
 
     @Test
-    void shouldStartWithAWarningWhereEarlierVersionsStartedAndStillRenew() throws IOException {
+    void shouldStartAndRenewWithAWarningIfTheIntermediateIsExpiredOrHasAnotherKey() throws IOException {
         for (X509Certificate defective : List.of(expired, intermediateNamed("issuing"))) {
             install(leaf, defective);
-            CertificateReloader port = new CertificateReloader(raft(root.certificate()));
+            CertificateReloader reloader = new CertificateReloader(raft(root.certificate()));
 
-            assertThat(port.current().warnings()).singleElement().asString().contains("'issuing'");
-            assertAccepted(port, leafFor(HOST), defective);
-            assertAccepted(port, leafFor(HOST), intermediate);
-            assertThat(port.current().warnings()).isEmpty();
+            assertThat(reloader.current().warnings()).singleElement().asString().contains("'issuing'");
+            assertAccepted(reloader, leafFor(HOST), defective);
+            assertAccepted(reloader, leafFor(HOST), intermediate);
+            assertThat(reloader.current().warnings()).isEmpty();
         }
     }
 
@@ -127,13 +133,13 @@ final class IntermediateCaTest {
     @Test
     void shouldSendButNotDependOnTheCrossCertificateOfARotatedCa() throws IOException {
         install(leaf, expired);
-        CertificateReloader port =
+        CertificateReloader reloader =
                 new CertificateReloader(http(HOST, List.of(root.certificate(), issuing.certificate())));
 
-        assertThat(port.current().chain().certificates()).contains(expired);
-        assertThat(port.current().firstToExpire()).isEqualTo(leaf.certificate());
-        assertThat(port.current().warnings()).isEmpty();
-        assertAccepted(port, leafFor(HOST));
+        assertThat(reloader.current().chain().certificates()).contains(expired);
+        assertThat(reloader.current().firstToExpire()).isEqualTo(leaf.certificate());
+        assertThat(reloader.current().warnings()).isEmpty();
+        assertAccepted(reloader, leafFor(HOST));
     }
 
     @Test
@@ -147,37 +153,40 @@ final class IntermediateCaTest {
     }
 
     private void assertRejected(
-            CertificateReloader port, String reason, IssuedCertificate next, X509Certificate... chain)
+            CertificateReloader reloader, String reason, IssuedCertificate next, X509Certificate... chain)
             throws IOException {
-        TlsCredentials before = port.current();
-        reload(port, next, chain);
-        assertThat(port.problem().orElse("accepted")).contains(node().toString(), reason);
-        assertThat(port.current()).isSameAs(before);
+        TlsCredentials before = reloader.current();
+        reload(reloader, next, chain);
+        assertThat(reloader.problem().orElse("accepted")).contains(node().toString(), reason);
+        assertThat(reloader.current()).isSameAs(before);
     }
 
-    private void assertAccepted(CertificateReloader port, IssuedCertificate next, X509Certificate... chain)
+    private void assertAccepted(CertificateReloader reloader, IssuedCertificate next, X509Certificate... chain)
             throws IOException {
-        reload(port, next, chain);
-        assertThat(port.problem()).isEmpty();
-        assertThat(port.current().certificate()).isEqualTo(next.certificate());
+        reload(reloader, next, chain);
+        assertThat(reloader.problem()).isEmpty();
+        assertThat(reloader.current().certificate()).isEqualTo(next.certificate());
     }
 
-    private void reload(CertificateReloader port, IssuedCertificate next, X509Certificate... chain) throws IOException {
+    /** Polls twice, because the reloader waits until changed files are stable. */
+    private void reload(CertificateReloader reloader, IssuedCertificate next, X509Certificate... chain)
+            throws IOException {
         install(next, chain);
-        port.reloadIfChanged();
-        port.reloadIfChanged();
+        reloader.reloadIfChanged();
+        reloader.reloadIfChanged();
     }
 
     private IssuedCertificate leafFor(String... hosts) {
         return days(-1, 365).issueNode(issuing, "node", List.of(hosts));
     }
 
+    /** Returns an intermediate with a new key, which therefore did not sign the leaf even if its name is the same. */
     private X509Certificate intermediateNamed(String name) {
         return days(-9, 800).crossSign(root, days(-9, 800).authority(name).certificate());
     }
 
-    private void install(IssuedCertificate own, X509Certificate... chain) throws IOException {
-        put(node(), own.pem() + text(List.of(chain)));
+    private void install(IssuedCertificate nodeCertificate, X509Certificate... chain) throws IOException {
+        put(node(), nodeCertificate.pem() + text(List.of(chain)));
     }
 
     private PortTlsFiles http(String host, List<X509Certificate> authorities) throws IOException {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** PEM as openssl and people write it; the keys are made by openssl for each run. */
+/** Tests reading PEM files as OpenSSL, editors and export tools write them. OpenSSL generates the keys for each run. */
 class PemFilesTest {
     private static final String NOTES = "Bag Attributes\n    friendlyName: Gr\u00f6\u00dfe - node 1\n";
 

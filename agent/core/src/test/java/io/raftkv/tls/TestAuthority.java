@@ -8,7 +8,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** A CA for a test, and certificates for loopback. */
+/**
+ * A CA that issues certificates for tests.
+ *
+ * @param own the CA's certificate and key
+ */
 public record TestAuthority(IssuedCertificate own) {
     public static final String MEMBER = "member.raftkv";
 
@@ -16,7 +20,7 @@ public record TestAuthority(IssuedCertificate own) {
         return new TestAuthority(days(-9, 900).authority(name));
     }
 
-    /** Counted from now. */
+    /** Returns a generator whose certificates are valid between the given days, relative to now. */
     public static CertificateGenerator days(int from, int until) {
         Instant now = Instant.now();
         return new CertificateGenerator(now.plus(Duration.ofDays(from)), now.plus(Duration.ofDays(until)));
@@ -42,7 +46,7 @@ public record TestAuthority(IssuedCertificate own) {
         return days(-1, 30).issueClient(own, name);
     }
 
-    /** At once. */
+    /** Replaces the file atomically. */
     public static Path put(Path file, String text) throws IOException {
         Path next = Files.writeString(file.resolveSibling(file.getFileName() + ".next"), text);
         return Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);

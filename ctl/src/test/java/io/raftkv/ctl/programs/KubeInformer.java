@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 
 /** Lists a resource once and then only resumes its watch, so that no later list can hide a lost event. */
 final class KubeInformer implements AutoCloseable {
+    /** The API server's status for a resource version that has been compacted. */
+    private static final int HTTP_GONE = 410;
+
     private final KubeApiServer server;
     private final String path;
     private final Map<String, Long> versions = new ConcurrentHashMap<>();
@@ -61,7 +64,7 @@ final class KubeInformer implements AutoCloseable {
         if (type.isEmpty() || type.equals("ERROR")) {
             assertThat(event.findPath("code").asInt())
                     .as("the watch can resume: %s", event)
-                    .isNotEqualTo(410);
+                    .isNotEqualTo(HTTP_GONE);
             return;
         }
         if (!type.equals("BOOKMARK")) {

@@ -16,7 +16,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs the Kubernetes guides' code blocks with the real kubeadm, etcd and API server. */
+/**
+ * Runs the Kubernetes guides' code blocks with the real kubeadm, etcd and API server. {@code script} and
+ * {@code migrationScript} return the commands under a heading of {@code runbooks/kubernetes.md} and
+ * {@code runbooks/kubernetes-migration.md}.
+ */
 @Tag("release-programs")
 final class KubeadmIT {
     private static final String WITHOUT_KUBELET =
@@ -32,6 +36,9 @@ final class KubeadmIT {
     private static final String ETCDCTL =
             "etcdctl --endpoints https://127.0.0.1:2379 --cacert /etc/kubernetes/pki/etcd/ca.crt"
                     + " --cert /etc/kubernetes/pki/apiserver-etcd-client.crt --key /etc/kubernetes/pki/apiserver-etcd-client.key ";
+    /** Just below etcd's default request limit of 1.5 MiB. */
+    private static final int LARGEST_ETCD_VALUE_BYTES = (3 << 19) - 200;
+
     private static final String DOCTOR = "raftkvctl doctor --no-hosts || true";
 
     @RegisterExtension
@@ -46,6 +53,7 @@ final class KubeadmIT {
     void shouldCreateAClusterAndWarnUntilItsCertificateIsRenewed() throws Exception {
         IssuedCertificate ca = TestAuthority.days(-360, 900).authority("etcd-ca");
         install("etcd/ca", ca);
+        // The client certificate expires in five days.
         install("apiserver-etcd-client", TestAuthority.days(-360, 5).issueClient(ca, KubernetesGuide.CLIENT));
         setUp();
 
@@ -79,7 +87,7 @@ final class KubeadmIT {
                 REGISTER_NODE,
                 "kubectl create configmap deleted",
                 "kubectl create secret generic kept --from-literal a=b",
-                "head -c " + ((3 << 19) - 200) + " /dev/urandom >largest",
+                "head -c " + LARGEST_ETCD_VALUE_BYTES + " /dev/urandom >largest",
                 ETCDCTL + "put /registry/largest <largest");
         Map<String, Long> onEtcd = versionsByUid();
 
@@ -126,7 +134,9 @@ final class KubeadmIT {
                 "cp raftkv-ca.crt /etc/kubernetes/pki/");
     }
 
-    /** Selects another version, so that the diff cannot be empty. */
+    /**
+     * Returns the etcd flags in the diff of an upgrade. It selects another version, so that the diff cannot be empty.
+     */
     private List<String> etcdFlagsChangedByUpgrade() throws Exception {
         String diff = node.run(script("Upgrade Kubernetes").replace("v1.34.3", "v1.34.4"));
         assertThat(diff).contains("kube-apiserver:v1.34.4");

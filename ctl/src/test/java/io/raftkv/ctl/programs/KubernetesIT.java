@@ -7,7 +7,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A real API server authenticates with a client certificate. */
+/**
+ * A real Kubernetes API server authenticates with a client certificate. The setup from {@code runbooks/kubernetes.md}
+ * maps the certificate to a RaftKV token, so revoking the token locks the client out.
+ */
 @Tag("release-programs")
 final class KubernetesIT {
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";

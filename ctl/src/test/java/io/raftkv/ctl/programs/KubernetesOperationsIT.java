@@ -85,6 +85,7 @@ final class KubernetesOperationsIT {
             CLUSTER.upgrade();
             awaitWrites(acknowledged);
             writing.cancel(false);
+            // The executor has one thread, so this empty task waits for the last write to finish.
             writer.submit(() -> {}).get();
 
             for (KubeInformer informer : List.of(first, second)) {
@@ -175,6 +176,9 @@ final class KubernetesOperationsIT {
         awaitPods(server, namespace, 2);
     }
 
+    /**
+     * Proves that the garbage collector is running, by deleting a new deployment and waiting until its pods are gone.
+     */
     private static void awaitGarbageCollection(KubeApiServer server, String namespace) throws Exception {
         deploy(server, namespace);
         server.kubectl("delete -n " + namespace + " deployment web");

@@ -96,6 +96,8 @@ final class LargeListsIT {
             }
             assertThat(entries.hasNext()).isFalse();
         }
+        // Each batch gives both keys the same value, so a consistent view has equal values. They are not the newest,
+        // which proves that puts continued during the export.
         assertThat(overwritten.get(0)).isEqualTo(overwritten.get(1)).isNotEqualTo(newest);
         assertThat(Json.mapper()
                         .readTree(endpoint.get("/v1/kv/jobs/?keys&separator=/").body()))

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs Patroni 4 on the JSON gateway, with the token and the settings of the guide. */
+/** Runs Patroni 4 on the etcd API's JSON gateway, with the documented token and settings. */
 @Tag("weekly-programs")
 final class PatroniEtcdIT {
     @RegisterExtension

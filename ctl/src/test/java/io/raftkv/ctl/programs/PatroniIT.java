@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs one real Consul client in the system tier, using only Debian packages. */
+/** Runs Patroni on the Consul API. Unlike the other real Consul clients, it needs only Debian packages. */
 @Tag("weekly-programs")
 final class PatroniIT {
     @RegisterExtension

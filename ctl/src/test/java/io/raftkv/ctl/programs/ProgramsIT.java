@@ -20,7 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each program does its usual work with the token and configuration from its guide. */
+/**
+ * Real Consul clients do their usual work on RaftKV's Consul API, each with the token and configuration from its guide.
+ * {@code CLUSTER.follow} runs a guide's example commands.
+ */
 @Tag("release-programs")
 final class ProgramsIT {
     private static final int LARGE_STATE_BYTES = 1_800_000;

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Upgrades both programs from the latest release in the documented order, and then rolls both back. */
+/**
+ * Upgrades raftkvctl and then the agents from the latest release, and rolls both back. Patroni and a continuous backup
+ * run throughout, and a point-in-time restore must finally reach every stage.
+ */
 @Tag("release-programs")
 final class ReleaseUpgradeIT {
     private static final ReleasedAgent RELEASE = ReleasedAgent.latest();

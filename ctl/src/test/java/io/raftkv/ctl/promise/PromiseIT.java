@@ -9,6 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Checks that the agent and a real cluster still provide everything that scripts could rely on in earlier releases. The
+ * baselines and the scenario, {@code tour.txt}, are in {@code src/test/resources/promised}.
+ */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class PromiseIT {
     private static final Path AGENT =
@@ -23,7 +27,7 @@ final class PromiseIT {
         Promised.assertKept("cluster.txt", Tour.through(Promised.DIRECTORY.resolve("tour.txt"), program, home));
     }
 
-    /** In a process, as the agent's libraries are kept away from raftkvctl. */
+    /** Lists the agent's options in a separate process, because its libraries are not on raftkvctl's class path. */
     @Test
     void shouldAcceptCommandLinesOfEveryReleasedAgent() throws Exception {
         Process process = new ProcessBuilder(

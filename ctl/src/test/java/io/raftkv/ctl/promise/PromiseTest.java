@@ -3,6 +3,10 @@ package io.raftkv.ctl.promise;
 import io.raftkv.ctl.RaftkvCtl;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Checks that raftkvctl still has every command, option, environment variable and exit code of every release, as
+ * recorded in {@code src/test/resources/promised}.
+ */
 final class PromiseTest {
     @Test
     void shouldAcceptCommandLinesOfEveryRelease() throws Exception {

@@ -3,6 +3,7 @@ package io.raftkv.ctl.promise;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,6 +25,11 @@ final class Promised {
         try (Stream<Path> entries = Files.list(DIRECTORY)) {
             return entries.filter(Files::isDirectory).toList();
         }
+    }
+
+    /** Returns the version of a release's directory, whose name is VERSION or VERSION+COMMIT. */
+    static Version versionOf(Path release) {
+        return Version.parse(release.getFileName().toString().replaceFirst("\\+.*", ""));
     }
 
     /**

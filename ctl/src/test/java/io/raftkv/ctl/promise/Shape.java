@@ -62,9 +62,8 @@ final class Shape {
         if (value.isArray()) {
             lines.add(path + "[]");
             value.forEach(element -> json(path + "[]", name, element));
-        } else if (value.isObject()
-                && !name.equals("target")) { // An audit entry's "target" only echoes the request, so its fields are not
-            // recorded.
+        } else if (value.isObject() && !name.equals("target")) {
+            // An audit entry's "target" is excluded, because it only echoes the request.
             setting(value);
             value.properties().forEach(field -> {
                 String fieldPath = path.isEmpty() ? field.getKey() : path + "." + field.getKey();

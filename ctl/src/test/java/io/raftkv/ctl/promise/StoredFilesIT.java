@@ -9,14 +9,19 @@ import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Opens the files that each release stored in the scenario of {@code packaging/compat/record-files}. */
+/**
+ * Checks that the current version opens the files that earlier releases stored. Each release ran
+ * {@code packaging/compat/record-files}, whose scenarios are summarized at the tests, and archived the resulting files.
+ */
 final class StoredFilesIT {
     private static final Path AGENT = KillableCtl.AGENT.resolve("bin/raftkv-agent");
 
@@ -26,21 +31,38 @@ final class StoredFilesIT {
     private TestNode node;
     private Path home;
 
-    /** The releases before 1.4.0 have only the golden files of each format. */
+    /** Earlier releases recorded no archive. Only the golden file tests of each format cover their files. */
     static Stream<Path> archives() throws IOException {
-        return recorded("files.tar.gz");
+        return recordedSince("1.4.0", "files.tar.gz");
     }
 
     static Stream<Path> fencedArchives() throws IOException {
-        return recorded("fenced.tar.gz");
+        return recordedSince("1.5.0", "fenced.tar.gz");
     }
 
-    private static Stream<Path> recorded(String name) throws IOException {
-        return Promised.releases().stream()
+    /** Returns the archive of every release from {@code firstRelease} on, and fails if a release lacks it. */
+    private static Stream<Path> recordedSince(String firstRelease, String name) throws IOException {
+        List<Path> archives = Promised.releases().stream()
+                .filter(release -> Promised.versionOf(release).compareTo(Version.parse(firstRelease)) >= 0)
                 .map(release -> release.resolve(name).toAbsolutePath())
-                .filter(Files::exists);
+                .toList();
+        assertThat(archives).isNotEmpty().allSatisfy(archive -> assertThat(archive).isRegularFile());
+        return archives.stream();
     }
 
+    /**
+     * The archive contains a one-node cluster named playground, its encrypted repository, and raftkvctl's state. The
+     * release enabled the revision history and then ran these steps:
+     *
+     * <ol>
+     * <li>Put {@code in-full-backup}, and create a full backup.
+     * <li>Put {@code in-incremental-backup}, and create an incremental backup.
+     * <li>Put {@code in-final-backup=3}, and restore the latest backup. This key is now only in the final backup that
+     * the restore created, and the restore retired the first branch of backups.
+     * <li>Put {@code in-snapshot}, and create the fourth backup and a snapshot.
+     * <li>Put {@code in-wal}, and kill the node.
+     * </ol>
+     */
     @ParameterizedTest
     @MethodSource("archives")
     void shouldOpenEverythingThatAReleaseStored(Path archive) throws IOException {
@@ -68,6 +90,10 @@ final class StoredFilesIT {
         assertThat(node.get("/keys/in-final-backup").text()).isEqualTo("3");
     }
 
+    /**
+     * The archive contains two nodes of a cluster that stored the key {@code before-fence}. The release removed node3,
+     * and then recovered quorum on node1 alone, which superseded node2.
+     */
     @ParameterizedTest
     @MethodSource("fencedArchives")
     void shouldKeepTheFencesThatAReleaseStored(Path archive) throws IOException {
@@ -82,7 +108,11 @@ final class StoredFilesIT {
                 .contains("REMOVED");
     }
 
-    /** A sole voter would begin a new epoch if its address changed. It never connects to the address itself. */
+    /**
+     * Starts the node with the Raft address that it advertised in the recording. With another address, a sole voter
+     * would begin a new epoch instead of continuing with the stored files. The address does not have to be reachable,
+     * because a sole voter never connects to itself.
+     */
     private void startWithTheRecordedAddress() {
         String address = cluster.shell("sed -n 's/^  raft_addr: \"\\(.*\\)\"/\\1/p' node1/config.yaml");
         node = cluster.newNode("node1")

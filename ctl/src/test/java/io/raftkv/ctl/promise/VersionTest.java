@@ -8,7 +8,10 @@ import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** Package managers and {@code MIXED_VERSIONS} can distinguish this build from a release only by its version. */
+/**
+ * Package managers and the {@code MIXED_VERSIONS} finding can distinguish this build from a release only by its
+ * version.
+ */
 final class VersionTest {
     @Test
     void shouldBeAboveEveryRecordedRelease() throws IOException {
@@ -16,7 +19,7 @@ final class VersionTest {
                 .isNotEmpty()
                 .allSatisfy(release -> assertThat(Version.parse(ProjectVersion.CURRENT))
                         .as("the version in pom.xml")
-                        .isGreaterThan(versionOf(release)));
+                        .isGreaterThan(Promised.versionOf(release)));
     }
 
     @Test
@@ -24,10 +27,5 @@ final class VersionTest {
         assertThat(Path.of("../packaging/packages/changelog"))
                 .content()
                 .startsWith("raftkv (" + ProjectVersion.CURRENT + ") ");
-    }
-
-    /** A recording's name is VERSION or VERSION+COMMIT. */
-    private static Version versionOf(Path release) {
-        return Version.parse(release.getFileName().toString().replaceFirst("\\+.*", ""));
     }
 }

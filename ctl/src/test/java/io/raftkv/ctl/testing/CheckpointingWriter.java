@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A client that writes without a pause, and knows of many instants what had been written by then. */
+/** A client that writes continuously, and records marks: points in time at which the exact data is known. */
 public final class CheckpointingWriter implements AutoCloseable {
     private static final int KEYS = 40;
 
@@ -30,11 +30,12 @@ public final class CheckpointingWriter implements AutoCloseable {
     private record Write(String key, String value) {}
 
     /**
-     * An instant at which nothing was under way.
+     * A point in time at which no write was in flight.
      *
-     * @param atMillis every write before it was acknowledged, every one after it was sent in a later millisecond
-     * @param writes how many there were by then
-     * @param state what the agent said of it
+     * @param atMillis the time; all earlier writes were acknowledged, and all later writes were sent in a later
+     *     millisecond
+     * @param writes the number of writes before the mark
+     * @param state the agent's state hash at the mark
      */
     public record Mark(long atMillis, int writes, HashResponse state) {}
 
@@ -77,7 +78,7 @@ public final class CheckpointingWriter implements AutoCloseable {
         return List.copyOf(marks);
     }
 
-    /** Returns when so many more instants are known. */
+    /** Waits until the writer has recorded the given number of additional marks. */
     public void await(int more) throws InterruptedException {
         int wanted = marks.size() + more;
         Await.that(wanted + " marks", Duration.ofMinutes(2), () -> {
@@ -88,7 +89,7 @@ public final class CheckpointingWriter implements AutoCloseable {
         });
     }
 
-    /** Everything that had been written by then. Only after {@link #close}. */
+    /** Returns the keys and values at the mark. Call this only after {@link #close}. */
     public Map<String, String> contents(Mark mark) {
         Map<String, String> contents = new TreeMap<>();
         writes.subList(0, mark.writes()).forEach(write -> contents.put(write.key(), write.value()));

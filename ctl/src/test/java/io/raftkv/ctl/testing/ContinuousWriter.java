@@ -16,9 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * A client that writes one key after another, remembers what was acknowledged, and how long it ever had to wait. It
- * pauses between two writes, but for torture: what it looks for are gaps and losses, and the nodes that start meanwhile
- * need the processor more.
+ * A client that writes one new key after another, and records the acknowledged keys and the longest gap between them.
+ * Except under {@code -Ptorture}, it pauses between writes to leave CPU time for nodes that are starting.
  */
 public final class ContinuousWriter implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -61,7 +60,7 @@ public final class ContinuousWriter implements AutoCloseable {
                 longestGapNanos = Math.max(longestGapNanos, now - last);
                 last = now;
             } catch (CtlException unknown) {
-                failures++; // neither promised nor denied: it may be there or not
+                failures++; // The key may or may not have been written.
                 if (unknown.exitCode() == ExitCode.REFUSED) {
                     // A client accepts only the first epoch that it sees, and a restore begins another.
                     client.close();
@@ -78,7 +77,7 @@ public final class ContinuousWriter implements AutoCloseable {
         }
     }
 
-    /** Writes that ended with an error, although the client repeats what certainly had no effect. */
+    /** Returns the number of writes that failed even though the client retries requests that had no effect. */
     public int failures() {
         return failures;
     }

@@ -19,12 +19,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stands between raftkvctl and an agent, and holds changes to the cluster back until a test lets them through: an
- * operation is then in its middle for as long as that takes, with its lease in hand.
+ * A proxy between raftkvctl and an agent that can block POST requests to {@code /cluster/}. A test uses it to pause an
+ * operation while the operation holds its lease.
  */
 public final class GatedProxy implements Closeable {
     private static final long HELD_MINUTES_MAX = 3;
-    private static final List<String> PASSED_ON =
+    private static final List<String> FORWARDED_HEADERS =
             List.of("X-Raftkv-Lease", "X-Raftkv-Operator", "X-Raftkv-Operation", "Content-Type");
 
     private final HttpServer server;
@@ -45,14 +45,16 @@ public final class GatedProxy implements Closeable {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /** From here on changes are held back. @param url of the agent behind */
+    /**
+     * Closes the gate, which blocks cluster changes until {@link #open}, and sets the URL of the agent to forward to.
+     */
     public void close(String url) {
         agent = url;
         arrived = new CountDownLatch(1);
         gate = new CountDownLatch(1);
     }
 
-    /** @return false when no change came within that time */
+    /** Waits until a cluster change reaches the gate, and returns false on a timeout. */
     public boolean awaitAChange(long seconds) throws InterruptedException {
         return arrived.await(seconds, TimeUnit.SECONDS);
     }
@@ -71,7 +73,7 @@ public final class GatedProxy implements Closeable {
             }
             HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(agent + path))
                     .method(exchange.getRequestMethod(), BodyPublishers.ofByteArray(body));
-            for (String name : PASSED_ON) {
+            for (String name : FORWARDED_HEADERS) {
                 String value = exchange.getRequestHeaders().getFirst(name);
                 if (value != null) {
                     request.header(name, value);

@@ -4,7 +4,7 @@ import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 
-/** A step for journals that are only read: it does nothing. */
+/** A step that does nothing, for tests that only read an operation journal. */
 public record NoOpStep(String name) implements Step {
     @Override
     public boolean isComplete() {

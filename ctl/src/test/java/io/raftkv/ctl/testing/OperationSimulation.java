@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** An operation on a simulated cluster, carried out by one process after another, as each is cut short. */
+/**
+ * Runs an operation on a simulated cluster. Each simulated raftkvctl process may be killed or lose power, and the next
+ * process continues from the journal.
+ */
 public final class OperationSimulation {
     private static final int INTERRUPTIONS_MAX = 10;
     private static final int CALLS_MAX = 60;
@@ -34,7 +37,7 @@ public final class OperationSimulation {
                 "test", "Change", "context prod", Optional.empty(), NullNode.getInstance(), steps, List.of());
     }
 
-    /** Resumed until it is done. */
+    /** Interrupts the operation at random, resumes it to completion, and asserts that no safety rule was violated. */
     public void endAfterInterruptions() throws IOException {
         interruptSometimes(false);
         run(false);
@@ -42,10 +45,14 @@ public final class OperationSimulation {
         assertThat(cluster.violations).isEmpty();
     }
 
-    /** @return false if nothing was left to abort, or one of these steps had begun */
-    public boolean abortsAfterInterruptions(Class<? extends Step> noWayBack) throws IOException {
+    /**
+     * Interrupts the operation and then its rollback at random, and completes the rollback.
+     *
+     * @return false, without rolling back, if the operation has already ended or an irreversible step has begun
+     */
+    public boolean abortsAfterInterruptions(Class<? extends Step> irreversibleStep) throws IOException {
         interruptSometimes(false);
-        if (journal.ending().isPresent() || hasBegun(noWayBack)) {
+        if (journal.ending().isPresent() || hasBegun(irreversibleStep)) {
             return false;
         }
         interruptSometimes(true);
@@ -63,22 +70,22 @@ public final class OperationSimulation {
                 .isPresent();
     }
 
-    /** Processes that die, or come to the end. */
-    private void interruptSometimes(boolean back) throws IOException {
+    /** Runs a random number of processes, each of which is interrupted unless it finishes first. */
+    private void interruptSometimes(boolean rollingBack) throws IOException {
         for (int i = random.nextInt(INTERRUPTIONS_MAX); i >= 0; i--) {
-            boolean power = random.nextInt(3) == 0;
-            if (power) {
+            boolean losesPower = random.nextInt(3) == 0;
+            if (losesPower) {
                 journal.cutPowerAfter(1 + random.nextInt(WRITES_MAX));
             } else {
                 cluster.killAtCall(1 + random.nextInt(CALLS_MAX));
             }
             try {
-                run(back);
-            } catch (SimulatedCluster.Killed | IOException | CtlException cutShort) {
-                // A node that stops just when it is asked: the next process looks again.
+                run(rollingBack);
+            } catch (SimulatedCluster.Killed | IOException | CtlException interrupted) {
+                // The process was interrupted, or a node stopped during a request. The next process retries.
             }
             cluster.letLive();
-            if (power) {
+            if (losesPower) {
                 journal.losePower(Survival.values()[random.nextInt(Survival.values().length)]);
             } else {
                 journal.loseProcess();
@@ -86,12 +93,12 @@ public final class OperationSimulation {
         }
     }
 
-    private void run(boolean back) throws IOException {
+    private void run(boolean rollingBack) throws IOException {
         try (LockedOperation open = journal.open(procedure)) {
             if (open.operation().ended().isPresent()) {
                 return;
             }
-            if (back) {
+            if (rollingBack) {
                 journal.run(procedure, open).rollBack(SimulatedJournal.operator());
             } else {
                 journal.run(procedure, open).execute();

@@ -47,7 +47,7 @@ public final class SimulatedCluster implements Cluster {
     public SimulatedCluster(long seed, int voters, int nonvoters) {
         this.random = new Random(seed);
         for (int i = 1; i <= voters + nonvoters; i++) {
-            node("node" + i).founded(i <= voters);
+            node("node" + i).initializeAsMember(i <= voters);
         }
     }
 
@@ -82,6 +82,7 @@ public final class SimulatedCluster implements Cluster {
         callsUntilKill = call;
     }
 
+    /** Cancels the kill that {@link #killAtCall} scheduled. */
     public void letLive() {
         callsUntilKill = Integer.MAX_VALUE;
     }
@@ -116,7 +117,7 @@ public final class SimulatedCluster implements Cluster {
     }
 
     private void advance() {
-        nodes().forEach(node -> node.live(isCalm));
+        nodes().forEach(node -> node.advance(isCalm));
         if (!leader.isEmpty()) {
             node(leader).catchUp(); // the leader never lags
         }

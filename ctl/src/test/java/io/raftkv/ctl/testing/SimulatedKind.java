@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** A kind of operation whose steps act on a simulation, instead of the invocation's cluster. */
+/** An operation type whose steps act on a simulated cluster instead of the invocation's cluster. */
 public record SimulatedKind(Invocation invocation, Function<Operation, List<Step>> steps, Optional<Adoption> adoption)
         implements OperationKind {
     @Override

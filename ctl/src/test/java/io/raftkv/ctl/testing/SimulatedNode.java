@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** A node of a {@link SimulatedCluster}: its machine, its service, its program and its agent. */
+/** A node of a {@link SimulatedCluster}, which simulates its host, its service, its installed binary and its agent. */
 public final class SimulatedNode implements ManagedNode, HostService, AgentInstaller {
     public static final long SNAPSHOT_BYTES = 600;
 
@@ -39,13 +39,13 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
     public final SimulatedData data;
     private boolean member;
     private boolean voter;
-    private boolean hasNoVote;
+    private boolean staysNonvoter;
     private String instance;
     boolean draining;
     int lag;
-    /** For how many calls it has been behind. */
+    /** The number of consecutive calls during which the node has lagged. */
     int callsBehind;
-    /** Processes that there were since the beginning. */
+    /** The number of times that the agent has started, including the initial start. */
     private int boots;
 
     private String program;
@@ -60,7 +60,7 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
     private boolean hung;
     private boolean vanished;
     private StartGuard guard;
-    private BooleanSupplier broken = () -> false;
+    private BooleanSupplier exitsAtStartup = () -> false;
 
     SimulatedNode(SimulatedCluster cluster, String id) {
         this.cluster = cluster;
@@ -68,11 +68,11 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
         this.data = new SimulatedData(cluster, this);
     }
 
-    /** A member from the beginning. */
-    void founded(boolean votes) {
+    /** Makes the node a running member of the initial cluster. */
+    void initializeAsMember(boolean votes) {
         member = true;
         voter = votes;
-        hasNoVote = !votes;
+        staysNonvoter = !votes;
         boots = 1;
         program = "1";
         startsAtBoot = true;
@@ -86,7 +86,7 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
         }
         member = true;
         instance = request.instanceId();
-        hasNoVote = request.nonvoter() != null;
+        staysNonvoter = request.nonvoter() != null;
     }
 
     void removed() {
@@ -102,7 +102,7 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
         return member && voter;
     }
 
-    /** Whether the cluster knows the life that its data belongs to; an agent that it does not know ends by itself. */
+    /** Returns whether the data belongs to a current member. Otherwise, the agent exits at startup. */
     private boolean mayRun() {
         return switch (data.content) {
             case OLD -> member && instance == null;
@@ -133,20 +133,20 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
         stepsLeft = STOP_CALLS;
     }
 
-    /** Its whole machine is gone. */
+    /** Stops the node and makes its host unreachable. */
     public void vanish() {
         down();
         vanished = true;
     }
 
-    /** Its process runs and answers nobody. */
+    /** Keeps the process running, but makes it unresponsive. */
     public void hang() {
         hung = true;
     }
 
-    /** Its process ends again right after its start while this holds. */
-    public void endsAtOnceIf(BooleanSupplier holds) {
-        broken = holds;
+    /** Makes the process exit immediately after each start while the condition is true. */
+    public void exitsAtStartupIf(BooleanSupplier condition) {
+        exitsAtStartup = condition;
     }
 
     /** Applies nothing until a snapshot has arrived. One chunk arrives whenever the received bytes are measured. */
@@ -176,12 +176,12 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
         return program;
     }
 
-    /** A process that stops or starts goes on with it, whoever watches. */
-    void live(boolean calm) {
+    /** Advances a stop, a start or replication by one step, whether or not raftkvctl is still running. */
+    void advance(boolean calm) {
         if (state == ServiceState.STOPPING && --stepsLeft <= 0) {
             state = ServiceState.STOPPED;
         } else if (state == ServiceState.STARTING && --stepsLeft <= 0) {
-            boolean runs = mayRun() && !broken.getAsBoolean();
+            boolean runs = mayRun() && !exitsAtStartup.getAsBoolean();
             state = runs ? ServiceState.RUNNING : ServiceState.STOPPED;
             lag = calm ? 0 : cluster.random.nextInt(2) * 500;
             if (runs && data.content == SimulatedData.Content.PROVIDED) {
@@ -191,9 +191,9 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
             lag = 1000;
         } else if (isUp() && cluster.random.nextInt(6) == 0) {
             lag = 0;
-            voter |= member && !hasNoVote && mayRun();
+            voter |= member && !staysNonvoter && mayRun();
         } else if (!calm && isUp() && lag == 0 && cluster.random.nextInt(40) == 0) {
-            lag = 500; // a slow disk, or a full network
+            lag = 500; // Simulates a slow disk or a congested network.
         }
         callsBehind = lag == 0 ? 0 : callsBehind + 1;
     }

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * When a test fails, keeps the threads and the log of each playground agent that does not answer: the test's directory
- * and the playground in it are gone soon after.
+ * When a test fails, saves a thread dump and the log of each unresponsive playground agent to {@code target/it},
+ * because the test's temporary directory is about to be deleted.
  */
 public final class UnresponsiveAgentDiagnostics
         implements TestExecutionExceptionHandler, LifecycleMethodExecutionExceptionHandler {

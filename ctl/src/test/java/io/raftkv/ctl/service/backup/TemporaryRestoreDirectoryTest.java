@@ -15,23 +15,24 @@ class TemporaryRestoreDirectoryTest {
     @TempDir
     private Path parent;
 
+    /** A directory is abandoned if its lock file exists and no process holds the lock. A drill is a test restore. */
     @Test
     void shouldDeleteOnlyAbandonedDrillDirectories() throws Exception {
-        Path dead = Files.createDirectories(parent.resolve("raftkv-drill-0badcafe/data"));
-        Files.writeString(dead.resolve("something"), "restored");
+        Path abandoned = Files.createDirectories(parent.resolve("raftkv-drill-0badcafe/data"));
+        Files.writeString(abandoned.resolve("something"), "restored");
         Files.createFile(parent.resolve("raftkv-drill-0badcafe.lock"));
-        Path foreign = Files.createDirectory(parent.resolve("raftkv-drill-notes"));
+        Path withoutLockFile = Files.createDirectory(parent.resolve("raftkv-drill-notes"));
         List<Path> cleared = new ArrayList<>();
 
-        try (TemporaryRestoreDirectory living = TemporaryRestoreDirectory.create(parent, cleared::add);
+        try (TemporaryRestoreDirectory first = TemporaryRestoreDirectory.create(parent, cleared::add);
                 TemporaryRestoreDirectory second = TemporaryRestoreDirectory.create(parent, cleared::add)) {
-            assertThat(cleared).containsExactly(dead.getParent());
-            assertThat(living.path()).isDirectory().isNotEqualTo(second.path());
-            assertThat(Files.getPosixFilePermissions(living.path())).hasSize(3);
+            assertThat(cleared).containsExactly(abandoned.getParent());
+            assertThat(first.path()).isDirectory().isNotEqualTo(second.path());
+            assertThat(Files.getPosixFilePermissions(first.path())).as("only the owner's permissions").hasSize(3);
         }
 
         try (var left = Files.list(parent)) {
-            assertThat(left).containsExactly(foreign);
+            assertThat(left).containsExactly(withoutLockFile);
         }
     }
 

@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests the forecast of the date on which a node's disk or heap will be full. */
 @Tag("seeded")
 class CapacityForecastTest {
     private static final long SEED = Campaign.of("random growth", 1, 1).firstSeed();
@@ -43,6 +44,7 @@ class CapacityForecastTest {
         RATE_CHANGE
     }
 
+    /** The width limits prevent a forecast from passing with a range so wide that it is useless. */
     @Test
     void shouldIncludeActualDateInForecastRangeInNineOfTenSimulatedYears() {
         System.out.println("seed " + SEED);
@@ -53,13 +55,13 @@ class CapacityForecastTest {
                     .mapToObj(i -> new Year(pattern, random.split()))
                     .map(year -> year.random.nextInt(3) == 0 ? year.ofMemory() : year.ofDisk())
                     .toList();
-            System.out.printf("%s: %.2f within, width %.2f%n", pattern, within(outcomes), width(outcomes, 0.5));
-            assertThat(within(outcomes)).as("%s, seed %d", pattern, SEED).isGreaterThan(0.75);
+            System.out.printf("%s: %.2f within, width %.2f%n", pattern, hitRate(outcomes), width(outcomes, 0.5));
+            assertThat(hitRate(outcomes)).as("%s, seed %d", pattern, SEED).isGreaterThan(0.75);
             all.addAll(outcomes);
         }
-        System.out.printf("all: %.3f within, width %.2f, %.2f%n", within(all), width(all, 0.5), width(all, 0.75));
+        System.out.printf("all: %.3f within, width %.2f, %.2f%n", hitRate(all), width(all, 0.5), width(all, 0.75));
 
-        assertThat(within(all)).as("seed %d", SEED).isGreaterThanOrEqualTo(0.9);
+        assertThat(hitRate(all)).as("seed %d", SEED).isGreaterThanOrEqualTo(0.9);
         assertThat(width(all, 0.5)).as("seed %d", SEED).isLessThan(0.75);
         assertThat(width(all, 0.75)).as("seed %d", SEED).isLessThan(1.1);
     }
@@ -93,6 +95,7 @@ class CapacityForecastTest {
     void shouldAccountForDiskSpaceFreedInLastHour() {
         Instant now = START.plus(Duration.ofDays(20));
         Full before = (Full) CapacityForecast.ofDisk(disk(20, hour -> 4 * GIB + hour * 8 * MIB), RESERVE);
+        // Hour 479 is the last hour of the 20 days.
         Full after =
                 (Full) CapacityForecast.ofDisk(disk(20, hour -> hour < 479 ? 4 * GIB + hour * 8 * MIB : GIB), RESERVE);
 
@@ -119,8 +122,8 @@ class CapacityForecastTest {
         return START.plusSeconds(3600L * hour);
     }
 
-    private static double within(List<Outcome> outcomes) {
-        return outcomes.stream().filter(Outcome::within).count() / (double) outcomes.size();
+    private static double hitRate(List<Outcome> outcomes) {
+        return outcomes.stream().filter(Outcome::containsActualDate).count() / (double) outcomes.size();
     }
 
     private static double width(List<Outcome> outcomes, double quantile) {
@@ -130,7 +133,7 @@ class CapacityForecastTest {
     /**
      * @param width the length of the forecast range, as a fraction of the actual remaining time
      */
-    private record Outcome(boolean within, double width) {}
+    private record Outcome(boolean containsActualDate, double width) {}
 
     /**
      * One simulated year of a node. The forecast is made at a random time, and the node reaches its limit about two

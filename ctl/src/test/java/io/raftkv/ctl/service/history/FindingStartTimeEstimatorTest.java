@@ -27,112 +27,119 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests how raftkvctl derives the start of a current problem (a finding) from the events and samples that the nodes
+ * have recorded. The current time is 08:00, and node2 is the leader. A leader records {@code MEMBER_SILENT} and
+ * {@code MEMBER_BACK} when a member stops and resumes responding. In these tests, that member is always node3.
+ */
 class FindingStartTimeEstimatorTest {
     private static final Instant NOW = at("08:00:00");
 
-    private final List<NodeHistory> pasts = new ArrayList<>();
+    private final List<NodeHistory> histories = new ArrayList<>();
 
     @Test
     void shouldKeepOutageStartAcrossLeaderChanges() {
-        reported("node1", event("01:00:00", MEMBER_SILENT), event("01:10:00", MEMBER_BACK));
-        assertThat(since("NODE_DOWN", "node3")).isEmpty();
+        addEvents("node1", event("01:00:00", MEMBER_SILENT), event("01:10:00", MEMBER_BACK));
+        assertThat(startOf("NODE_DOWN", "node3")).isEmpty();
 
-        reported("node1", event("02:14:03", MEMBER_SILENT));
-        reported("node2", event("03:00:00", LEADER_WON), event("03:00:02", MEMBER_SILENT));
-        reported("node1", event("03:59:59", MEMBER_SILENT), event("04:00:00", LEADER_WON));
+        addEvents("node1", event("02:14:03", MEMBER_SILENT));
+        addEvents("node2", event("03:00:00", LEADER_WON), event("03:00:02", MEMBER_SILENT));
+        addEvents("node1", event("03:59:59", MEMBER_SILENT), event("04:00:00", LEADER_WON));
 
-        assertThat(since("NODE_DOWN", "node3")).contains(at("02:14:03"));
-        assertThat(since("NODE_DOWN", "node1")).isEmpty();
+        assertThat(startOf("NODE_DOWN", "node3")).contains(at("02:14:03"));
+        assertThat(startOf("NODE_DOWN", "node1")).isEmpty();
     }
 
     @Test
     void shouldEndOutageThatOnlyThePreviousLeaderReportedJustBeforeAnElection() {
-        reported("node1", event("02:59:45", MEMBER_SILENT));
-        reported("node2", event("03:00:00", LEADER_WON), event("05:00:00", MEMBER_SILENT));
+        addEvents("node1", event("02:59:45", MEMBER_SILENT));
+        addEvents("node2", event("03:00:00", LEADER_WON), event("05:00:00", MEMBER_SILENT));
 
-        assertThat(since("NODE_DOWN", "node3")).contains(at("05:00:00"));
+        assertThat(startOf("NODE_DOWN", "node3")).contains(at("05:00:00"));
     }
 
+    /** A new leader is assumed to have reached every member that it does not report as silent within 30 seconds. */
     @Test
     void shouldEndOutageWhenNewLeaderReachesMember() {
-        reported("node1", event("02:14:03", MEMBER_SILENT));
-        reported("node2", event("03:00:00", LEADER_WON));
-        assertThat(since("NODE_DOWN", "node3")).isEmpty();
+        addEvents("node1", event("02:14:03", MEMBER_SILENT));
+        addEvents("node2", event("03:00:00", LEADER_WON));
+        assertThat(startOf("NODE_DOWN", "node3")).isEmpty();
 
-        reported("node2", event("05:00:00", MEMBER_SILENT));
+        addEvents("node2", event("05:00:00", MEMBER_SILENT));
 
-        assertThat(since("NODE_DOWN", "node3")).contains(at("05:00:00"));
+        assertThat(startOf("NODE_DOWN", "node3")).contains(at("05:00:00"));
     }
 
     @Test
     void shouldUseNodeHistoryWhenOutagePrecedesFirstLeader() {
-        reported("node2", event("05:00:00", LEADER_WON), event("05:00:02", MEMBER_SILENT));
-        measured("node3", HistoryMetric.ROLE, "02:14:00", "02:14:00", 1, 0);
-        assertThat(since("SERVICE_DOWN", "node3")).contains(at("02:14:00"));
+        addEvents("node2", event("05:00:00", LEADER_WON), event("05:00:02", MEMBER_SILENT));
+        addSamples("node3", HistoryMetric.ROLE, "02:14:00", "02:14:00", 1, 0);
+        assertThat(startOf("SERVICE_DOWN", "node3")).contains(at("02:14:00"));
 
-        reported("node3", event("00:00:00", STARTED), event("02:14:30", STOPPED));
+        addEvents("node3", event("00:00:00", STARTED), event("02:14:30", STOPPED));
 
-        assertThat(since("SERVICE_DOWN", "node3")).contains(at("02:14:30"));
+        assertThat(startOf("SERVICE_DOWN", "node3")).contains(at("02:14:30"));
     }
 
     @Test
     void shouldReportNoStartTimeForNodeUnreachableOnlyFromClient() {
-        measured("node3", HistoryMetric.ROLE, "08:00:00", "08:00:00", 1, 0);
+        addSamples("node3", HistoryMetric.ROLE, "08:00:00", "08:00:00", 1, 0);
 
-        assertThat(since("NODE_DOWN", "node3")).isEmpty();
-        assertThat(since("SERVICE_DOWN", "node3")).contains(NOW);
+        assertThat(startOf("NODE_DOWN", "node3")).isEmpty();
+        assertThat(startOf("SERVICE_DOWN", "node3")).contains(NOW);
     }
 
     @Test
     void shouldCorrectForClockSkewOfReportingNode() {
         List<HistoryEvent> events = List.of(event("02:24:00", MEMBER_SILENT));
-        pasts.add(new NodeHistory(
+        histories.add(new NodeHistory(
                 "node1", List.of(), events, Optional.empty(), Duration.ofMinutes(10), Optional.empty()));
 
-        assertThat(since("NODE_DOWN", "node3")).contains(at("02:14:00"));
+        assertThat(startOf("NODE_DOWN", "node3")).contains(at("02:14:00"));
     }
 
     @Test
     void shouldFindStartOfLeaderlessPeriodAfterCrashOrStepDown() {
-        reported("node1", event("01:00:00", LEADER_WON), event("01:30:00", LEADER_LOST));
-        measured("node1", HistoryMetric.ROLE, "02:14:00", "08:00:00", HistoryMetric.ROLE_FOLLOWER, 0);
-        assertThat(since("NO_LEADER", null)).contains(at("02:14:00"));
+        addEvents("node1", event("01:00:00", LEADER_WON), event("01:30:00", LEADER_LOST));
+        // The role 0 means that the node knows no leader.
+        addSamples("node1", HistoryMetric.ROLE, "02:14:00", "08:00:00", HistoryMetric.ROLE_FOLLOWER, 0);
+        assertThat(startOf("NO_LEADER", null)).contains(at("02:14:00"));
 
-        reported("node2", event("01:30:01", LEADER_WON), event("02:14:40", LEADER_LOST));
+        addEvents("node2", event("01:30:01", LEADER_WON), event("02:14:40", LEADER_LOST));
 
-        assertThat(since("NO_LEADER", null)).contains(at("02:14:40"));
+        assertThat(startOf("NO_LEADER", null)).contains(at("02:14:40"));
     }
 
     @Test
     void shouldKeepLowDiskStartTimeAcrossRestart() {
-        reported(
+        addEvents(
                 "node1",
                 event("01:00:00", DISK_SPACE_LOW),
                 event("01:30:00", DISK_SPACE_RECOVERED),
                 event("02:14:09", DISK_SPACE_LOW));
-        reported("node1", event("03:00:00", STARTED), event("03:00:01", DISK_SPACE_LOW));
+        addEvents("node1", event("03:00:00", STARTED), event("03:00:01", DISK_SPACE_LOW));
 
-        assertThat(since("DISK_RESERVE", "node1")).contains(at("02:14:09"));
+        assertThat(startOf("DISK_RESERVE", "node1")).contains(at("02:14:09"));
     }
 
     @Test
     void shouldReadMemberLagFromLeaderHistory() {
-        measured("node3", HistoryMetric.LAG, "08:00:00", "08:00:00", 0, 0);
-        assertThat(since("LAG", "node3")).isEmpty();
+        addSamples("node3", HistoryMetric.LAG, "08:00:00", "08:00:00", 0, 0);
+        assertThat(startOf("LAG", "node3")).isEmpty();
 
-        measured("node2", HistoryMetric.LAG, "02:14:00", "08:00:00", 3, 5000);
+        addSamples("node2", HistoryMetric.LAG, "02:14:00", "08:00:00", 3, 5000);
 
-        assertThat(since("LAG", "node3")).contains(at("02:14:00"));
+        assertThat(startOf("LAG", "node3")).contains(at("02:14:00"));
     }
 
     @Test
     void shouldIgnoreDegradationBeforeLastRestart() {
-        reported("node1", event("01:00:00", FENCED), event("02:00:00", STARTED));
-        assertThat(since("NODE_DEGRADED", "node1")).isEmpty();
+        addEvents("node1", event("01:00:00", FENCED), event("02:00:00", STARTED));
+        assertThat(startOf("NODE_DEGRADED", "node1")).isEmpty();
 
-        reported("node1", event("02:14:00", FENCED));
+        addEvents("node1", event("02:14:00", FENCED));
 
-        assertThat(since("NODE_DEGRADED", "node1")).contains(at("02:14:00"));
+        assertThat(startOf("NODE_DEGRADED", "node1")).contains(at("02:14:00"));
     }
 
     @Test
@@ -148,14 +155,14 @@ class FindingStartTimeEstimatorTest {
 
     @Test
     void shouldDateASlowDiskUntilItRecovers() {
-        reported("node1", event("07:57:00", HistoryEvent.FSYNC_SLOW));
-        assertThat(since("SLOW_DISK", "node1")).contains(at("07:57:00"));
+        addEvents("node1", event("07:57:00", HistoryEvent.FSYNC_SLOW));
+        assertThat(startOf("SLOW_DISK", "node1")).contains(at("07:57:00"));
 
-        reported("node1", event("07:59:00", HistoryEvent.FSYNC_NORMAL));
-        assertThat(since("SLOW_DISK", "node1")).isEmpty();
+        addEvents("node1", event("07:59:00", HistoryEvent.FSYNC_NORMAL));
+        assertThat(startOf("SLOW_DISK", "node1")).isEmpty();
     }
 
-    /** On the day on which Europe changes to summer time. */
+    /** Returns a UTC time on the day on which Europe changes to daylight saving time. */
     private static Instant at(String time) {
         return Instant.parse("2026-03-29T" + time + "Z");
     }
@@ -164,19 +171,21 @@ class FindingStartTimeEstimatorTest {
         return new HistoryEvent(at(time).toEpochMilli(), code, Map.of("member", "node3"));
     }
 
-    private void reported(String id, HistoryEvent... events) {
-        pasts.add(NodeHistory.of(id, List.of(), List.of(events)));
+    private void addEvents(String id, HistoryEvent... events) {
+        histories.add(NodeHistory.of(id, List.of(), List.of(events)));
     }
 
-    private void measured(String id, HistoryMetric historyMetric, String change, String end, long before, long after) {
+    /** Adds one sample per minute from midnight until {@code end}, whose value switches at {@code change}. */
+    private void addSamples(String id, HistoryMetric historyMetric, String change, String end, long before,
+            long after) {
         List<HistorySample> minutes = Stream.iterate(at("00:00:00"), at(end)::isAfter, time -> time.plusSeconds(60))
                 .map(time -> HistorySample.of(time, Map.of(historyMetric, time.isBefore(at(change)) ? before : after)))
                 .toList();
-        pasts.add(NodeHistory.of(id, minutes, List.of()));
+        histories.add(NodeHistory.of(id, minutes, List.of()));
     }
 
-    private Optional<Instant> since(String code, String node) {
-        return new FindingStartTimeEstimator(SyntheticCluster.STATUS, pasts, List.of(), NOW)
+    private Optional<Instant> startOf(String code, String node) {
+        return new FindingStartTimeEstimator(SyntheticCluster.STATUS, histories, List.of(), NOW)
                 .of(new ClusterFinding(FindingSeverity.FAILURE, FindingCode.valueOf(code), node, "", null));
     }
 }

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class HistoryClientTest {
     private static final Duration AHEAD = Duration.ofHours(1);
 
-    /** An agent whose clock is ahead, and that remembers one event. */
-    private static HttpServer agent(HistoryEvent event) throws IOException {
+    /** Starts a fake agent whose clock is one hour ahead, and whose history contains one event. */
+    private static HttpServer startAgent(HistoryEvent event) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 5);
         server.createContext("/admin/history", exchange -> {
             try (exchange) {
@@ -49,7 +49,7 @@ final class HistoryClientTest {
     void shouldAdjustQueryForNodeClockSkew(@TempDir Path home) throws IOException {
         Instant now = Instant.now();
         HistoryEvent recent = HistoryEvent.of(now.minusSeconds(300).plus(AHEAD), HistoryEvent.FILES_GONE);
-        HttpServer server = agent(recent);
+        HttpServer server = startAgent(recent);
         String url = "http://127.0.0.1:" + server.getAddress().getPort();
         NodeStatus node = Json.mapper()
                 .convertValue(
@@ -69,19 +69,20 @@ final class HistoryClientTest {
                         NodeStatus.class);
         Map<String, String> environment = Map.of("HOME", home.toString(), "RAFTKVCTL_ENDPOINTS", url);
         try (Invocation invocation = new Invocation(null, new GlobalOptions(), environment, null)) {
-            NodeHistory past = invocation
+            NodeHistory history = invocation
                     .history(
                             new ClusterStatus("test", null, null, null, null, null, 1, 0, List.of(node), List.of()),
                             false)
                     .fetch(node, new NodeHistoryQuery(HistoryResolution.MINUTE, now.minusSeconds(600), now));
 
-            assertThat(past.events()).containsExactly(recent);
-            assertThat(past.clockAhead()).isCloseTo(AHEAD, Duration.ofSeconds(10));
+            assertThat(history.events()).containsExactly(recent);
+            assertThat(history.clockAhead()).isCloseTo(AHEAD, Duration.ofSeconds(10));
         } finally {
             server.stop(0);
         }
     }
 
+    /** Both nodes have an event that is dated three hours ahead, but only the second node's clock still explains it. */
     @Test
     void shouldOmitAndReportEventsFromAClockThatIsNoLongerAhead() {
         HistoryEvent event = HistoryEvent.of(Instant.now().plus(Duration.ofHours(3)), HistoryEvent.LEADER_WON);

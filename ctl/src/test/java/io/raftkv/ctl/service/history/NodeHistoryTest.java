@@ -8,22 +8,23 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class NodeHistoryTest {
+    /** A reinstalled host starts as a standalone node and elects itself, which is not a leader change in prod. */
     @Test
     void shouldIgnoreTheElectionOfAReinstalledStandaloneNode() {
-        HistoryEvent own = HistoryEvent.of(Instant.ofEpochSecond(2), HistoryEvent.LEADER_WON);
+        HistoryEvent electionInProd = HistoryEvent.of(Instant.ofEpochSecond(2), HistoryEvent.LEADER_WON);
         NodeHistory history = NodeHistory.of(
                 "node1",
                 List.of(),
                 List.of(
                         start(1, "prod"),
-                        own,
+                        electionInProd,
                         start(3, "standalone"),
                         HistoryEvent.of(Instant.ofEpochSecond(4), HistoryEvent.LEADER_WON)));
 
         assertThat(Incidents.of(List.of(history.withoutLeadershipOfOtherClusters("prod")), List.of())
                         .changes())
                 .extracting(LeadershipChange::time)
-                .containsExactly(own.time());
+                .containsExactly(electionInProd.time());
         assertThat(history.withoutLeadershipOfOtherClusters(null)).isEqualTo(history);
     }
 

@@ -20,9 +20,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A Prometheus that watches two clusters. */
+/**
+ * Reads past alerts from a fake Prometheus that scrapes the clusters a and b. An episode is an uninterrupted series of
+ * an alert's samples, which are 15 seconds apart.
+ */
 final class PrometheusAlertReaderTest {
-    private static final String ANSWER = """
+    private static final String RESPONSE = """
             {"status":"success","data":{
             "activeTargets":[
               {"scrapeUrl":"http://a1:8080/metrics","labels":{"cluster":"a","instance":"a1:8080"}},
@@ -35,15 +38,15 @@ final class PrometheusAlertReaderTest {
             """;
 
     private HttpServer server;
-    private final List<String> asked = new CopyOnWriteArrayList<>();
+    private final List<String> queries = new CopyOnWriteArrayList<>();
 
     @BeforeEach
     void start() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 5);
         server.createContext("/api", exchange -> {
             try (exchange) {
-                asked.add(exchange.getRequestURI().getQuery());
-                byte[] response = ANSWER.getBytes(StandardCharsets.UTF_8);
+                queries.add(exchange.getRequestURI().getQuery());
+                byte[] response = RESPONSE.getBytes(StandardCharsets.UTF_8);
                 exchange.sendResponseHeaders(200, response.length);
                 exchange.getResponseBody().write(response);
             }
@@ -82,7 +85,9 @@ final class PrometheusAlertReaderTest {
         episodes("a1:8080", year);
 
         long next = 0;
-        for (String query : asked.subList(1, asked.size())) {
+        // The first request lists the targets. The range queries must be contiguous, and Prometheus allows 11,000
+        // points in each.
+        for (String query : queries.subList(1, queries.size())) {
             assertThat(number(query, "start")).isEqualTo(next);
             assertThat((number(query, "end") - next) / number(query, "step")).isLessThan(11_000);
             next = number(query, "end") + number(query, "step");

@@ -6,7 +6,7 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Three nodes that are up, of which node2 leads, for tests that make up their past. */
+/** The status of a healthy three-node cluster that node2 leads, for tests that supply their own node histories. */
 public final class SyntheticCluster {
     public static final long RESERVE = 512L << 20;
     public static final ClusterStatus STATUS = new ClusterStatus(

@@ -15,16 +15,22 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A recovery kit is a file with a cluster's credentials and configuration. The cluster stores a record of the newest
+ * kit, with the cluster ID, the members and the times of the last credential rotations.
+ */
 final class KitStatusTest {
     @Test
-    void shouldFollowRotationsAndMembership() throws Exception {
+    void shouldReportAKitAsOutdatedAfterARotationOrAMembershipChange() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(1);
                 AgentClient client = AgentClient.of(
                         Context.of("prod", List.of(cluster.node(1).url())), Optional.empty(), Duration.ofSeconds(10))) {
             String id = DataDirectoryFixture.CLUSTER.toString();
+            // The fake agent serves no records until a caller is set.
             assertThat(KitStatus.of(client).state()).isEqualTo(KitState.UNKNOWN);
             cluster.records().caller("alice", Role.ADMIN);
             assertThat(KitStatus.of(client).state()).isEqualTo(KitState.MISSING);
+            // A clone inherits the record of its original, which has another cluster ID and does not count.
             cluster.records().put("kit", new KitRecord("the original of a clone", List.of("node1"), Map.of()));
             assertThat(KitStatus.of(client).state()).isEqualTo(KitState.MISSING);
 

@@ -1,2 +1,2 @@
-/** Tests of the repository. */
+/** Tests of backup repositories. */
 package io.raftkv.ctl.service.repository;

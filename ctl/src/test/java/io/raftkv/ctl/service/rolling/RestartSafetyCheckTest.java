@@ -10,7 +10,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node is written as the secret that it uses, and behind it the one that it also accepts. */
+/**
+ * Tests that a restart is refused if the node's next JWT secrets would be incompatible with those of all running nodes.
+ * Each letter is a secret: {@code AB} is a node that signs with A and also accepts B. A rotation goes through the
+ * phases A, AB, BA and B. Each row lists the running nodes, and then the restarted node's next secrets.
+ */
 final class RestartSafetyCheckTest {
     private static ConfigResponse node(String secrets) {
         return new ConfigResponse(
@@ -27,7 +31,7 @@ final class RestartSafetyCheckTest {
                 List.of());
     }
 
-    private static void restart(String running, String next) {
+    private static void checkRestart(String running, String next) {
         RestartSafetyCheck.requireSecrets(
                 node(next),
                 Stream.of(running.split(" ")).map(RestartSafetyCheckTest::node).toList());
@@ -36,12 +40,12 @@ final class RestartSafetyCheckTest {
     @ParameterizedTest
     @CsvSource({"A A A, A", "A A A, AB", "AB AB AB, BA", "BA BA BA, B", "X A A, A"})
     void shouldAllowEachRotationPhaseAndRepairOfWrongSecret(String running, String next) {
-        assertThatCode(() -> restart(running, next)).doesNotThrowAnyException();
+        assertThatCode(() -> checkRestart(running, next)).doesNotThrowAnyException();
     }
 
     @ParameterizedTest
     @CsvSource({"A A A, B", "A A A, BA", "AB AB AB, B", "A, B"})
     void shouldRefuseToSkipRotationPhase(String running, String next) {
-        assertThatThrownBy(() -> restart(running, next)).hasMessageContaining("a different auth.jwt_secret");
+        assertThatThrownBy(() -> checkRestart(running, next)).hasMessageContaining("a different auth.jwt_secret");
     }
 }

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 /**
  * Simulates rolling updates with random leader changes, while raftkvctl is repeatedly killed or loses power at any call
  * or journal write. An update must never stop the leader, an undrained node or a node that the quorum needs, and must
- * never replace the binary of a running node.
+ * never replace the binary of a running node. The simulated cluster records each such action as a violation.
+ *
+ * <p>Every node starts with the binary "1", and an upgrade installs "2". A plan has one step per node. Because node1 is
+ * the initial leader, three voters are updated in the order node2, node3, node1.
  */
 @Tag("slow")
 @Tag("seeded")
@@ -36,7 +39,7 @@ final class RollingUpdatePlanTest {
     private static final NodeUpdate RESTART = new Restart(id -> "it");
 
     /** Installs another binary on each node. */
-    private record Programs(SimulatedCluster cluster) implements NodeUpdate {
+    private record Upgrade(SimulatedCluster cluster) implements NodeUpdate {
         @Override
         public String stepName(RollingUpdateTarget node) {
             return "install 2";
@@ -47,13 +50,13 @@ final class RollingUpdatePlanTest {
             return Duration.ofNanos(1);
         }
 
-        private boolean has(String node, String program) {
+        private boolean hasBinary(String node, String program) {
             return cluster.node(node).installed().orElseThrow().equals(program);
         }
 
         @Override
         public boolean isApplied(String node) {
-            return has(node, "2");
+            return hasBinary(node, "2");
         }
 
         @Override
@@ -63,7 +66,7 @@ final class RollingUpdatePlanTest {
 
         @Override
         public boolean isRolledBack(String node) {
-            return has(node, "1");
+            return hasBinary(node, "1");
         }
 
         @Override
@@ -72,68 +75,69 @@ final class RollingUpdatePlanTest {
         }
     }
 
-    private static RollingUpdatePlan all(SimulatedCluster cluster) {
+    private static RollingUpdatePlan planForAllNodes(SimulatedCluster cluster) {
         List<String> ids = cluster.nodes().stream().map(SimulatedNode::id).toList();
-        RollingUpdatePlan change = new RollingUpdatePlan(
+        RollingUpdatePlan plan = new RollingUpdatePlan(
                 "prod",
                 SimulatedCluster.ID,
                 1,
                 cluster.status().voters() < 3,
                 RollingUpdatePlan.order(cluster.status(), ids));
-        cluster.acceptOutage(change.outageAccepted());
-        return RollingUpdatePlan.of(change.toJson());
+        cluster.acceptOutage(plan.outageAccepted());
+        return RollingUpdatePlan.of(plan.toJson());
     }
 
     private interface Steps {
-        List<Step> of(RollingUpdatePlan change, SimulatedCluster cluster);
+        List<Step> of(RollingUpdatePlan plan, SimulatedCluster cluster);
     }
 
-    private static OperationSimulation life(long seed, Steps steps) throws IOException {
+    private static OperationSimulation newSimulation(long seed, Steps steps) throws IOException {
         Random random = new Random(seed);
         int voters = 1 + random.nextInt(5);
         SimulatedCluster cluster = new SimulatedCluster(random.nextLong(), voters, random.nextInt(3));
         if (voters > 2 && random.nextInt(4) == 0) {
             cluster.node("node" + (2 + random.nextInt(voters - 1))).down();
         }
-        return new OperationSimulation(random, cluster, steps.of(all(cluster), cluster));
+        return new OperationSimulation(random, cluster, steps.of(planForAllNodes(cluster), cluster));
     }
 
-    private static OperationSimulation life(long seed, Function<SimulatedCluster, NodeUpdate> edit) throws IOException {
-        return life(seed, (change, cluster) -> change.steps(cluster, edit.apply(cluster)));
+    private static OperationSimulation newSimulation(long seed, Function<SimulatedCluster, NodeUpdate> update)
+            throws IOException {
+        return newSimulation(seed, (plan, cluster) -> plan.steps(cluster, update.apply(cluster)));
     }
 
-    private static void requireServing(OperationSimulation life) {
-        assertThat(life.cluster.nodes()).allSatisfy(node -> {
+    private static void assertAllServing(OperationSimulation simulation) {
+        assertThat(simulation.cluster.nodes()).allSatisfy(node -> {
             assertThat(node.isUp()).as("%s runs", node.id()).isTrue();
             assertThat(node.isDraining()).as("%s is drained", node.id()).isFalse();
         });
     }
 
-    private static void requireRestarted(OperationSimulation life) {
-        requireServing(life);
-        assertThat(life.cluster.nodes())
+    private static void assertAllRestartedOnce(OperationSimulation simulation) {
+        assertAllServing(simulation);
+        assertThat(simulation.cluster.nodes())
                 .allSatisfy(node -> assertThat(node.boots())
-                        .as("processes of %s: the one before, and one after", node.id())
+                        .as("starts of %s: the initial start and one restart", node.id())
                         .isEqualTo(2));
     }
 
     @Test
     void shouldRestartEveryNodeOnceWhenItIsResumed() {
         Campaign.of("restarts interrupted and resumed", 400, 40_000).forEachSeed(seed -> {
-            OperationSimulation life = life(seed, cluster -> RESTART);
-            life.endAfterInterruptions();
-            requireRestarted(life);
+            OperationSimulation simulation = newSimulation(seed, cluster -> RESTART);
+            simulation.endAfterInterruptions();
+            assertAllRestartedOnce(simulation);
         });
     }
 
     @Test
     void shouldLeaveEveryNodeServingWhenARestartIsAborted() {
         Campaign.of("restarts interrupted and aborted", 400, 40_000).forEachSeed(seed -> {
-            OperationSimulation life = life(seed, cluster -> RESTART);
-            if (!life.abortsAfterInterruptions(NoStep.class)) {
-                return; // was over before anything cut it short
+            OperationSimulation simulation = newSimulation(seed, cluster -> RESTART);
+            if (!simulation.abortsAfterInterruptions(NoIrreversibleStep.class)) {
+                return; // The operation completed before it could be aborted.
             }
-            assertThat(life.cluster.nodes()).allSatisfy(node -> {
+            assertThat(simulation.cluster.nodes()).allSatisfy(node -> {
                 assertThat(node.isUp() || node.boots() == 1)
                         .as("%s runs", node.id())
                         .isTrue();
@@ -143,19 +147,22 @@ final class RollingUpdatePlanTest {
         });
     }
 
-    private interface NoStep extends Step {}
+    /** No step has this type, because every step of a rolling update can be rolled back. */
+    private interface NoIrreversibleStep extends Step {}
 
-    /** Up to three for a node: "node1: drain it", "node1: stop it", "node1: start it". */
-    private static List<Step> ofBefore(RollingUpdatePlan change, SimulatedCluster cluster) {
+    /**
+     * Returns the steps as versions 1.0 and 1.1 journaled them, with separate steps to drain, stop and start a node.
+     */
+    private static List<Step> legacySteps(RollingUpdatePlan plan, SimulatedCluster cluster) {
         List<String> names = new ArrayList<>();
-        for (RollingUpdateTarget node : change.nodes()) {
+        for (RollingUpdateTarget node : plan.nodes()) {
             if (node.bootId() != null) {
                 names.add(node.id() + (node.led() ? ": hand leadership over, then drain it" : ": drain it"));
                 names.add(node.id() + ": stop service raftkv on here");
             }
             names.add(node.id() + ": start it, let it catch up");
         }
-        List<Step> steps = LegacyRestartStep.of(names, change.steps(cluster, RESTART));
+        List<Step> steps = LegacyRestartStep.of(names, plan.steps(cluster, RESTART));
         assertThat(steps).extracting(Step::name).isEqualTo(names);
         return steps;
     }
@@ -163,30 +170,30 @@ final class RollingUpdatePlanTest {
     @Test
     void shouldResumeOperationStartedByEarlierVersion() {
         Campaign.of("restarts of earlier versions", 200, 20_000).forEachSeed(seed -> {
-            OperationSimulation life = life(seed, RollingUpdatePlanTest::ofBefore);
-            life.endAfterInterruptions();
-            requireRestarted(life);
+            OperationSimulation simulation = newSimulation(seed, RollingUpdatePlanTest::legacySteps);
+            simulation.endAfterInterruptions();
+            assertAllRestartedOnce(simulation);
         });
     }
 
     @Test
     void shouldUpgradeEveryNodeWhenResumed() {
         Campaign.of("upgrades interrupted and resumed", 400, 40_000).forEachSeed(seed -> {
-            OperationSimulation life = life(seed, Programs::new);
-            life.endAfterInterruptions();
-            requireServing(life);
-            assertThat(life.cluster.nodes()).extracting(SimulatedNode::program).containsOnly("2");
+            OperationSimulation simulation = newSimulation(seed, Upgrade::new);
+            simulation.endAfterInterruptions();
+            assertAllServing(simulation);
+            assertThat(simulation.cluster.nodes()).extracting(SimulatedNode::program).containsOnly("2");
         });
     }
 
     @Test
     void shouldRestorePreviousBinaryOnEveryNodeWhenAborted() {
         Campaign.of("upgrades interrupted and aborted", 400, 40_000).forEachSeed(seed -> {
-            OperationSimulation life = life(seed, Programs::new);
-            if (!life.abortsAfterInterruptions(NoStep.class)) {
-                return; // was over before anything cut it short
+            OperationSimulation simulation = newSimulation(seed, Upgrade::new);
+            if (!simulation.abortsAfterInterruptions(NoIrreversibleStep.class)) {
+                return; // The operation completed before it could be aborted.
             }
-            assertThat(life.cluster.nodes()).extracting(SimulatedNode::program).containsOnly("1");
+            assertThat(simulation.cluster.nodes()).extracting(SimulatedNode::program).containsOnly("1");
         });
     }
 
@@ -194,8 +201,8 @@ final class RollingUpdatePlanTest {
     void shouldRollBackNodeThatFailsToStartWithNewBinary() throws IOException {
         SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
         SimulatedNode node3 = cluster.node("node3");
-        node3.endsAtOnceIf(() -> node3.program().equals("2"));
-        List<Step> steps = all(cluster).steps(cluster, new Programs(cluster));
+        node3.exitsAtStartupIf(() -> node3.program().equals("2"));
+        List<Step> steps = planForAllNodes(cluster).steps(cluster, new Upgrade(cluster));
         steps.get(0).execute(ProgressListener.NONE);
 
         assertThatThrownBy(() -> steps.get(1).execute(ProgressListener.NONE))
@@ -216,7 +223,7 @@ final class RollingUpdatePlanTest {
         SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
         SimulatedNode node2 = cluster.node("node2");
         node2.appendToLog("2026-01-01T00:00:00.000Z ERROR AgentAuditLog cannot write the audit log");
-        Step step = all(cluster).steps(cluster, new Programs(cluster)).get(0);
+        Step step = planForAllNodes(cluster).steps(cluster, new Upgrade(cluster)).get(0);
 
         assertThatThrownBy(() -> step.execute(ProgressListener.NONE))
                 .hasMessageContainingAll("was rolled back", "cannot write the audit log");
@@ -227,7 +234,7 @@ final class RollingUpdatePlanTest {
     @Test
     void shouldNameTheLostHostThatBlocksAStepAndItsRollback() throws IOException {
         SimulatedCluster cluster = SimulatedCluster.calm(1, 3);
-        List<Step> steps = all(cluster).steps(cluster, new Programs(cluster));
+        List<Step> steps = planForAllNodes(cluster).steps(cluster, new Upgrade(cluster));
         steps.get(0).execute(ProgressListener.NONE);
         cluster.withPatience(Timeouts.of(Optional.of(Duration.ofSeconds(3))));
         cluster.node("node1").vanish();
@@ -242,7 +249,7 @@ final class RollingUpdatePlanTest {
     @Test
     void shouldNotTouchTheHostOfANodeThatWasRemovedMeanwhile() throws IOException {
         SimulatedCluster cluster = SimulatedCluster.calm(1, 5);
-        Step step = all(cluster).steps(cluster, new Programs(cluster)).get(0);
+        Step step = planForAllNodes(cluster).steps(cluster, new Upgrade(cluster)).get(0);
         step.execute(ProgressListener.NONE);
         cluster.remove("node2");
         cluster.node("node2").vanish();
@@ -251,6 +258,7 @@ final class RollingUpdatePlanTest {
         assertThat(step.undo(ProgressListener.NONE).undone()).isTrue();
     }
 
+    /** The voter node3 is down, and node4 is a nonvoter. Stopping node2 is safe only if the plan starts node3 first. */
     @Test
     void shouldRefuseAPlanWhoseLaterNodeCannotBeStopped() {
         SimulatedCluster cluster = new SimulatedCluster(1, 3, 1);
@@ -267,7 +275,7 @@ final class RollingUpdatePlanTest {
     @Test
     void shouldWaitForStopInProgress() throws IOException {
         SimulatedCluster cluster = new SimulatedCluster(1, 2, 0);
-        Step step = all(cluster).steps(cluster, new Programs(cluster)).get(0);
+        Step step = planForAllNodes(cluster).steps(cluster, new Upgrade(cluster)).get(0);
         step.execute(ProgressListener.NONE);
         cluster.node("node2").stops();
 
@@ -281,7 +289,7 @@ final class RollingUpdatePlanTest {
     @Test
     void shouldVerifyCompletedNodeWhenLaterHostIsUnreachable() throws IOException {
         SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
-        Step first = all(cluster).steps(cluster, new Programs(cluster)).get(0);
+        Step first = planForAllNodes(cluster).steps(cluster, new Upgrade(cluster)).get(0);
         first.execute(ProgressListener.NONE);
         cluster.node("node1").vanish();
         assertThat(first.isComplete()).isTrue();
@@ -290,7 +298,7 @@ final class RollingUpdatePlanTest {
     @Test
     void shouldNotChangeOrStartANodeThatWasReinstalledAfterPlanning() throws IOException {
         SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
-        Step step = all(cluster).steps(cluster, new Programs(cluster)).get(0);
+        Step step = planForAllNodes(cluster).steps(cluster, new Upgrade(cluster)).get(0);
         SimulatedNode node = cluster.node("node2");
         node.reinstall();
 
@@ -303,7 +311,7 @@ final class RollingUpdatePlanTest {
     @Test
     void shouldNotStartASoleNodeThatWasReinstalledAfterPlanning() throws IOException {
         SimulatedCluster cluster = new SimulatedCluster(1, 1, 0);
-        Step step = all(cluster).steps(cluster, RESTART).get(0);
+        Step step = planForAllNodes(cluster).steps(cluster, RESTART).get(0);
         SimulatedNode node = cluster.node("node1");
         node.reinstall();
 
@@ -318,7 +326,8 @@ final class RollingUpdatePlanTest {
         SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
         SimulatedNode hung = cluster.node("node3");
         hung.hang();
-        RollingUpdateTarget node = new RollingUpdateTarget("node3", null, true, false, true);
+        RollingUpdateTarget node =
+                new RollingUpdateTarget("node3", null, /* voter= */ true, /* led= */ false, /* hung= */ true);
         Step step = new RollingUpdatePlan("prod", SimulatedCluster.ID, 1, false, List.of(node))
                 .steps(cluster, RESTART)
                 .get(0);

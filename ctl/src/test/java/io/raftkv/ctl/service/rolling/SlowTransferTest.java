@@ -14,7 +14,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A transfer of six chunks takes one and a half timeouts. */
+/**
+ * Tests that a wait for a node does not time out while its snapshot transfer makes progress. The simulated transfer has
+ * six chunks, and takes one and a half times the timeout.
+ */
 final class SlowTransferTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final long CHUNK_BYTES = SimulatedNode.SNAPSHOT_BYTES / 6;

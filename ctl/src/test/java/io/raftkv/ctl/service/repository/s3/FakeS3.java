@@ -52,7 +52,7 @@ public final class FakeS3 implements Closeable {
     /** The Object Lock retain-until dates, keyed by version ID. */
     private final Map<String, Instant> locks = new ConcurrentHashMap<>();
 
-    private volatile Trouble trouble = request -> null;
+    private volatile Interceptor interceptor = request -> null;
     private final AtomicInteger skippedDeleteMarkers = new AtomicInteger();
     private volatile boolean deniesVersionDeletion;
     private volatile Duration addedAge = Duration.ZERO;
@@ -113,19 +113,20 @@ public final class FakeS3 implements Closeable {
     /**
      * Simulates an attacker with full permissions: deletes all unlocked versions and adds delete markers for the rest.
      */
-    void destroy() {
+    void deleteEverythingPossible() {
         versions.removeIf(
                 version -> locks.getOrDefault(version.id(), Instant.MIN).isBefore(Instant.now()));
         objects.clear();
-        versions.stream().map(Version::key).distinct().toList().forEach(key -> keep(key, null));
+        versions.stream().map(Version::key).distinct().toList().forEach(key -> addVersion(key, null));
     }
 
     /** Expires all Object Lock retention periods. */
-    void endLocks() {
+    void expireLocks() {
         locks.replaceAll((version, until) -> Instant.now().minusSeconds(1));
     }
 
-    synchronized void keep(String key, byte[] content) {
+    /** Stores a new version of an object, or a delete marker if {@code content} is {@code null}. */
+    synchronized void addVersion(String key, byte[] content) {
         versions.add(0, new Version(key, "v" + written.incrementAndGet(), content, Instant.now()));
         if (content == null) {
             objects.remove(key);
@@ -138,8 +139,12 @@ public final class FakeS3 implements Closeable {
      * @param key the object's key without the bucket name, or {@code ""} for a request to the bucket
      */
     record Request(String method, String key, Map<String, String> query) {
-        boolean completes() {
+        boolean completesUpload() {
             return method.equals("POST") && query.containsKey("uploadId");
+        }
+
+        boolean abortsUpload() {
+            return method.equals("DELETE") && query.containsKey("uploadId");
         }
 
         boolean uploadsPart() {
@@ -147,29 +152,30 @@ public final class FakeS3 implements Closeable {
         }
     }
 
-    /**
-     * @param status the HTTP status, or 0 to close the connection without a response
-     */
-    record Answer(int status, String body) {
-        static Answer error(int status, String code, String message) {
-            return new Answer(status, "<Error><Code>" + code + "</Code><Message>" + message + "</Message></Error>");
+    record Response(int status, String body) {
+        /** Closes the connection without sending a response. */
+        static final Response CLOSE_CONNECTION = new Response(0, "");
+
+        static Response error(int status, String code, String message) {
+            return new Response(status, "<Error><Code>" + code + "</Code><Message>" + message + "</Message></Error>");
         }
     }
 
     /** Returns a response that replaces the normal one, or {@code null} to handle the request normally. */
-    interface Trouble {
-        Answer instead(Request request) throws IOException;
+    interface Interceptor {
+        Response responseTo(Request request) throws IOException;
     }
 
-    void trouble(Trouble wanted) {
-        trouble = wanted;
+    /** Replaces the interceptor, which sees every later request before the server handles it. */
+    void intercept(Interceptor next) {
+        interceptor = next;
     }
 
     Map<String, byte[]> objects() {
         return objects;
     }
 
-    int uploads() {
+    int pendingUploads() {
         return uploads.size();
     }
 
@@ -196,11 +202,11 @@ public final class FakeS3 implements Closeable {
                     request.query().containsKey("prefix")
                             ? "LIST " + request.query().get("prefix")
                             : request.method() + " " + request.key());
-            Answer instead = trouble.instead(request);
-            if (instead == null) {
+            Response replacement = interceptor.responseTo(request);
+            if (replacement == null) {
                 respond(exchange, request, body);
-            } else if (instead.status() != 0) {
-                send(exchange, instead.status(), instead.body().getBytes(StandardCharsets.UTF_8));
+            } else if (!replacement.equals(Response.CLOSE_CONNECTION)) {
+                send(exchange, replacement.status(), replacement.body().getBytes(StandardCharsets.UTF_8));
             }
         }
     }
@@ -228,7 +234,7 @@ public final class FakeS3 implements Closeable {
                 if (request.uploadsPart()) {
                     uploads.get(id).put(Integer.valueOf(request.query().get("partNumber")), body);
                 } else {
-                    keep(key, body);
+                    addVersion(key, body);
                     exchange.getResponseHeaders()
                             .set("x-amz-version-id", current(key).id());
                 }
@@ -252,7 +258,7 @@ public final class FakeS3 implements Closeable {
                     return;
                 }
                 if (id.isEmpty()) {
-                    keep(key, null);
+                    addVersion(key, null);
                 } else {
                     uploads.remove(id);
                 }
@@ -263,11 +269,11 @@ public final class FakeS3 implements Closeable {
                 if (key.isEmpty()) {
                     send(exchange, 200, list(request));
                 } else if (version != null) {
-                    Version wanted = versions.stream()
+                    Version requested = versions.stream()
                             .filter(each -> each.id().equals(version))
                             .findFirst()
                             .orElseThrow();
-                    get(exchange, wanted.content());
+                    get(exchange, requested.content());
                 } else if (objects.containsKey(key)) {
                     get(exchange, objects.get(key));
                 } else {
@@ -306,7 +312,7 @@ public final class FakeS3 implements Closeable {
     }
 
     /** Makes HEAD requests report that much more time since each object was written. */
-    void age(Duration time) {
+    void increaseObjectAge(Duration time) {
         addedAge = time;
     }
 
@@ -318,7 +324,7 @@ public final class FakeS3 implements Closeable {
     void complete(String key, String id) {
         ByteArrayOutputStream whole = new ByteArrayOutputStream();
         uploads.remove(id).values().forEach(whole::writeBytes);
-        keep(key, whole.toByteArray());
+        addVersion(key, whole.toByteArray());
     }
 
     /** Returns an opaque ETag that is not the content's MD5 digest, as with SSE-KMS encryption. */
@@ -408,7 +414,8 @@ public final class FakeS3 implements Closeable {
     public RepositoryStorage storage(Path scratch) {
         RepositoryAddress address = new RepositoryAddress("s3://backups/raftkv");
         return S3Storage.open(
-                address, environment(), address.text(), new LocalArchiveCache(scratch, S3StorageTest.silence()));
+                address, environment(), address.text(), new LocalArchiveCache(scratch,
+                        S3StorageTest.discardedOutput()));
     }
 
     /** Returns the method and the key or prefix of each request since the last call. */
@@ -420,7 +427,7 @@ public final class FakeS3 implements Closeable {
 
     /** Runs the action once, while the first archive is being uploaded. */
     public void duringFirstUpload(Runnable action) {
-        beforeFirst(Request::completes, action);
+        beforeFirst(Request::completesUpload, action);
     }
 
     /** Runs the action once, just before the first archive is deleted. */
@@ -430,9 +437,9 @@ public final class FakeS3 implements Closeable {
     }
 
     private void beforeFirst(Predicate<Request> matches, Runnable action) {
-        trouble(request -> {
+        intercept(request -> {
             if (matches.test(request)) {
-                trouble(later -> null);
+                intercept(later -> null);
                 action.run();
             }
             return null;

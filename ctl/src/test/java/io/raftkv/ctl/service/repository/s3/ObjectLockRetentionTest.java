@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups that outlast whoever has all rights in their bucket. */
+/** Tests that S3 Object Lock protects backups even from an attacker who has all permissions on the bucket. */
 final class ObjectLockRetentionTest {
     private static final String REPO = "s3://backups/raftkv";
 
@@ -33,7 +33,7 @@ final class ObjectLockRetentionTest {
     void start() throws Exception {
         store = new FakeS3();
         cluster = FakeCluster.of(1);
-        write(100);
+        writeLogUpTo(100);
     }
 
     @AfterEach
@@ -42,7 +42,7 @@ final class ObjectLockRetentionTest {
         store.close();
     }
 
-    private void write(long lastIndex) throws IOException {
+    private void writeLogUpTo(long lastIndex) throws IOException {
         DataDirectoryFixture.create(home.resolve("data"), DataDirectoryFixture.CLUSTER, 60, lastIndex);
         cluster.node(1).backupOf(home.resolve("data"), 60);
         cluster.node(1).applied(lastIndex);
@@ -71,25 +71,25 @@ final class ObjectLockRetentionTest {
     void shouldRestoreBackupsDeletedByBucketAdministrator() throws Exception {
         assertThat(succeed("repo", "init", REPO, "--lock-for", "30d").out()).contains("locked for 30d");
         backUp();
-        write(130);
+        writeLogUpTo(130);
         String last = backUp("--incremental");
         assertThat(succeed("repo", "check", "--repo", REPO).out())
                 .contains("locked for 30d; " + last + " until 20")
                 .contains("no problems");
         Instant before = Instant.now();
         Await.that(
-                "the clock goes on", Duration.ofSeconds(5), () -> Instant.now().isAfter(before));
+                "the clock advances", Duration.ofSeconds(5), () -> Instant.now().isAfter(before));
 
-        store.destroy();
+        store.deleteEverythingPossible();
 
         CtlRun gone = run("backup", "list", "--repo", REPO);
         assertThat(gone.code()).isEqualTo(ExitCode.NOT_FOUND);
         assertThat(gone.err()).contains("?as_of=TIME");
         cluster.close();
         String past = REPO + "?as_of=" + before;
-        AtomicInteger fetched = new AtomicInteger();
-        store.trouble(request -> {
-            fetched.addAndGet(
+        AtomicInteger archiveDownloads = new AtomicInteger();
+        store.intercept(request -> {
+            archiveDownloads.addAndGet(
                     request.key().contains(".tar.gz") && request.method().equals("GET") ? 1 : 0);
             return null;
         });
@@ -97,11 +97,11 @@ final class ObjectLockRetentionTest {
         assertThat(succeed("restore", "plan", last, "--repo", past, "--data-dir", restored.toString())
                         .out())
                 .contains("the state at index 130");
-        assertThat(fetched).as("for the plan").hasValue(0);
+        assertThat(archiveDownloads).as("for the plan").hasValue(0);
         assertThat(succeed("restore", "run", last, "--repo", past, "--data-dir", restored.toString(), "--yes")
                         .out())
                 .contains("restored to index 130");
-        assertThat(fetched).as("for the restore").hasValue(2);
+        assertThat(archiveDownloads).as("for the restore").hasValue(2);
     }
 
     @Test
@@ -113,7 +113,7 @@ final class ObjectLockRetentionTest {
         CtlRun early = succeed("backup", "prune", "--repo", REPO, "--keep-last", "1", "--yes");
         assertThat(early.out()).containsPattern(old + " +keep +locked until 20");
 
-        store.endLocks();
+        store.expireLocks();
         succeed("backup", "prune", "--repo", REPO, "--keep-last", "1", "--yes");
         assertThat(succeed("backup", "list", "--repo", REPO, "-o", "name").outLines())
                 .containsExactly(newest);
@@ -122,15 +122,15 @@ final class ObjectLockRetentionTest {
     @Test
     void shouldDetectAndLockBackupsAfterLockingFailed() throws Exception {
         succeed("repo", "init", REPO, "--lock-for", "30d");
-        store.trouble(request -> request.query().containsKey("retention")
-                ? FakeS3.Answer.error(403, "AccessDenied", "Access Denied")
+        store.intercept(request -> request.query().containsKey("retention")
+                ? FakeS3.Response.error(403, "AccessDenied", "Access Denied")
                 : null);
 
         CtlRun refused = run("backup", "create", "--repo", REPO, "--endpoints", cluster.endpoints());
 
         assertThat(refused.code()).as(refused.err()).isEqualTo(ExitCode.PARTIAL);
         assertThat(refused.err()).contains("could not be locked", "s3:PutObjectRetention", "repo check --rebuild");
-        store.trouble(request -> null);
+        store.intercept(request -> null);
         CtlRun check = run("repo", "check", "--repo", REPO);
         assertThat(check.code()).isEqualTo(ExitCode.DAMAGED);
         assertThat(check.out()).contains("should still be locked", "1 problem");
@@ -139,9 +139,9 @@ final class ObjectLockRetentionTest {
     }
 
     @Test
-    void shouldRejectBucketWithoutObjectLock() {
-        store.trouble(request -> request.query().containsKey("retention")
-                ? FakeS3.Answer.error(400, "InvalidRequest", "Bucket is missing Object Lock Configuration")
+    void shouldRejectLockingWithoutObjectLockOrForAnExcessivePeriod() {
+        store.intercept(request -> request.query().containsKey("retention")
+                ? FakeS3.Response.error(400, "InvalidRequest", "Bucket is missing Object Lock Configuration")
                 : null);
 
         CtlRun bucket = run("repo", "init", REPO, "--lock-for", "30d");
@@ -158,12 +158,16 @@ final class ObjectLockRetentionTest {
                 .contains("a lock cannot be shortened later");
     }
 
+    /**
+     * The marker is the repository's settings file. The first backup restores the marker's previous version and warns,
+     * so the second backup has nothing to report.
+     */
     @Test
     void shouldKeepLockingWhenSettingIsRemovedFromMarker() throws Exception {
         succeed("repo", "init", REPO, "--lock-for", "30d");
         String key = "raftkv/raftkv-repository.json";
         String marker = new String(store.objects().get(key), StandardCharsets.UTF_8);
-        store.keep(key, marker.replaceFirst(",\"lock_for_millis\":\\d+", "").getBytes(StandardCharsets.UTF_8));
+        store.addVersion(key, marker.replaceFirst(",\"lock_for_millis\":\\d+", "").getBytes(StandardCharsets.UTF_8));
         String[] create = {"backup", "create", "--repo", REPO, "--endpoints", cluster.endpoints(), "--quiet"};
 
         assertThat(succeed(create).err()).contains("to shorten the backup lock period");

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where a bucket is, and who says so. */
+/** Tests how an S3 repository's location is resolved from its address and the AWS environment variables. */
 final class S3AddressTest {
     @TempDir
     private Path home;
@@ -44,7 +44,7 @@ final class S3AddressTest {
                 .containsEntry("credentials_file", "/home/joe/.aws/credentials");
     }
 
-    /** A timer runs as root, and knows nothing of the shell in which the schedule was made. */
+    /** A scheduled backup runs as root, without the environment of the shell that created the schedule. */
     @Test
     void shouldResolveSameLocationInScheduledRun() throws Exception {
         Path credentials = Files.createDirectories(home.resolve(".aws")).resolve("credentials");
@@ -55,16 +55,16 @@ final class S3AddressTest {
                 "AWS_REGION", "eu-west-1",
                 "AWS_ENDPOINT_URL_S3", "https://minio:9000");
 
-        RepositoryAddress lasting = S3Address.selfContained(new RepositoryAddress("s3://b/raftkv"), environment);
+        RepositoryAddress scheduled = S3Address.selfContained(new RepositoryAddress("s3://b/raftkv"), environment);
 
-        assertThat(lasting.key()).isEqualTo("s3://b/raftkv");
-        assertThat(lasting.settings())
+        assertThat(scheduled.key()).isEqualTo("s3://b/raftkv");
+        assertThat(scheduled.settings())
                 .containsOnly(
                         Map.entry("profile", "night"),
                         Map.entry("region", "eu-west-1"),
                         Map.entry("endpoint", "https://minio:9000"),
                         Map.entry("credentials_file", credentials.toString()));
-        assertThat(S3Address.selfContained(lasting, Map.of("HOME", "/root"))).isEqualTo(lasting);
+        assertThat(S3Address.selfContained(scheduled, Map.of("HOME", "/root"))).isEqualTo(scheduled);
     }
 
     @Test

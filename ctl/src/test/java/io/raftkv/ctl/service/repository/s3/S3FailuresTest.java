@@ -12,11 +12,12 @@ import io.raftkv.ctl.base.context.RepositoryAddress;
 import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.ctl.base.output.RemoteStorageException;
 import io.raftkv.ctl.service.repository.LocalArchiveCache;
-import io.raftkv.ctl.service.repository.s3.FakeS3.Answer;
+import io.raftkv.ctl.service.repository.s3.FakeS3.Response;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.ctl.testing.FakeCluster;
+import io.raftkv.tls.TestAuthority;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -43,11 +44,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests how S3 failures are handled and reported to the user. */
+/**
+ * Tests how S3 failures are handled and reported to the user. An interceptor on the fake server either replaces a
+ * response, or returns {@code null} to let the server handle the request.
+ */
 @Tag("slow")
 final class S3FailuresTest {
     private static final String ARCHIVE = "b-20261122T020001Z.tar.gz";
     private static final String LOCK = "locks/one.json";
+    private static final String DISPLAYED_LOCATION = "here";
     private static final String PASSWORD = "changeit";
     /** An archive size that requires a multipart upload with two parts. */
     private static final int ARCHIVE_BYTES = 20_000_000;
@@ -97,30 +102,42 @@ final class S3FailuresTest {
                 "403 | AccessDenied | with an explicit deny in a resource-based policy | ACCESS_DENIED"
                         + " | explicit deny in a resource-based policy | the bucket policy",
                 "403 | InvalidObjectState | no | ACCESS_DENIED | in cold storage | restore-object",
-                "403 | AllAccessDisabled | All access has been disabled | ACCESS_DENIED"
-                        + " | All access has been disabled | ''",
                 "400 | ExpiredToken | expired | ACCESS_DENIED | have expired | aws sso login",
                 "403 | InvalidAccessKeyId | unknown | ACCESS_DENIED | does not recognize the access key | AWS_ACCESS_KEY_ID",
                 "403 | SignatureDoesNotMatch | no | ACCESS_DENIED | the secret key does not match | AWS_SECRET_ACCESS_KEY",
                 "403 | RequestTimeTooSkewed | no | REFUSED | this machine's clock differs | timedatectl",
-                "501 | NotImplemented | no | FAILURE | HTTP 501 NotImplemented | try again later",
-                "400 | SomethingElse | in its own words | FAILURE | SomethingElse: in its own words | ''"
+                "501 | NotImplemented | no | FAILURE | HTTP 501 NotImplemented | try again later"
             })
     void shouldExplainS3Errors(
             int status, String error, String message, ExitCode code, String expectedText, String remedy) {
-        store.trouble(request -> Answer.error(status, error, message));
+        store.intercept(request -> Response.error(status, error, message));
 
-        assertFailed(init(), code, expectedText, remedy);
+        assertFailed(init(), code, expectedText, "try:", remedy);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "403, AllAccessDisabled, All access has been disabled, ACCESS_DENIED",
+        "400, SomethingElse, in its own words, FAILURE"
+    })
+    void shouldQuoteAnUnknownS3ErrorWithoutSuggestingARemedy(int status, String error, String message, ExitCode code) {
+        store.intercept(request -> Response.error(status, error, message));
+
+        CtlRun run = init();
+
+        assertFailed(run, code, error + ": " + message);
+        assertThat(run.err()).doesNotContain("try:");
     }
 
     @Test
-    void shouldReportMissingPermissions() {
-        store.trouble(
-                request -> request.method().equals("PUT") ? Answer.error(403, "AccessDenied", "Access Denied") : null);
+    void shouldReportADeniedWriteAndAnExceededQuota() {
+        store.intercept(
+                request -> request.method().equals("PUT")
+                        ? Response.error(403, "AccessDenied", "Access Denied") : null);
         assertFailed(init(), ExitCode.NOT_WRITABLE, "lack permission to write to s3://backups/raftkv/", "s3:PutObject");
 
-        store.trouble(request ->
-                request.method().equals("PUT") ? Answer.error(403, "QuotaExceeded", "Quota exceeded") : null);
+        store.intercept(request ->
+                request.method().equals("PUT") ? Response.error(403, "QuotaExceeded", "Quota exceeded") : null);
         assertFailed(init(), ExitCode.NO_ROOM, "no space left in bucket backups", "backup prune");
     }
 
@@ -141,31 +158,31 @@ final class S3FailuresTest {
             cluster.node(1).backupOf(home.resolve("data"), 60);
             cluster.node(1).applied(100);
             String[] backUp = {"backup", "create", "--endpoints", cluster.endpoints(), "--repo"};
-            store.trouble(request -> request.uploadsPart() ? Answer.error(status, error, error) : null);
+            store.intercept(request -> request.uploadsPart() ? Response.error(status, error, error) : null);
 
             assertFailed(run("s3://backups/raftkv", backUp), code, expectedText);
 
-            assertThat(store.uploads()).isZero();
+            assertThat(store.pendingUploads()).isZero();
             assertThat(store.objects().keySet())
                     .filteredOn(key -> !key.endsWith("last-run.json"))
                     .containsExactlyInAnyOrderElementsOf(before);
-            store.trouble(request -> null);
+            store.intercept(request -> null);
             assertThat(run("s3://backups/raftkv", backUp).code()).isEqualTo(ExitCode.OK);
         }
     }
 
     @Test
     void shouldDetectNonS3Endpoint() {
-        store.trouble(request -> new Answer(200, "<!DOCTYPE html><html><body>Sign in<br></body></html>"));
+        store.intercept(request -> new Response(200, "<!DOCTYPE html><html><body>Sign in<br></body></html>"));
         assertFailed(init(), ExitCode.USAGE, "does not appear to be an S3 endpoint", "not the web console");
 
-        store.trouble(request -> new Answer(405, "<html><body>Method not allowed</body></html>"));
+        store.intercept(request -> new Response(405, "<html><body>Method not allowed</body></html>"));
         assertFailed(init(), ExitCode.USAGE, "does not appear to be an S3 endpoint");
     }
 
     @Test
     void shouldExplainConnectionFailures() throws Exception {
-        store.trouble(request -> new Answer(0, ""));
+        store.intercept(request -> Response.CLOSE_CONNECTION);
         assertFailed(init(), ExitCode.FAILURE, "sent an incomplete response", "run the command again");
 
         CtlRun closed = run(
@@ -211,11 +228,16 @@ final class S3FailuresTest {
             assertFailed(
                     unknown, ExitCode.FAILURE, "the certificate of https://127.0.0.1", "is not trusted", "ca_file=");
 
-            String address = "s3://backups?endpoint=" + secure.url() + "&ca_file=" + home.resolve("ca.pem");
-            assertThat(run(address, "repo", "init").code()).isEqualTo(ExitCode.OK);
+            String withCaFile = "s3://backups?endpoint=" + secure.url() + "&ca_file=";
+            Path otherCa = Files.writeString(home.resolve("other-ca.pem"), TestAuthority.named("other").pem());
+            assertFailed(run(withCaFile + otherCa, "repo", "init"), ExitCode.FAILURE, "is not trusted");
+
+            CtlRun trusted = run(withCaFile + home.resolve("ca.pem"), "repo", "init");
+            assertThat(trusted.code()).isEqualTo(ExitCode.OK);
         }
     }
 
+    /** Creates the server's self-signed certificate, and exports it to {@code ca.pem}. */
     private SSLContext selfSignedContext() throws Exception {
         keytool("-genkeypair -keyalg EC -alias s3 -dname CN=s3 -ext SAN=ip:127.0.0.1");
         keytool("-exportcert -rfc -alias s3 -file ca.pem");
@@ -275,8 +297,8 @@ final class S3FailuresTest {
         return S3Storage.open(
                 new RepositoryAddress("s3://backups/raftkv" + settings),
                 store.environment(),
-                "here",
-                new LocalArchiveCache(home, S3StorageTest.silence()));
+                DISPLAYED_LOCATION,
+                new LocalArchiveCache(home, S3StorageTest.discardedOutput()));
     }
 
     private byte[] publish(S3Storage storage) throws Exception {
@@ -291,39 +313,42 @@ final class S3FailuresTest {
     @Test
     void shouldRetryInterruptedPartUpload() throws Exception {
         AtomicInteger parts = new AtomicInteger();
-        store.trouble(request -> request.uploadsPart() && parts.incrementAndGet() == 1 ? new Answer(0, "") : null);
+        store.intercept(request -> request.uploadsPart() && parts.incrementAndGet() == 1
+                ? Response.CLOSE_CONNECTION : null);
 
         byte[] bytes = publish(openStorage());
 
         assertThat(store.objects().get("raftkv/" + ARCHIVE)).isEqualTo(bytes);
+        // The archive has two parts, and one of them is sent twice.
         assertThat(parts).hasValue(3);
     }
 
     /** S3 sends the status line before it completes a multipart upload, so an error can appear in a 200 response. */
     @Test
     void shouldDetectErrorInBodyOfOkResponse() throws Exception {
-        store.trouble(request ->
-                request.completes() ? Answer.error(200, "InternalError", "We encountered an internal error") : null);
+        store.intercept(request ->
+                request.completesUpload()
+                        ? Response.error(200, "InternalError", "We encountered an internal error") : null);
         S3Storage storage = openStorage();
 
         assertThatThrownBy(() -> publish(storage)).isInstanceOf(RemoteStorageException.class);
 
         storage.discard(ARCHIVE);
         assertThat(store.objects()).isEmpty();
-        assertThat(store.uploads()).isZero();
+        assertThat(store.pendingUploads()).isZero();
     }
 
     @Test
     void shouldAcceptCompletedUploadWhoseResponseWasLost() throws Exception {
-        store.trouble(request -> {
-            if (!request.completes()) {
+        store.intercept(request -> {
+            if (!request.completesUpload()) {
                 return null;
             }
-            if (store.uploads() > 0) {
+            if (store.pendingUploads() > 0) {
                 store.complete(request.key(), request.query().get("uploadId"));
-                return new Answer(0, "");
+                return Response.CLOSE_CONNECTION;
             }
-            return Answer.error(404, "NoSuchUpload", "The specified upload does not exist");
+            return Response.error(404, "NoSuchUpload", "The specified upload does not exist");
         });
 
         byte[] bytes = publish(openStorage());
@@ -335,7 +360,7 @@ final class S3FailuresTest {
     @Test
     void shouldDeleteArchiveThatDiffersFromUploadedData() throws Exception {
         S3Storage storage = openStorage();
-        store.trouble(request -> {
+        store.intercept(request -> {
             if (request.method().equals("GET") && request.key().endsWith(ARCHIVE)) {
                 store.objects().get(request.key())[ARCHIVE_BYTES - 1]++;
             }
@@ -375,10 +400,10 @@ final class S3FailuresTest {
 
     @Test
     void shouldReleaseALockWhoseRetriedWriteCreatedTwoVersions() throws Exception {
-        store.trouble(request -> {
-            store.trouble(later -> null);
-            store.keep(request.key(), new byte[1]);
-            return Answer.error(500, "InternalError", "We encountered an internal error");
+        store.intercept(request -> {
+            store.intercept(later -> null);
+            store.addVersion(request.key(), new byte[1]);
+            return Response.error(500, "InternalError", "We encountered an internal error");
         });
         S3Storage storage = openStorage();
         assertThat(storage.create(LOCK, new byte[1])).isTrue();
@@ -388,12 +413,13 @@ final class S3FailuresTest {
         assertThat(store.objects()).isEmpty();
     }
 
+    /** A lock expires after five minutes, so a lock that was last written four minutes ago must be renewed first. */
     @Test
     void shouldRewriteALockBeforeRelyingOnItAfterASuspension() throws Exception {
         S3Storage storage = openStorage();
         storage.create(LOCK, new byte[1]);
         store.takeRequests();
-        store.age(Duration.ofMinutes(4));
+        store.increaseObjectAge(Duration.ofMinutes(4));
 
         assertThat(storage.confirm(LOCK, new byte[1])).isTrue();
 
@@ -406,14 +432,14 @@ final class S3FailuresTest {
         storage.create(LOCK, new byte[1]);
         Map<String, byte[]> delayed = Map.copyOf(store.objects());
         openStorage().revoke(LOCK);
-        delayed.forEach(store::keep);
+        delayed.forEach(store::addVersion);
 
         assertThat(storage.confirm(LOCK, new byte[1])).isFalse();
     }
 
     @Test
     void shouldNotMistakeARejectedLookupForAMissingArchive() {
-        store.trouble(request -> Answer.error(400, "ExpiredToken", "expired"));
+        store.intercept(request -> Response.error(400, "ExpiredToken", "expired"));
 
         assertThatThrownBy(() -> openStorage().size(ARCHIVE)).hasMessageContaining("have expired");
     }
@@ -421,8 +447,28 @@ final class S3FailuresTest {
     /** Otherwise, after one backup is killed, the missing permission would make all later backups fail. */
     @Test
     void shouldContinueWithoutPermissionToAbortUploads() throws Exception {
-        store.trouble(request ->
-                request.query().containsKey("uploads") ? Answer.error(403, "AccessDenied", "Access Denied") : null);
+        S3Storage killed = openStorage();
+        Files.write(killed.stage(ARCHIVE), new byte[1]);
+        killed.uploadStaged(ARCHIVE);
+        AtomicInteger deniedAborts = new AtomicInteger();
+        store.intercept(request -> {
+            if (!request.abortsUpload()) {
+                return null;
+            }
+            deniedAborts.incrementAndGet();
+            return Response.error(403, "AccessDenied", "Access Denied");
+        });
+
+        assertThatCode(() -> openStorage().discard(ARCHIVE)).doesNotThrowAnyException();
+
+        assertThat(deniedAborts).hasValue(1);
+    }
+
+    /** A killed backup's uploads must be listed before they can be aborted, which is a separate permission. */
+    @Test
+    void shouldContinueWithoutPermissionToListUploads() throws Exception {
+        store.intercept(request ->
+                request.query().containsKey("uploads") ? Response.error(403, "AccessDenied", "Access Denied") : null);
 
         assertThatCode(() -> openStorage().discard(ARCHIVE)).doesNotThrowAnyException();
     }

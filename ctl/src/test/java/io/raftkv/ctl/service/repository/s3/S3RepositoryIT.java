@@ -23,20 +23,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups in a bucket, by the commands that people type. */
+/** Tests raftkvctl commands with a repository on a real S3-compatible server. */
 @Tag("seeded")
 final class S3RepositoryIT {
     private static final int KILLS = 3;
     private static final int TORTURE_KILLS = 100;
-    /** From the mark to the end of a backup. */
-    private static final int INSIDE_MILLIS = 600;
+    /** The approximate time from the creation of a backup's in-progress marker to the backup's end. */
+    private static final int KILL_DELAY_MILLIS_MAX = 600;
 
     @TempDir
     private Path home;
 
     private FakeCluster cluster;
     private S3Server server;
-    private KillableCtl program;
+    private KillableCtl raftkvctl;
     private String repo;
 
     @BeforeEach
@@ -45,9 +45,9 @@ final class S3RepositoryIT {
         DataDirectoryFixture.create(home.resolve("data"), DataDirectoryFixture.CLUSTER, 60, 100);
         cluster.node(1).applied(100);
         server = S3Server.start(Files.createDirectory(home.resolve("s3")));
-        program = new KillableCtl(home, new Random(1));
+        raftkvctl = new KillableCtl(home, new Random(1));
         repo = server.address(server.newBucket(), home);
-        program.succeed("repo", "init", repo);
+        raftkvctl.succeed("repo", "init", repo);
     }
 
     @AfterEach
@@ -58,38 +58,40 @@ final class S3RepositoryIT {
 
     private CtlRun backUp(String repository) {
         cluster.node(1).backupOf(home.resolve("data"), 60);
-        return program.succeed(
+        return raftkvctl.succeed(
                 "backup", "create", "--endpoints", cluster.endpoints(), "-o", "name", "--repo", repository);
     }
 
     @Test
     void shouldCopyPruneRepairAndRestore() throws Exception {
         Path local = home.resolve("local");
-        program.succeed("repo", "init", local.toString());
+        raftkvctl.succeed("repo", "init", local.toString());
         String old = backUp(local.toString()).outLines().get(0);
-        program.succeed("backup", "copy", "--repo", local.toString(), "--to", repo);
+        raftkvctl.succeed("backup", "copy", "--repo", local.toString(), "--to", repo);
         String newest = backUp(repo).outLines().get(0);
-        assertThat(program.succeed("backup", "list", "--repo", repo, "-o", "name")
+        assertThat(raftkvctl.succeed("backup", "list", "--repo", repo, "-o", "name")
                         .outLines())
                 .containsExactly(newest, old);
 
-        program.succeed("backup", "prune", "--repo", repo, "--keep-last", "1", "--yes");
+        raftkvctl.succeed("backup", "prune", "--repo", repo, "--keep-last", "1", "--yes");
         S3Address address = S3Address.of(new RepositoryAddress(repo));
+        // Delete the backup's catalog entry, which the rebuild must recreate.
         server.client()
                 .deleteObject(delete -> delete.bucket(address.bucket()).key("raftkv/catalogue/" + newest + ".json"));
-        program.succeed("repo", "check", "--rebuild", "--repo", repo, "--yes");
-        program.succeed("backup", "verify", newest, "--read-data", "--repo", repo);
+        raftkvctl.succeed("repo", "check", "--rebuild", "--repo", repo, "--yes");
+        raftkvctl.succeed("backup", "verify", newest, "--read-data", "--repo", repo);
         cluster.close();
         Path restored = home.resolve("restored");
+        // The agent is disabled, because it would expect real data instead of the fixture's fake snapshot.
         CtlRun restore = CtlRun.with(home)
-                .environment("RAFTKV_AGENT", "/none") // which would look for more than the files of a fixture
+                .environment("RAFTKV_AGENT", "/none")
                 .run("restore", "run", "latest", "--repo", repo, "--data-dir", restored.toString(), "--yes");
 
         assertThat(restore.code()).as(restore.err()).isEqualTo(ExitCode.OK);
         assertThat(restored).isNotEmptyDirectory();
     }
 
-    /** The program or the store, at any moment after the backup has begun. */
+    /** Kills either raftkvctl or the S3 server at a random time during a backup. */
     @Test
     @Tag("weekly-processes")
     void shouldSucceedWhenRerunAfterKill() throws Exception {
@@ -102,13 +104,13 @@ final class S3RepositoryIT {
         Random random = new Random(seed);
         List<String> before = ids();
         cluster.node(1).backupOf(home.resolve("data"), 60);
-        Process process = program.start("backup", "create", "--endpoints", cluster.endpoints(), "--repo", repo);
+        Process process = raftkvctl.start("backup", "create", "--endpoints", cluster.endpoints(), "--repo", repo);
         Path incoming = home.resolve("s3/buckets/" + repo.split("/")[2] + "/raftkv/incoming");
         Await.closely(
-                () -> "a backup begins; " + program.output(),
+                () -> "a backup begins; " + raftkvctl.output(),
                 KillableCtl.STEP_MAX,
-                () -> !process.isAlive() || Files.exists(incoming) && isMarked(incoming));
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(INSIDE_MILLIS)));
+                () -> !process.isAlive() || Files.exists(incoming) && hasInProgressMarker(incoming));
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(KILL_DELAY_MILLIS_MAX)));
         if (random.nextBoolean()) {
             process.destroyForcibly().waitFor();
         } else {
@@ -120,19 +122,19 @@ final class S3RepositoryIT {
 
         assertThat(ids()).as("seed %s", seed).containsAll(before);
         backUp(repo);
-        assertThat(program.ctl("repo", "check", "--read-data", "--repo", repo))
-                .as("seed %s; %s", seed, program.output())
+        assertThat(raftkvctl.ctl("repo", "check", "--read-data", "--repo", repo))
+                .as("seed %s; %s", seed, raftkvctl.output())
                 .extracting(CtlRun::code)
                 .isEqualTo(ExitCode.OK);
     }
 
-    private static boolean isMarked(Path incoming) throws Exception {
+    private static boolean hasInProgressMarker(Path incoming) throws Exception {
         try (var files = Files.list(incoming)) {
             return files.anyMatch(file -> file.getFileName().toString().startsWith("b-"));
         }
     }
 
     private List<String> ids() {
-        return program.succeed("backup", "list", "--repo", repo, "-o", "name").outLines();
+        return raftkvctl.succeed("backup", "list", "--repo", repo, "-o", "name").outLines();
     }
 }

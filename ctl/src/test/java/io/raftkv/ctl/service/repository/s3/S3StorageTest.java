@@ -17,11 +17,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A repository in a bucket. */
+/** Runs the repository contract against a bucket on a real S3-compatible server. */
 @Tag("slow")
 final class S3StorageTest extends RepositoryContract {
     @TempDir
-    private Path here;
+    private Path cacheDirectory;
 
     private S3Server server;
     private String bucket;
@@ -32,7 +32,7 @@ final class S3StorageTest extends RepositoryContract {
         bucket = server.newBucket();
     }
 
-    static Output silence() {
+    static Output discardedOutput() {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
         Console console = new Console(InputStream.nullInputStream(), nowhere, nowhere, false, false, false);
         return new Output(console, OutputFormat.TABLE, Verbosity.QUIET, false);
@@ -41,7 +41,8 @@ final class S3StorageTest extends RepositoryContract {
     @Override
     protected S3Storage user() {
         RepositoryAddress address = new RepositoryAddress("s3://" + bucket + "/backups");
-        return S3Storage.open(address, server.environment(), address.text(), new LocalArchiveCache(here, silence()));
+        return S3Storage.open(address, server.environment(), address.text(), new LocalArchiveCache(cacheDirectory,
+                discardedOutput()));
     }
 
     @Override

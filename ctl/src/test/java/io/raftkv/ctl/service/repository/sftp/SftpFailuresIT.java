@@ -40,6 +40,10 @@ final class SftpFailuresIT {
         server.close();
     }
 
+    /**
+     * Returns an address that logs in with the given key. The server accepts the key {@code user}, but not
+     * {@code unknown}.
+     */
     private String address(String key, String knownHosts, Path path) throws IOException {
         return "sftp://node1" + path + "?ssh_config=" + server.clientConfiguration(key, knownHosts, server.port());
     }
@@ -86,6 +90,7 @@ final class SftpFailuresIT {
                 "the login shell prints text that interferes with SFTP: Welcome to the storage host",
                 "~/.bashrc");
         assertFailed(
+                // The option -R makes the server read-only.
                 initWith(SFTP_SERVER + " -R"), ExitCode.NOT_WRITABLE, "this account does not have write permission");
         assertFailed(
                 initWith("trap '' XFSZ; ulimit -f 0; " + SFTP_SERVER),

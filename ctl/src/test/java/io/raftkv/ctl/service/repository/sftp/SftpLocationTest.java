@@ -35,26 +35,26 @@ final class SftpLocationTest {
             sftp://store/a+b                         | store                        | /a+b
             """)
     void shouldParseLoginAndDirectory(String address, String login, String directory) {
-        SftpLocation place = SftpLocation.of(new RepositoryAddress(address), Map.of());
+        SftpLocation location = SftpLocation.of(new RepositoryAddress(address), Map.of());
 
-        assertThat(place.login().destination()).isEqualTo(login);
-        assertThat(place.directory()).isEqualTo(directory);
+        assertThat(location.login().destination()).isEqualTo(login);
+        assertThat(location.directory()).isEqualTo(directory);
     }
 
-    /** A timer has neither this environment nor this home. */
+    /** A scheduled backup has neither the environment nor the home directory of the user who created the schedule. */
     @Test
     void shouldIncludeSshFilesInAddressForScheduledRuns() throws Exception {
         Path configuration = Files.createFile(home.resolve("ssh & config"));
         Path key = Files.createFile(home.resolve("key"));
         RepositoryAddress given = new RepositoryAddress("sftp://store/srv?identity=" + key);
 
-        RepositoryAddress lasting =
+        RepositoryAddress scheduled =
                 SftpLocation.selfContained(given, Map.of(HostConnector.SSH_CONFIG, configuration.toString()));
 
-        assertThat(lasting.key()).isEqualTo(given.key());
-        assertThat(SftpLocation.of(lasting, Map.of()).login().identity()).contains(key);
-        assertThat(SftpLocation.of(lasting, Map.of()).login().configuration()).contains(configuration);
-        assertThat(SftpLocation.selfContained(lasting, Map.of())).isEqualTo(lasting);
+        assertThat(scheduled.key()).isEqualTo(given.key());
+        assertThat(SftpLocation.of(scheduled, Map.of()).login().identity()).contains(key);
+        assertThat(SftpLocation.of(scheduled, Map.of()).login().configuration()).contains(configuration);
+        assertThat(SftpLocation.selfContained(scheduled, Map.of())).isEqualTo(scheduled);
         assertThat(SftpLocation.selfContained(new RepositoryAddress("sftp://store/srv"), Map.of()))
                 .hasToString("sftp://store/srv");
         assertThat(SftpLocation.selfContained(

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A repository on a real sshd, with an account that may only transfer files. */
+/** Runs the repository contract against a real sshd, with an account that may only transfer files. */
 final class SftpStorageIT extends RepositoryContract {
     @TempDir
     private static Path home;
@@ -37,7 +37,7 @@ final class SftpStorageIT extends RepositoryContract {
     private Path directory;
 
     private final HostConnector hosts = new HostConnector(Map.of(), node -> Optional.empty());
-    private final ByteArrayOutputStream said = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
 
     @BeforeAll
     static void startServer() throws Exception {
@@ -58,16 +58,16 @@ final class SftpStorageIT extends RepositoryContract {
 
     @Override
     protected RepositoryStorage user() {
-        PrintStream all = new PrintStream(said, true, StandardCharsets.UTF_8);
+        PrintStream all = new PrintStream(printed, true, StandardCharsets.UTF_8);
         Console console = new Console(new ByteArrayInputStream(new byte[0]), all, all, false, false, false);
         Output output = new Output(console, OutputFormat.TABLE, Verbosity.NORMAL, false);
-        SftpLocation place = SftpLocation.of(
+        SftpLocation location = SftpLocation.of(
                 new RepositoryAddress("sftp://node1" + directory.resolve("srv/repo") + "?ssh_config=" + configuration),
                 Map.of());
         return new SftpStorage(
-                place,
-                place.address().key(),
-                hosts.fileServer(place.login()),
+                location,
+                location.address().key(),
+                hosts.fileServer(location.login()),
                 new LocalArchiveCache(directory, output),
                 output);
     }
