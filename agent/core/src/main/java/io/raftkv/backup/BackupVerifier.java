@@ -136,10 +136,10 @@ public final class BackupVerifier {
                         .requireDigest(entry, scanned.scan(entry, content).sha256());
                 return;
             }
-            bytes += Math.min(entry.sizeBytes(), plainBytesMax);
-            if (bytes > plainBytesMax) {
+            if (entry.sizeBytes() > plainBytesMax - bytes) {
                 throw new BackupInvalidException(archive, "it unpacks to more than " + plainBytesMax + " bytes");
             }
+            bytes += entry.sizeBytes();
             scanned.scan(entry, content);
         }
 

@@ -169,17 +169,12 @@ class MaliciousArchiveTest {
     }
 
     /**
-     * A small archive without a manifest may expand to 8 GiB. The second file declares 1 TiB but ends after 1 MiB, so
+     * A small archive without a manifest may expand to 8 GiB. This file declares 1 TiB but ends after 1 MiB, so
      * reading its content would report a truncation instead of the limit.
      */
     @Test
     void shouldRefuseAPlainArchiveOfZerosWithoutReadingThemAll() throws IOException {
-        TarBytes.write(
-                hostile,
-                List.of(
-                        Entry.file("small", new byte[1]),
-                        pax("size", String.valueOf(1L << 40)),
-                        Entry.file("bomb", new byte[1 << 20])));
+        TarBytes.write(hostile, List.of(pax("size", String.valueOf(1L << 40)), Entry.file("bomb", new byte[1 << 20])));
 
         assertThatThrownBy(() -> BackupFixture.verify(hostile)).hasMessageContaining("it unpacks to more than");
         requireRefused();
