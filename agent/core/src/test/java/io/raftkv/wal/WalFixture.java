@@ -38,6 +38,16 @@ final class WalFixture {
         return WalRecovery.open(disk, directory, options, WalListener.NONE, Runnable::run);
     }
 
+    RecoveredWal open(WalListener listener) throws IOException {
+        return WalRecovery.open(disk, directory, options(), listener, Runnable::run);
+    }
+
+    static void appendOneByOne(Wal wal, List<WalEntry> entries) throws IOException {
+        for (WalEntry entry : entries) {
+            wal.append(List.of(entry));
+        }
+    }
+
     static WalEntry entry(long term, long index, int payloadBytes) {
         byte[] payload = new byte[payloadBytes];
         for (int at = 0; at < payloadBytes; at++) {

@@ -1,5 +1,6 @@
 package io.raftkv.wal;
 
+import static io.raftkv.wal.WalFixture.appendOneByOne;
 import static io.raftkv.wal.WalFixture.described;
 import static io.raftkv.wal.WalFixture.entries;
 import static io.raftkv.wal.WalFixture.entry;
@@ -19,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
+import java.util.stream.LongStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -126,6 +130,59 @@ class WalTest {
             assertThatThrownBy(() -> wal.append(entries(2, 5, 5, 10))).isInstanceOf(IllegalArgumentException.class);
             assertThatThrownBy(() -> wal.append(entries(1, 4, 4, 10))).isInstanceOf(IllegalArgumentException.class);
             assertThat(wal.append(entries(2, 4, 4, 10))).isEqualTo(4);
+        }
+    }
+
+    @Test
+    void shouldRejectInvalidArgumentsAndRemainUsable() throws IOException {
+        byte[] shared = new byte[1 << 20];
+        List<WalEntry> oversizedBatch = LongStream.rangeClosed(10, 10 + 1024)
+                .mapToObj(index -> new WalEntry(1, index, WalEntryType.DATA, 0, shared))
+                .toList();
+        try (Wal wal = fixture().open().wal()) {
+            wal.reset(10);
+            List<ThrowingCallable> calls = List.of(
+                    () -> wal.append(List.of(new WalEntry(1, 10, WalEntryType.DATA, 0, new byte[(256 << 20) + 1]))),
+                    () -> wal.append(oversizedBatch),
+                    () -> wal.truncateSuffix(8),
+                    () -> wal.reset(0),
+                    () -> new WalEntry(-1, 1, WalEntryType.DATA, 0, shared),
+                    () -> new WalEntry(1, 0, WalEntryType.DATA, 0, shared),
+                    () -> new WalEntry(1, 1, WalEntryType.DATA, -1, shared),
+                    () -> new WalOptions(4095, WalFixture.CLUSTER, 1));
+
+            assertThat(calls).allSatisfy(call -> assertThatThrownBy(call).isInstanceOf(IllegalArgumentException.class));
+            assertThat(wal.append(entries(1, 10, 10, 10))).isEqualTo(10);
+        }
+    }
+
+    @Test
+    void shouldStartANewSegmentOnlyWhenTheCurrentSegmentIsFullOrEnded() throws IOException {
+        int halfSegmentPayloadBytes =
+                (int) (WalFixture.SEGMENT_BYTES - SegmentHeader.SIZE_BYTES) / 2 - RecordHeader.SIZE_BYTES;
+        try (Wal wal = fixture().open().wal()) {
+            wal.endSegment();
+            wal.append(entries(1, 1, 1, halfSegmentPayloadBytes));
+            wal.truncateSuffix(1);
+            wal.append(entries(1, 2, 2, halfSegmentPayloadBytes));
+            wal.append(entries(1, 3, 3, 0));
+            wal.endSegment();
+            appendOneByOne(wal, entries(1, 4, 5, 0));
+
+            assertThat(wal.segments()).extracting(SegmentInfo::firstIndex).containsExactly(1L, 3L, 4L);
+        }
+    }
+
+    @Test
+    void shouldDiscardTheOldTermsInAReset() throws IOException {
+        try (Wal wal = fixture().open().wal()) {
+            for (long index = 1; index <= 9; index++) {
+                wal.append(List.of(entry(index, index, 10)));
+            }
+            wal.reset(3);
+            wal.append(entries(20, 3, 9, 10));
+
+            assertThat(LongStream.rangeClosed(3, 9).map(wal::termAt)).containsOnly(20L);
         }
     }
 
@@ -320,6 +377,22 @@ class WalTest {
     }
 
     @Test
+    @Timeout(30)
+    void shouldStopWaitingForAnEntryWhenTheLogIsClosed() throws Exception {
+        Wal wal = fixture().open().wal();
+        FutureTask<Boolean> waiter = new FutureTask<>(() -> wal.awaitDurable(1, Duration.ofSeconds(60)));
+        Thread thread = new Thread(waiter);
+        thread.start();
+        while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+
+        wal.close();
+
+        assertThat(waiter.get()).isFalse();
+    }
+
+    @Test
     void shouldFreeTheDiskSpaceThatItReportsAsDeletable() throws IOException {
         try (Wal wal = fixture().open().wal()) {
             for (long index = 1; index <= 10; index++) {
@@ -379,12 +452,6 @@ class WalTest {
                     .isFalse();
             wal.truncatePrefix(20);
             assertThat(wal.firstIndex()).isGreaterThan(1);
-        }
-    }
-
-    private static void appendOneByOne(Wal wal, List<WalEntry> entries) throws IOException {
-        for (WalEntry entry : entries) {
-            wal.append(List.of(entry));
         }
     }
 }
