@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 
 /**
  * A reference model of the WAL's contents after a crash. The WAL must reflect every acknowledged call. An interrupted
@@ -28,20 +29,51 @@ final class LogModel {
         record Reset(long nextIndex) implements Pending {}
     }
 
-    long firstIndex() {
-        return firstIndex;
-    }
-
-    long lastIndex() {
+    private long lastIndex() {
         return firstIndex + entries.size() - 1;
     }
 
-    void begin(Pending call) {
-        pending = call;
+    /** Makes a random call on the WAL. If the call throws, it remains pending. */
+    void makeRandomCall(Wal wal, Random random) throws IOException {
+        pending = randomCall(random, wal.lastTerm());
+        execute(wal, pending);
+        acknowledged(wal);
+    }
+
+    private static void execute(Wal wal, Pending call) throws IOException {
+        if (call instanceof Pending.Append append) {
+            wal.append(append.batch());
+        } else if (call instanceof Pending.TruncatePrefix prefix) {
+            wal.truncatePrefix(prefix.firstIndexKept());
+        } else if (call instanceof Pending.TruncateSuffix suffix) {
+            wal.truncateSuffix(suffix.lastIndexKept());
+        } else if (call instanceof Pending.Reset reset) {
+            wal.reset(reset.nextIndex());
+        }
+    }
+
+    private Pending randomCall(Random random, long lastTerm) {
+        int dice = random.nextInt(100);
+        int length = entries.size();
+        if (dice < 4) {
+            return new Pending.Reset(lastIndex() + 1 + random.nextInt(50));
+        }
+        if (dice < 12 && length > 0) {
+            return new Pending.TruncateSuffix(firstIndex - 1 + random.nextInt(length + 1));
+        }
+        if (dice < 20 && length > 0) {
+            return new Pending.TruncatePrefix(firstIndex + random.nextInt(length + 1));
+        }
+        long term = lastTerm + random.nextInt(2);
+        List<WalEntry> batch = new ArrayList<>();
+        for (int count = 1 + random.nextInt(6); count > 0; count--) {
+            batch.add(WalFixture.entry(term, lastIndex() + 1 + batch.size(), random.nextInt(900)));
+        }
+        return new Pending.Append(batch);
     }
 
     /** Applies the pending call to the model after the call has returned. */
-    void acknowledged(Wal wal) {
+    private void acknowledged(Wal wal) {
         if (pending instanceof Pending.Append append) {
             entries.addAll(append.batch());
         } else if (pending instanceof Pending.TruncateSuffix suffix) {

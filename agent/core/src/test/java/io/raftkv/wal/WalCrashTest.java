@@ -165,43 +165,8 @@ class WalCrashTest {
             Wal wal = fixture.open().wal();
             model.requireRecovered(wal);
             while (true) {
-                LogModel.Pending call = nextCall(wal.lastTerm());
-                model.begin(call);
-                carryOut(wal, call);
-                model.acknowledged(wal);
+                model.makeRandomCall(wal, random);
             }
-        }
-
-        private void carryOut(Wal wal, LogModel.Pending call) throws IOException {
-            if (call instanceof LogModel.Pending.Append append) {
-                wal.append(append.batch());
-            } else if (call instanceof LogModel.Pending.TruncatePrefix prefix) {
-                wal.truncatePrefix(prefix.firstIndexKept());
-            } else if (call instanceof LogModel.Pending.TruncateSuffix suffix) {
-                wal.truncateSuffix(suffix.lastIndexKept());
-            } else if (call instanceof LogModel.Pending.Reset reset) {
-                wal.reset(reset.nextIndex());
-            }
-        }
-
-        private LogModel.Pending nextCall(long lastTerm) {
-            int dice = random.nextInt(100);
-            long length = model.lastIndex() - model.firstIndex() + 1;
-            if (dice < 4) {
-                return new LogModel.Pending.Reset(model.lastIndex() + 1 + random.nextInt(50));
-            }
-            if (dice < 12 && length > 0) {
-                return new LogModel.Pending.TruncateSuffix(model.firstIndex() - 1 + random.nextInt((int) length + 1));
-            }
-            if (dice < 20 && length > 0) {
-                return new LogModel.Pending.TruncatePrefix(model.firstIndex() + random.nextInt((int) length + 1));
-            }
-            long term = lastTerm + random.nextInt(2);
-            List<WalEntry> batch = new ArrayList<>();
-            for (int count = 1 + random.nextInt(6); count > 0; count--) {
-                batch.add(WalFixture.entry(term, model.lastIndex() + 1 + batch.size(), random.nextInt(900)));
-            }
-            return new LogModel.Pending.Append(batch);
         }
     }
 }
