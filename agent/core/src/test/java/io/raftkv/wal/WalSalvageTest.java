@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.disk.SimulatedDisk;
+import io.raftkv.util.InvariantViolation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -137,7 +138,8 @@ final class WalSalvageTest {
         assertThat(export(firstKept - 1, termAt(firstKept - 1), last).lastIndex())
                 .isEqualTo(last);
         assertThatThrownBy(() -> export(firstKept - 2, termAt(firstKept - 2), last))
-                .isInstanceOf(WalGapException.class);
+                .isInstanceOf(WalGapException.class)
+                .hasMessageContaining("entry " + (firstKept - 1));
         assertThatThrownBy(() -> export(firstKept, termAt(firstKept), last + 1)).isInstanceOf(WalGapException.class);
         assertThatThrownBy(() -> export(firstKept - 1, 7, last)).isInstanceOf(WalGapException.class);
         assertThatThrownBy(() -> export(firstKept, 7, last)).isInstanceOf(WalGapException.class);
@@ -152,7 +154,8 @@ final class WalSalvageTest {
                     .as("epoch")
                     .isOne();
             assertThatThrownBy(() -> exporter.requireEntry(entry.index(), entry.term() + 1))
-                    .isInstanceOf(WalGapException.class);
+                    .isInstanceOf(WalGapException.class)
+                    .hasMessageContaining("term " + entry.term());
         }
         assertThatThrownBy(() -> exporter.requireEntry(log.entries().size() + 1, 3))
                 .isInstanceOf(WalGapException.class);
@@ -172,6 +175,22 @@ final class WalSalvageTest {
                 "the copy", copy(disk, WalSalvager.after(disk, DIRECTORY, CLUSTER, 0, 0), 8 << 20), entries);
     }
 
+    @Test
+    void shouldFailIfTheCopyCannotBeReadBack() throws IOException {
+        SimulatedDisk storage = SmallLog.diskOf(files);
+        MonitoredDisk disk = new MonitoredDisk(storage);
+        WalSalvager salvage = WalSalvager.after(disk, DIRECTORY, CLUSTER, 0, 0);
+        disk.createDirectories(TARGET);
+        disk.beforeOpenForReading(file -> {
+            if (file.startsWith(TARGET)) {
+                storage.place(file, new byte[0]);
+            }
+        });
+
+        assertThatThrownBy(() -> salvage.copyTo(TARGET, WalFixture.SEGMENT_BYTES))
+                .isInstanceOf(InvariantViolation.class);
+    }
+
     /** Asserts that the entries after the snapshot, up to {@code last}, are copied and survive a power failure. */
     private void assertSalvages(Map<Path, byte[]> segments, int snapshot, int last) throws IOException {
         String description = "after " + snapshot + " up to " + last;
@@ -182,6 +201,10 @@ final class WalSalvageTest {
 
         assertThat(salvage.lastIndex()).as(description).isEqualTo(last);
         assertThat(salvage.lastTerm()).as(description).isEqualTo(termAt(last));
+        assertThat(salvage.lastStampMillis())
+                .as(description)
+                .isGreaterThanOrEqualTo(
+                        expected.stream().mapToLong(WalEntry::stampMillis).max().orElse(0));
         WalFixture.requireSame(description, copy(disk, salvage, WalFixture.SEGMENT_BYTES), expected);
     }
 
