@@ -11,6 +11,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cache never holds what the key space has left, and never more than it may. */
 final class ReadCacheTest {
@@ -104,31 +107,73 @@ final class ReadCacheTest {
         assertThat(cache.stats().bytes()).isZero();
     }
 
-    @Test
-    void shouldEnforceEntryLimit() {
-        ReadCache cache = cache(10, 1 << 20);
+    /** In the last case, an entry's share of the bytes does not fit in an int. */
+    @ParameterizedTest
+    @ValueSource(longs = {1L << 20, 1L << 36})
+    void shouldEnforceEntryLimit(long maxBytes) {
+        ReadCache cache = cache(10, maxBytes);
         for (int i = 0; i < 100; i++) {
             cache.get(Bytes.utf8("key" + i), key -> value(1, 1));
             cache.cleanUp();
-            assertThat(cache.stats().entries()).isLessThanOrEqualTo(10);
+            assertThat(cache.stats().entries()).isBetween(1L, 10L);
         }
+        assertThat(cache.stats().evictionsBySize())
+                .isEqualTo(100 - cache.stats().entries());
+        assertThat(cache.stats().evictionsByAge()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1000", "1, 0", "5000, 0"})
+    void shouldKeepAValueOnlyIfItFitsWithItsKeyAndOverhead(int excessBytes, long cachedBytes) {
+        ReadCache cache = cache(10, 1000);
+        int fittingBytes = 1000 - KEY.length() - ReadCache.ENTRY_OVERHEAD_BYTES;
+        cache.get(KEY, key -> value(1, 1));
+
+        cache.applied(KEY, value(2, fittingBytes + excessBytes));
+        cache.cleanUp();
+
+        assertThat(cache.getIfPresent(KEY) != null).isEqualTo(cachedBytes > 0);
+        assertThat(cache.stats().bytes()).isEqualTo(cachedBytes);
     }
 
     @Test
-    void shouldNotKeepAValueThatIsLargerThanTheWholeCache() {
-        ReadCache cache = cache(10, 1000);
-        cache.get(KEY, key -> value(1, 5000));
-        cache.cleanUp();
-        assertThat(cache.getIfPresent(KEY)).isNull();
+    void shouldEvictAValueAfterItsTtl() {
+        ReadCache cache = new ReadCache(true, 10, 1000, Duration.ofMillis(50));
+        cache.get(KEY, key -> value(1, 1));
+
+        Await.until("the value is evicted", () -> {
+            cache.cleanUp();
+            return cache.stats().entries() == 0;
+        });
+
+        assertThat(cache.stats().evictionsByAge()).isOne();
+        assertThat(cache.stats().evictionsBySize()).isZero();
         assertThat(cache.stats().bytes()).isZero();
     }
 
+    /** A read calls {@code getIfPresent} first, and {@code get} only if that finds nothing. */
     @Test
-    void shouldReadThroughWhenDisabled() {
-        ReadCache cache = new ReadCache(false, 10, 1000, Duration.ZERO);
+    void shouldCountEachReadAsOneHitOrOneMiss() {
+        ReadCache cache = cache(10, 1000);
+        assertThat(cache.getIfPresent(KEY)).isNull();
+        cache.get(KEY, key -> value(1, 1));
+        assertThat(cache.stats().hits()).isZero();
+
+        assertThat(cache.getIfPresent(KEY)).isEqualTo(value(1, 1));
+        assertThat(cache.get(KEY, key -> value(2, 1))).isEqualTo(value(1, 1));
+
+        assertThat(cache.stats().hits()).isEqualTo(2);
+        assertThat(cache.stats().misses()).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 10, 1000", "true, 0, 1000", "true, 10, 0"})
+    void shouldReadThroughWhenDisabledOrALimitIsZero(boolean enabled, long maxEntries, long maxBytes) {
+        ReadCache cache = new ReadCache(enabled, maxEntries, maxBytes, Duration.ZERO);
         assertThat(cache.get(KEY, key -> value(1, 1)).revision()).isEqualTo(1);
         assertThat(cache.get(KEY, key -> value(2, 1)).revision()).isEqualTo(2);
         assertThat(cache.stats().misses()).isEqualTo(2);
+        assertThat(cache.stats().enabled()).isFalse();
     }
 
     private static void awaitQuietly(CountDownLatch latch) {
