@@ -11,6 +11,7 @@ import static io.raftkv.command.StepType.LOCK;
 import static io.raftkv.command.StepType.SET;
 import static io.raftkv.command.StepType.UNLOCK;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.ClockReading;
@@ -27,6 +28,8 @@ import io.raftkv.command.StateHeader;
 import io.raftkv.command.StepFailure;
 import io.raftkv.command.StepType;
 import io.raftkv.command.TransactionStep;
+import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +83,84 @@ final class ConsulCommandsTest {
         assertThat(state.header().revision()).isEqualTo(before.revision());
     }
 
+    /** The key "a" has revision 2, and the key "x" is absent. */
+    @ParameterizedTest
+    @CsvSource({
+        "SET_IF_REVISION,    a, 2,", "SET_IF_REVISION,    a, 0, OTHER_REVISION",
+        "SET_IF_REVISION,    x, 0,", "SET_IF_REVISION,    x, 2, OTHER_REVISION",
+        "DELETE_IF_REVISION, a, 2,", "DELETE_IF_REVISION, a, 1, OTHER_REVISION",
+        "DELETE_IF_REVISION, x, 2,", "CHECK_REVISION,     x, 0, KEY_ABSENT",
+        "CHECK_REVISION,     a, 2,", "CHECK_REVISION,     a, 3, OTHER_REVISION"
+    })
+    void shouldRunAConditionalStepOnlyAtTheExpectedRevision(
+            StepType type, String key, long revision, StepFailure failure) {
+        transact(step(SET, "a"));
+        TransactionStep step = new TransactionStep(type, Bytes.utf8(key), Bytes.EMPTY, 0, revision, 0);
+
+        if (failure != null) {
+            assertThat(failures(step)).isEqualTo(Map.of(0, failure));
+        } else {
+            assertThat(transact(step).entries()).hasSize(type == StepType.DELETE_IF_REVISION ? 0 : 1);
+            assertThat(stored(key) == null).isEqualTo(type == StepType.DELETE_IF_REVISION);
+        }
+    }
+
+    @Test
+    void shouldLetTheHolderUpdateALockedKeyAndCountThatAsAnOverwrite() {
+        long session = open(true);
+        assertThat(transact(step(LOCK, "a", session)).overwrites()).isZero();
+
+        assertThat(transact(new TransactionStep(LOCK, Bytes.utf8("a"), Bytes.utf8("new"), 0, 0, session))
+                        .overwrites())
+                .isOne();
+
+        assertThat(stored("a").value()).isEqualTo(Bytes.utf8("new"));
+        assertThat(stored("a").lockCount()).isOne();
+    }
+
+    @Test
+    void shouldEvaluateReadsButNotWritesWithoutTheLog() {
+        transact(step(SET, "a"), step(SET, "b"));
+        TransactionStep[] reads = {step(GET, "a"), step(GET_PREFIX, ""), step(CHECK_ABSENT, "c")};
+
+        assertThat(TransactionEvaluator.read(state, List.of(reads))).isEqualTo(transact(reads));
+        assertThatThrownBy(() -> TransactionEvaluator.read(state, List.of(step(GET, "a"), step(DELETE, "a"))))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void shouldLimitTheBytesOfTheKeysAndValuesThatReadsReturn() {
+        Bytes value = Bytes.wrap(new byte[Command.Transaction.RESULT_BYTES_MAX / 100]);
+        transact(new TransactionStep(SET, Bytes.utf8("a"), value, 0, 0, 0));
+
+        assertThat(failures(Collections.nCopies(100, step(GET, "a")).toArray(TransactionStep[]::new)))
+                .isEqualTo(Map.of(99, StepFailure.TOO_LARGE));
+    }
+
+    @Test
+    void shouldPruneOnlyTombstonesUpToTheFloor() {
+        transact(step(SET, "p/a"), step(SET, "p/b"), step(DELETE, "p/a"), step(DELETE, "p/b"));
+        long last = state.header().revision();
+        List<Bytes> keys = List.of(Bytes.utf8("p/a"), Bytes.utf8("p/b"));
+        List<Bytes> tombstones = keys.stream().map(Tombstones::recordKey).toList();
+
+        assertThat(apply(new Command.Prune(last - 1, tombstones))).isEqualTo(new CommandResult.Done());
+
+        assertThat(keys).map(key -> Tombstones.lastDeletion(state, key)).containsExactly(0L, last);
+        assertThat(Tombstones.lastDeletionBelow(state, Bytes.utf8("p/"))).isEqualTo(last);
+        assertThat(ConsulRecord.read(state)).contains(new ConsulRecord(Bytes.utf8("dc1"), last - 1, 1));
+        assertThat(state.header().revision()).isGreaterThan(last);
+    }
+
+    @Test
+    void shouldChangeOnlyTheDatacenterWhenEnabledAgain() {
+        transact(step(SET, "a"), step(DELETE, "a"));
+
+        assertThat(apply(new Command.EnableConsul(Bytes.utf8("dc2")))).isEqualTo(new CommandResult.Done());
+
+        assertThat(ConsulRecord.read(state)).contains(new ConsulRecord(Bytes.utf8("dc2"), 1, 1));
+    }
+
     @Test
     void shouldMergeEarlierStepsIntoPrefixRead() {
         transact(step(SET, "p/b"), step(SET, "p/d"), step(SET, "p/e"));
@@ -114,24 +195,28 @@ final class ConsulCommandsTest {
         long first = open(false);
         long second = open(false);
         transact(step(LOCK, "held", first), step(LOCK, "released", first), step(UNLOCK, "released", first));
-        assertThat(failures(step(LOCK, "held", second))).containsValue(StepFailure.HELD_BY_OTHER);
+        assertThat(failures(step(LOCK, "held", second), step(CHECK_HOLDER, "held", first)))
+                .isEqualTo(Map.of(0, StepFailure.HELD_BY_OTHER));
         apply(new Command.EndSession(first, 0));
         assertThat(stored("held")).isNull();
 
         clockMillis = 999;
-        apply(new Command.Prune(0, List.of(LockDelays.recordKey(Bytes.utf8("held")))));
-        assertThat(failures(step(LOCK, "released", second), step(LOCK, "held", second)))
+        Bytes delay = LockDelays.recordKey(Bytes.utf8("held"));
+        apply(new Command.Prune(0, List.of(delay)));
+        assertThat(failures(step(LOCK, "released", second), step(LOCK, "held", second), step(CHECK_ABSENT, "held")))
                 .isEqualTo(Map.of(1, StepFailure.LOCK_DELAYED));
 
         clockMillis = 1000;
         transact(step(LOCK, "held", second));
         assertThat(stored("held").holder()).isEqualTo(second);
+        apply(new Command.Prune(0, List.of(delay)));
+        assertThat(state.get(KeyNamespace.SYSTEM, delay)).isNull();
     }
 
     @Test
     void shouldReleaseLargeValuesInSeveralCommandsAndFenceTheHolderAtOnce() {
         long session = open(true);
-        Bytes large = Bytes.wrap(new byte[Command.EndSession.RELEASED_BYTES_MAX]);
+        Bytes large = Bytes.wrap(new byte[Command.EndSession.RELEASED_BYTES_MAX - "a".length()]);
         transact(new TransactionStep(LOCK, Bytes.utf8("a"), large, 0, 0, session), step(LOCK, "b", session));
 
         assertThat(apply(new Command.EndSession(session, 0))).isEqualTo(new CommandResult.SessionEnded(false));
@@ -182,6 +267,7 @@ final class ConsulCommandsTest {
         StoredValue value = state.get(namespace, Bytes.utf8(key));
         assertThat(value.encode()).as(key).isEqualTo(golden);
         assertThat(StoredValue.decode(golden)).isEqualTo(value);
+        assertThat(StoredValue.decodeRevision(ByteBuffer.wrap(golden))).isEqualTo(value.revision());
     }
 
     private StoredValue stored(String key) {

@@ -1,6 +1,7 @@
 package io.raftkv.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.ClockReading;
@@ -21,6 +22,7 @@ import io.raftkv.command.RangeStep;
 import io.raftkv.command.StateHash;
 import io.raftkv.command.StepFailure;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -111,6 +113,7 @@ final class RangeTransactionTest {
         assertThat(IntStream.range(0, 4).mapToObj(step -> entries(result, step)))
                 .containsExactly(List.of("a=3"), List.of(), List.of("b=7"), List.of());
         assertThat(contents()).containsExactly("a=3");
+        assertThat(result(run(put("new", "")), 0)).isEqualTo(new RangeResult(List.of(), 0, false));
     }
 
     @Test
@@ -147,6 +150,25 @@ final class RangeTransactionTest {
         assertThat(result(run(read(KeyField.KEY, false, 3, false)), 0).entries())
                 .hasSize(3);
         assertThat(result(run(read(KeyField.KEY, true, 1, true)), 0).entries()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, true"})
+    void shouldLimitTheBytesOfPreviousValuesThatPutsLoad(boolean keepsValue, boolean returnsPrevious) {
+        String value = "x".repeat(Command.Transaction.RESULT_BYTES_MAX / 100);
+        RangeStep loading = new RangeOperation.Put(
+                Bytes.utf8("a"), Bytes.utf8(value), 0, keepsValue, false, returnsPrevious);
+        run(put("a", value));
+
+        assertAborts(StepFailure.TOO_LARGE, Collections.nCopies(100, loading).toArray(RangeStep[]::new));
+    }
+
+    @Test
+    void shouldRejectAWriteThatBypassesTheLog() {
+        RangeTransaction write = RangeTransaction.of(put("a", ""));
+
+        assertThatThrownBy(() -> RangeTransactionEvaluator.read(state, write, read -> state))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     /** Asserts that the last step fails, and that the transaction has no effect. */

@@ -1,6 +1,7 @@
 package io.raftkv.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.ClockReading;
@@ -12,10 +13,13 @@ import io.raftkv.command.ExpiryPolicy;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
+import io.raftkv.command.StateHash;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests how the state machine applies TTL and session commands. A leader creates these commands before their log
@@ -111,8 +115,49 @@ final class TtlCommandsTest {
         assertThat(hex(KeyExpiry.withSession(58).indexKey(KEY).unsafeArray()))
                 .isEqualTo("6f662f" + "000000000000003a" + "61");
         assertThat(SessionRecord.key(58).toUtf8()).isEqualTo("session/000000000000003a");
+        assertThat(SessionRecord.idOf(SessionRecord.key(58))).isEqualTo(58);
+        assertThat(KeyExpiry.fromIndexKey(ExpiryKind.SESSION, value.expiry().indexKey(KEY)))
+                .isEqualTo(value.expiry());
         assertThat(hex(session.encode().unsafeArray()))
                 .isEqualTo("0000000000002710" + "0000000177" + "000000026f70" + "00000000");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "0000000c", // The revision is incomplete.
+                "800000000000000c" + "02" + "0000", // The session ID is incomplete.
+                "800000000000000c" + "04" + "000000000000003a", // The type is unknown.
+                "800000000000000c" + "42" + "000000000000003a" // A version requires attributes.
+            })
+    void shouldRejectACorruptStoredValue(String hex) {
+        assertThatThrownBy(() -> StoredValue.decode(HexFormat.of().parseHex(hex)))
+                .isInstanceOfSatisfying(
+                        KeySpaceException.class,
+                        failure -> assertThat(failure.isOutOfSpace()).isFalse());
+    }
+
+    /** The record raises the format version, and revisions trigger the snapshots that bound a log of ticks. */
+    @Test
+    void shouldRecordTheClockAndTakeARevisionForATick() {
+        assertThat(ClockRecord.existsIn(state)).isFalse();
+
+        applyAt(7000, Command.Expire.TICK);
+
+        assertThat(ClockRecord.existsIn(state)).isTrue();
+        assertThat(state.header().revision()).isOne();
+    }
+
+    @Test
+    void shouldLeaveOnlyTheClockRecordAfterASessionWithoutLockDelayEnds() {
+        applyAt(0, Command.Expire.TICK);
+        StateHash before = state.header().hash();
+        long id = openSession();
+        applyAt(0, put(KEY, new ExpiryPolicy.Session(id)));
+
+        applyAt(0, new Command.EndSession(id, 0));
+
+        assertThat(state.header().hash()).isEqualTo(before);
     }
 
     private static String hex(byte[] bytes) {
