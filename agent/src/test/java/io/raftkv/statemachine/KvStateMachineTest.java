@@ -2,6 +2,7 @@ package io.raftkv.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
@@ -19,6 +20,7 @@ import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
 import io.raftkv.util.InvariantViolation;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -218,6 +220,65 @@ class KvStateMachineTest {
         machine.putLocal("raft.configuration", Bytes.utf8("n1,n2"));
         assertThat(keySpace.header()).isEqualTo(before);
         assertThat(keySpace.local("raft.configuration")).isEqualTo(Bytes.utf8("n1,n2"));
+    }
+
+    @Test
+    void shouldRejectALocalValueWithAnInvalidName() {
+        assertThatThrownBy(() -> machine.putLocal("a/b", A)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void shouldCheckConditionsAgainstAnInstalledSnapshot() {
+        write(put(A, "1"));
+        // A second state machine changes the key space in the same way as a snapshot from the leader.
+        Command missed = new Command.Write(KeyNamespace.DATA, List.of(), List.of(put(A, "2")));
+        new KvStateMachine(keySpace).apply(new LogPosition(1, ++index), new CommandGroup(0, List.of(missed)));
+
+        assertThat(apply(new Command.Write(KeyNamespace.DATA, List.of(new Condition.RevisionIs(A, 1)), List.of())))
+                .isEqualTo(new ConditionFailed(0, A, 2));
+    }
+
+    @Test
+    void shouldOverwriteARecentKeyWithoutReadingTheStore() {
+        write(put(A, "1"));
+        int reads = keySpace.dataReads();
+
+        write(put(A, "2"));
+
+        assertThat(keySpace.dataReads()).isEqualTo(reads);
+    }
+
+    @Test
+    void shouldReportTheNetChangesOfAnEntry() {
+        Command write = new Command.Write(
+                KeyNamespace.DATA, List.of(), List.of(put(B, "1"), put(A, "2"), put(A, "3"), delete(B)));
+
+        ChangeSet changes = machine.apply(new LogPosition(1, 1), new CommandGroup(0, List.of(write)))
+                .changes();
+
+        assertThat(changes.entries())
+                .extracting(change -> change.getKey().key(), Map.Entry::getValue)
+                .containsExactly(tuple(A, new StoredValue(3, Bytes.utf8("3"))), tuple(B, null));
+    }
+
+    @Test
+    void shouldStopInsteadOfOverflowingTheRevision() {
+        keySpace.commit(
+                new ChangeSet(), new StateHeader(LogPosition.START, Long.MAX_VALUE - 1, 0, 0, 0, 0, StateHash.EMPTY));
+
+        assertThat(((Written) write(put(A, "1"))).revision()).isEqualTo(Long.MAX_VALUE);
+        assertThatThrownBy(() -> write(put(A, "2"))).isInstanceOf(InvariantViolation.class);
+    }
+
+    @Test
+    void shouldDetectAChangedValueInAFullScan() {
+        write(put(A, "1"));
+        ChangeSet corruption = new ChangeSet();
+        corruption.put(KeyNamespace.DATA, A, new StoredValue(1, Bytes.utf8("2")));
+
+        keySpace.commit(corruption, keySpace.header());
+
+        assertThat(StateTotals.of(keySpace).matches(keySpace.header())).isFalse();
     }
 
     private CommandResult write(Mutation... mutations) {

@@ -53,6 +53,15 @@ final class LineageTest {
         assertThat(point(original).sharesLogWith(point(other))).isFalse();
     }
 
+    @Test
+    void shouldStartAgainInANewEpoch() {
+        original.apply(List.of(entry(1, 2, 10), entry(2, 4, 11)));
+
+        original.apply(new LogPosition(3, 6), new CommandGroup(12, List.of(new Command.OpenEpoch(2))));
+
+        assertThat(point(original).lineage().starts()).hasSize(1);
+    }
+
     private static CommittedEntry entry(long term, long index, long stampMillis) {
         return new CommittedEntry(
                 new LogPosition(term, index), new CommandGroup(stampMillis, List.of(new Command.OpenEpoch(1))));

@@ -16,6 +16,7 @@ public final class MemoryKeySpace implements KeySpace {
     private final Map<String, Bytes> locals = new TreeMap<>();
     private StateHeader header = StateHeader.EMPTY;
     private final AtomicInteger openViews = new AtomicInteger();
+    private final AtomicInteger dataReads = new AtomicInteger();
     private int commits;
 
     public MemoryKeySpace() {
@@ -26,6 +27,11 @@ public final class MemoryKeySpace implements KeySpace {
 
     public int commits() {
         return commits;
+    }
+
+    /** Returns the number of lookups of client keys. */
+    public int dataReads() {
+        return dataReads.get();
     }
 
     public int openViews() {
@@ -43,6 +49,9 @@ public final class MemoryKeySpace implements KeySpace {
 
     @Override
     public StoredValue get(KeyNamespace keyNamespace, Bytes key) {
+        if (keyNamespace == KeyNamespace.DATA) {
+            dataReads.incrementAndGet();
+        }
         return values.get(keyNamespace).get(key);
     }
 

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.StateHash;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
@@ -60,6 +62,22 @@ final class ValueMetadataCacheTest {
             known += recent.get(KeyNamespace.DATA, key(number)) == null ? 0 : 1;
         }
         assertThat(known).isGreaterThan(keys * 9 / 10);
+    }
+
+    @Test
+    void shouldGrowWithoutLosingKeysUntilItsShareOfTheHeapIsFull() {
+        ValueMetadataCache small = new ValueMetadataCache(4 << 20);
+        List<Bytes> cached = new ArrayList<>();
+        for (int number = 0; number < 5000; number++) {
+            small.put(KeyNamespace.DATA, key(number), stats(number));
+            assertThat(small.get(KeyNamespace.DATA, key(number))).isEqualTo(stats(number));
+            cached.add(key(number));
+            if (number % 50 == 49) {
+                int before = cached.size() - 50;
+                cached.removeIf(key -> small.get(KeyNamespace.DATA, key) == null);
+                assertThat(cached.size()).isBetween(before, 2048);
+            }
+        }
     }
 
     @Test
