@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** With access control on, exactly the routes marked public stay open. */
 final class AccessControlTest {
     private static final String CLUSTER_TOKEN = "the-token-of-the-cluster";
-    private static final TestServer SERVER = new TestServer();
 
     /** The contract's table, written down a second time on purpose. */
     private static final Map<String, Role> CONTRACT = Map.ofEntries(
@@ -65,16 +64,20 @@ final class AccessControlTest {
     private static final List<String> OPEN_TO_MEMBERS =
             List.of("POST /cluster/hello", "POST /cluster/forward", "POST /cluster/join", "POST /cluster/remove");
 
+    private static TestServer server;
+
+    /** PIT runs this class repeatedly in one JVM, and a closed server cannot be restarted. */
     @BeforeAll
     static void start(@TempDir Path history) throws IOException {
-        SERVER.history = Optional.of(history);
-        SERVER.authenticator = Tokens.authenticator(SERVER.tokens, CLUSTER_TOKEN);
-        SERVER.start();
+        server = new TestServer();
+        server.history = Optional.of(history);
+        server.authenticator = Tokens.authenticator(server.tokens, CLUSTER_TOKEN);
+        server.start();
     }
 
     @AfterAll
     static void stop() {
-        SERVER.close();
+        server.close();
     }
 
     @Test
@@ -99,7 +102,7 @@ final class AccessControlTest {
                 Role.WRITE, List.of(Role.PUBLIC, Role.MONITOR, Role.READ, Role.WRITE),
                 Role.ADMIN, List.of(Role.values()));
         for (var role : reaches.entrySet()) {
-            List<String> headers = new ArrayList<>(List.of(SERVER.tokens.issue(Grant.of(role.getKey()))));
+            List<String> headers = new ArrayList<>(List.of(server.tokens.issue(Grant.of(role.getKey()))));
             Role.ofJwt(role.getKey().label())
                     .ifPresent(jwt -> headers.add("Authorization: Bearer " + Tokens.of(jwt.label())));
             for (String header : headers) {
@@ -116,7 +119,7 @@ final class AccessControlTest {
 
     @Test
     void shouldRestrictPrefixTokenToItsKeys() throws IOException {
-        String header = SERVER.tokens.issue(new Grant(Role.WRITE, "other/"));
+        String header = server.tokens.issue(new Grant(Role.WRITE, "other/"));
         for (var row : CONTRACT.entrySet()) {
             boolean open = row.getValue() == Role.PUBLIC || row.getKey().equals("GET /whoami");
             int refusal = row.getKey().equals("POST /batch") ? 400 : 403; // for its empty body
@@ -177,23 +180,32 @@ final class AccessControlTest {
 
     @Test
     void shouldRefuseBeforeReadingTheBodyOrTouchingTheData() throws IOException {
-        int before = SERVER.kv.writes;
-        try (RawClient client = SERVER.client()) {
+        int before = server.kv.writes;
+        try (RawClient client = server.client()) {
             client.send("PUT /keys/k HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000\r\n\r\n");
             assertThat(client.answer(false).status()).isEqualTo(401);
         }
-        assertThat(SERVER.kv.writes).isEqualTo(before);
+        assertThat(server.kv.writes).isEqualTo(before);
     }
 
     @Test
     void shouldCompareTokensCaseSensitivelyOnAReusedConnection() throws IOException {
-        String header = SERVER.tokens.issue(Grant.of(Role.READ));
-        try (RawClient client = SERVER.client()) {
+        String header = server.tokens.issue(Grant.of(Role.READ));
+        try (RawClient client = server.client()) {
             assertThat(client.get("/keys", header).status()).isEqualTo(200);
             assertThat(client.get("/keys", header).status()).isEqualTo(200);
 
             assertThat(client.get("/keys", header.toUpperCase(Locale.ROOT)).status())
                     .isEqualTo(401);
+        }
+    }
+
+    @Test
+    void shouldExportEveryDocumentedFailureReason() throws IOException {
+        String metrics = send("GET /metrics").text();
+
+        for (String reason : List.of("missing", "bad_token", "expired", "forbidden")) {
+            assertThat(metrics).contains("kvstore_auth_failures_total{reason=\"" + reason + "\"}");
         }
     }
 
@@ -219,7 +231,7 @@ final class AccessControlTest {
     private static RawClient.Answer send(String row, String... headers) throws IOException {
         String method = row.substring(0, row.indexOf(' '));
         String path = row.substring(method.length() + 1);
-        try (RawClient client = SERVER.client()) {
+        try (RawClient client = server.client()) {
             return client.request(method, path, method.equals("GET") ? null : new byte[0], headers);
         }
     }
