@@ -177,8 +177,29 @@ final class AuthenticatorTest {
     void shouldAllowEverythingWhenAuthIsDisabled() throws AuthException {
         Authenticator off = Authenticator.disabled(List.of());
 
+        assertThat(off.enabled()).isFalse();
+        assertThat(off.authenticateCertificate("unknown").hasRole(Role.ADMIN)).isTrue();
         assertThat(off.authenticate(null).hasRole(Role.ADMIN)).isTrue();
         assertThat(off.authenticate("Bearer nonsense").hasRole(Role.ADMIN)).isTrue();
+    }
+
+    @Test
+    void shouldLeaveOnlyUnverifiedJwtsToThrottling() throws AuthException {
+        assertThat(authenticator.isExpensiveToVerify("Bearer " + GOOD)).isTrue();
+
+        authenticator.authenticate("Bearer " + GOOD);
+
+        assertThat(List.of(GOOD, CLUSTER_TOKEN, TokenSecretFormat.random(), "two.parts", ".no.header"))
+                .noneMatch(credential -> authenticator.isExpensiveToVerify("Bearer " + credential));
+    }
+
+    @Test
+    void shouldNameTheRequiredAndGrantedRolesInADenial() throws AuthException {
+        Caller member = authenticator.authenticate("Bearer " + CLUSTER_TOKEN);
+        Caller reader = authenticator.authenticate("Bearer " + Tokens.of("read"));
+
+        assertThat(Authenticator.missingRole(member, Role.ADMIN)).hasMessageContainingAll("admin", "member");
+        assertThat(Authenticator.missingRole(reader, Role.ADMIN)).hasMessageContainingAll("admin", "read");
     }
 
     @Test

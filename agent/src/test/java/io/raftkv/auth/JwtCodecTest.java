@@ -39,6 +39,14 @@ final class JwtCodecTest {
                         .caller()
                         .name())
                 .isEqualTo(ANN);
+        assertThat(changing.verify(with(OLD).sign(ANN, Role.WRITE, HOUR))
+                        .caller()
+                        .superseded())
+                .isTrue();
+        assertThat(changing.verify(changing.sign(ANN, Role.WRITE, HOUR))
+                        .caller()
+                        .superseded())
+                .isFalse();
         assertThatThrownBy(() -> with(OLD).verify(changing.sign(ANN, Role.WRITE, HOUR)))
                 .hasMessage("the token is not valid");
     }
@@ -54,7 +62,7 @@ final class JwtCodecTest {
         now.set(Tokens.CLOCK.instant().plus(HOUR).minusMillis(1));
         assertThat(jwts.verify(token).caller().name()).isEqualTo(ANN);
 
-        now.set(Tokens.CLOCK.instant().plus(HOUR).plusSeconds(1));
+        now.set(Tokens.CLOCK.instant().plus(HOUR));
         assertThatThrownBy(() -> jwts.verify(token)).hasMessage("the token has expired");
     }
 
@@ -87,6 +95,7 @@ final class JwtCodecTest {
 
     @Test
     void shouldRejectShortSecret() {
+        assertThat(with("x".repeat(32)).sign(ANN, Role.READ, HOUR)).isNotEmpty();
         assertThatThrownBy(() -> with("x".repeat(31)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("32");
