@@ -116,6 +116,18 @@ final class PrefixPermissionsTest {
     }
 
     @Test
+    void shouldWaitOnlyForChangesToReadableKeys() throws IOException {
+        for (String target : List.of("/watch?wait=1ms&prefix=%s/", "/watch?wait=1ms&key=%s/a", "/keys/%s/a?wait=1ms")) {
+            refusal(client.get(target.formatted("wages"), billing));
+            assertThat(client.readingChunks()
+                            .get(target.formatted("shared"), billing)
+                            .status())
+                    .as(target)
+                    .isEqualTo(200);
+        }
+    }
+
+    @Test
     void shouldAllowExactlyWhatSomeGrantAllows() throws IOException {
         long seed = Campaign.of("random grants", 1, 1).firstSeed();
         System.out.println("seed " + seed);
