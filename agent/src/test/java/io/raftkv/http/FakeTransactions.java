@@ -1,5 +1,7 @@
 package io.raftkv.http;
 
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
@@ -36,6 +38,10 @@ public final class FakeTransactions implements TransactionService {
 
     /** Delays or fails a scan after its view has been opened. */
     public volatile Supplier<CompletableFuture<?>> beforeScan = () -> CompletableFuture.completedFuture(null);
+
+    volatile boolean diskFull;
+    /** Whether etcd transactions lose their results, as they do when concurrent writes return too many values. */
+    volatile boolean discardsResults;
 
     public FakeTransactions(FakeKv kv) {
         this.kv = kv;
@@ -109,6 +115,14 @@ public final class FakeTransactions implements TransactionService {
 
     @Override
     public CompletableFuture<CommandResult> propose(Command command, boolean grows, RequestTrace trace) {
-        return kv.beforeWrites.get().thenApply(committed -> apply(command));
+        if (grows && diskFull) {
+            return CompletableFuture.failedFuture(new ApiException(ErrorCode.NO_SPACE, "the disk is full"));
+        }
+        return kv.beforeWrites.get().thenApply(committed -> {
+            CommandResult result = apply(command);
+            return discardsResults && result instanceof CommandResult.Branched branched
+                    ? branched.withoutResults()
+                    : result;
+        });
     }
 }

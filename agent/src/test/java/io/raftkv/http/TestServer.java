@@ -82,6 +82,8 @@ public final class TestServer implements AutoCloseable {
     Optional<Path> history = Optional.empty();
 
     Optional<EtcdConfig> etcd = Optional.empty();
+    FeatureActivator nesting =
+            new FeatureActivator(null, GatedFeature.NESTING, Command.RangeTransaction.ENABLE_NESTING, () -> true);
 
     int streamsMax = 100;
     /** Empty for no watches. */
@@ -106,11 +108,7 @@ public final class TestServer implements AutoCloseable {
                                 transactions::revisions,
                                 transactions::header,
                                 null,
-                                new FeatureActivator(
-                                        null,
-                                        GatedFeature.NESTING,
-                                        Command.RangeTransaction.ENABLE_NESTING,
-                                        () -> true),
+                                nesting,
                                 transactions,
                                 sessions.service),
                         cluster,
