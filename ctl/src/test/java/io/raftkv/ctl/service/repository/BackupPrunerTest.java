@@ -2,6 +2,7 @@ package io.raftkv.ctl.service.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,10 +23,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class BackupPrunerTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+    private static final BackupRetentionPolicy KEEP_ONE = new BackupRetentionPolicy(1, 0, 0, 0, 0);
 
     @TempDir
     private Path directory;
 
+    private final BackupSequence backups = new BackupSequence();
     private DirectoryStorage storage;
     private Repository repository;
 
@@ -36,10 +40,14 @@ final class BackupPrunerTest {
     }
 
     private String add(int hour, String parent) throws IOException {
-        CatalogEntry entry = CatalogEntryFixtures.verified(START.plus(Duration.ofHours(hour)), parent);
+        return store(CatalogEntryFixtures.verified(START.plus(Duration.ofHours(hour)), parent))
+                .id();
+    }
+
+    private CatalogEntry store(CatalogEntry entry) throws IOException {
         Files.writeString(directory.resolve(entry.archive()), "four");
         repository.put(entry);
-        return entry.id();
+        return entry;
     }
 
     private List<String> remaining() throws IOException {
@@ -47,10 +55,29 @@ final class BackupPrunerTest {
     }
 
     private void prune(BackupRetentionPolicy policy) throws IOException {
-        try (RepositoryLock lock = repository.lockExclusive("backup prune", ignored -> {})) {
-            BackupPruner prune = new BackupPruner(repository, lock, Clock.systemUTC());
-            prune.execute(prune.decide(policy, Set.of(), Optional.empty()), ignored -> {});
+        prune(pruner -> pruner.decide(policy, Set.of(), Optional.empty()));
+    }
+
+    /** Returns the deleted backups in the order of their deletion. */
+    private List<CatalogEntry> prune(Plan plan) throws IOException {
+        List<CatalogEntry> deleted = new ArrayList<>();
+        try (RepositoryLock lock = lock()) {
+            BackupPruner pruner = pruner(lock);
+            pruner.execute(plan.decide(pruner), deleted::add);
         }
+        return deleted;
+    }
+
+    private interface Plan {
+        List<RetentionDecision> decide(BackupPruner pruner) throws IOException;
+    }
+
+    private RepositoryLock lock() throws IOException {
+        return repository.lockExclusive("backup prune", ignored -> {});
+    }
+
+    private BackupPruner pruner(RepositoryLock lock) {
+        return new BackupPruner(repository, lock, Clock.systemUTC());
     }
 
     @Test
@@ -59,7 +86,7 @@ final class BackupPrunerTest {
         add(1, null);
         Files.writeString(directory.resolve("b-20260105T000000Z.tar.gz"), "what is this");
 
-        assertThatThrownBy(() -> prune(new BackupRetentionPolicy(1, 0, 0, 0, 0)))
+        assertThatThrownBy(() -> prune(KEEP_ONE))
                 .hasMessageContaining("not in the catalog");
         assertThat(remaining()).hasSize(2);
     }
@@ -72,7 +99,7 @@ final class BackupPrunerTest {
         String gone = add(2, null);
         Files.delete(directory.resolve(repository.require(gone).archive()));
 
-        prune(new BackupRetentionPolicy(1, 0, 0, 0, 0));
+        prune(KEEP_ONE);
 
         assertThat(remaining()).containsExactly(newest, gone);
         assertThat(storage.list("").stream().filter(item -> item.name().startsWith("b-")))
@@ -87,7 +114,7 @@ final class BackupPrunerTest {
             repository.record(lock, drilled, BackupCheckResult.good(7, VerificationLevel.RESTORED));
         }
 
-        prune(new BackupRetentionPolicy(1, 0, 0, 0, 0));
+        prune(KEEP_ONE);
 
         assertThat(remaining()).doesNotContain(drilled);
         assertThat(repository.lastDrills().of(Optional.of("one")).good().backup())
@@ -114,7 +141,7 @@ final class BackupPrunerTest {
         add(1, null);
         Files.writeString(directory.resolve("b-2026.tar.gz"), "somebody's");
 
-        prune(new BackupRetentionPolicy(1, 0, 0, 0, 0));
+        prune(KEEP_ONE);
 
         assertThat(remaining()).hasSize(1);
         assertThat(directory.resolve("b-2026.tar.gz")).hasContent("somebody's");
@@ -132,8 +159,132 @@ final class BackupPrunerTest {
             repository.record(lock, damaged, BackupCheckResult.bad(7, VerificationLevel.BYTES, "changed"));
         }
 
-        prune(new BackupRetentionPolicy(1, 0, 0, 0, 0));
+        prune(KEEP_ONE);
 
         assertThat(remaining()).containsExactly(unread, continuing, newest);
+    }
+
+    @Test
+    void shouldPruneOnlyTheSelectedCluster() throws IOException {
+        CatalogEntry expired = store(backups.full(10));
+        store(backups.full(20));
+        store(backups.from("two", 1).full(10));
+        store(backups.full(20));
+
+        assertThat(prune(pruner -> pruner.decide(KEEP_ONE, Set.of("one"), Optional.empty())))
+                .containsExactly(expired);
+    }
+
+    @Test
+    void shouldPruneAReplacedBranchOnceTheRepositoryRecordsTheRestore() throws IOException {
+        CatalogEntry older = store(backups.full(10));
+        CatalogEntry replaced = store(backups.full(50));
+        CatalogEntry restored = store(backups.from("one", 2).full(20));
+        new SuccessionFile(repository)
+                .update(tree -> tree.afterRestore(replaced.end(), Successor.at(restored.end()), backups.now()));
+
+        assertThat(prune(pruner -> pruner.decide(KEEP_ONE, Set.of(), Optional.empty())))
+                .containsExactly(replaced, older);
+    }
+
+    @Test
+    void shouldKeepTheChainThatARunningBackupExtends() throws IOException {
+        CatalogEntry expired = store(backups.full(5));
+        CatalogEntry full = store(backups.full(10));
+        CatalogEntry parent = store(backups.incremental(full, 20));
+        store(backups.full(30));
+
+        try (RepositoryLock lock = lock();
+                IncomingBackup running = repository.begin(lock, START, false, Optional.of(parent.id()))) {
+            assertThat(pruner(lock).decide(KEEP_ONE, Set.of(), Optional.empty()))
+                    .as("the decisions while %s is running", running.id())
+                    .filteredOn(decision -> !decision.kept())
+                    .extracting(RetentionDecision::entry)
+                    .containsExactly(expired);
+        }
+    }
+
+    /** The child has the older ID, because the clock was set back. */
+    @Test
+    void shouldDeleteChildrenBeforeParentsAndStopOnRequest() throws IOException {
+        String parent = add(1, null);
+        add(0, parent);
+        String newest = add(2, null);
+
+        try (RepositoryLock lock = lock()) {
+            BackupPruner pruner = pruner(lock);
+            for (List<String> expected : List.of(List.of(parent, newest), List.of(newest))) {
+                boolean complete =
+                        pruner.execute(pruner.decide(KEEP_ONE, Set.of(), Optional.empty()), ignored -> {}, () -> true);
+
+                assertThat(remaining()).isEqualTo(expected);
+                assertThat(complete).isEqualTo(expected.size() == 1);
+            }
+        }
+    }
+
+    @Test
+    void shouldCompleteAnInterruptedDeletionAndReserveDiskSpaceAgain() throws IOException {
+        CatalogEntry interrupted = store(backups.full(10).deletingSince(7));
+        Files.delete(directory.resolve(RepositorySpaceReserve.FILE));
+
+        assertThat(prune(pruner -> List.of())).containsExactly(interrupted);
+
+        assertThat(directory.resolve(interrupted.archive())).doesNotExist();
+        assertThat(directory.resolve(RepositorySpaceReserve.FILE)).isNotEmptyFile();
+    }
+
+    @Test
+    void shouldRemoveOnlyTheNamedBackupsThatNoOtherBackupNeeds() throws IOException {
+        CatalogEntry needed = store(backups.full(10));
+        store(backups.incremental(needed, 20));
+        CatalogEntry unneeded = store(backups.full(30));
+
+        try (RepositoryLock lock = lock()) {
+            assertThat(pruner(lock).decideRemoval(List.of(needed, unneeded)))
+                    .extracting(RetentionDecision::entry, RetentionDecision::kept)
+                    .containsExactly(tuple(unneeded, false), tuple(needed, true));
+        }
+    }
+
+    @Test
+    void shouldDeleteOnlyMergedArchivesThatAreRecentEnoughToHaveNoUnlistedDescendants() throws IOException {
+        store(backups.full(5));
+        CatalogEntry full = store(backups.full(10));
+        CatalogEntry old = store(backups.continuous(full, 20));
+        CatalogEntry recent = store(backups.continuous(old, 30));
+        Instant since = backups.now();
+        store(backups.incremental(full, 30).withMergeLevel(1));
+
+        assertThat(prune(pruner -> pruner.decideMerged(Duration.ZERO, Set.of(), since)))
+                .containsExactly(recent);
+    }
+
+    @Test
+    void shouldRestoreMissingCopiesOfCatalogEntriesOnlyWhileItHoldsTheLock() throws IOException {
+        CatalogEntry entry = store(backups.full(10));
+        repository.mirror().delete(entry.id());
+
+        try (RepositoryLock lock = lock()) {
+            pruner(lock).updateMirror();
+            assertThat(repository.mirror().read(entry.backupId())).contains(entry);
+
+            repository.removeLock(repository.holders().get(0));
+            assertThatThrownBy(pruner(lock)::updateMirror).hasMessageContaining("was lost");
+        }
+    }
+
+    @Test
+    void shouldKeepABackupUnderObjectLockAndItsParent() throws IOException {
+        directory = Files.createDirectory(directory.resolve("bucket"));
+        RepositoryStorage bucket = new ObjectLockStorage(new DirectoryStorage(new LocalDisk(), directory));
+        repository = Repository.init(bucket, Optional.empty(), Optional.of(Duration.ofDays(30)), START);
+        CatalogEntry expired = store(backups.full(5));
+        CatalogEntry parent = store(backups.full(10));
+        repository.applyObjectLock(List.of(store(backups.incremental(parent, 20))));
+        store(backups.full(30));
+
+        assertThat(prune(pruner -> pruner.decide(KEEP_ONE, Set.of(), Optional.empty())))
+                .containsExactly(expired);
     }
 }
