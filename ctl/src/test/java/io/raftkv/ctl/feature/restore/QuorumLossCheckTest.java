@@ -133,4 +133,39 @@ final class QuorumLossCheckTest {
         assertThatThrownBy(() -> loss.requireLost(Set.of("node1"))).hasMessageContaining("node1 is not lost");
         assertThatThrownBy(() -> loss.requireLost(Set.of("node9"))).hasMessageContaining("no member node9");
     }
+
+    /** Suspended voters cannot elect a leader, even though they still have their data. */
+    @Test
+    void shouldRecoverAMajorityThatAStrayCopySuspendedOnlyIfTheOperatorKeepsItsEpoch() {
+        List<KnownMember> members = List.of(new KnownMember("node1", true));
+        List<Survivor> suspended = List.of(running("node1", "c", 1, 7));
+
+        assertThatCode(() -> new QuorumLossCheck(suspended, Set.of(), members, true).require("restore"))
+                .doesNotThrowAnyException();
+        assertThat(refusal(new QuorumLossCheck(suspended, Set.of(), members, false)))
+                .hasMessageContaining("not permanently lost");
+        assertThat(refusal(new QuorumLossCheck(List.of(running("node1", "c", 1, 0)), Set.of(), members, true)))
+                .hasMessageContaining("not permanently lost");
+    }
+
+    @Test
+    void shouldRejectAnEpochOnlyIfNoSurvivorCanBelongToIt() {
+        Survivor known = running("node1", "c", 1, 0);
+        Survivor unknown = running("node2", null, 0, 0);
+        QuorumLossCheck certain = new QuorumLossCheck(List.of(known), Set.of(), List.of(), true);
+        QuorumLossCheck uncertain = new QuorumLossCheck(List.of(known, unknown), Set.of(), List.of(), true);
+
+        assertThatThrownBy(() -> certain.requireSurvivorOf(2)).hasMessageContaining("no survivor belongs to epoch 2");
+        assertThatCode(() -> {
+                    certain.requireSurvivorOf(1);
+                    uncertain.requireSurvivorOf(2);
+                    uncertain.require("restore");
+                })
+                .doesNotThrowAnyException();
+    }
+
+    private static Survivor running(String node, String clusterId, long epoch, long higherEpoch) {
+        SurvivorLogExtent extent = SurvivorLogExtent.reported(1, 1);
+        return new Survivor(node, clusterId, epoch, extent, SurvivorHealth.WHOLE, higherEpoch, null, List.of());
+    }
 }

@@ -113,6 +113,20 @@ final class SurvivorSelectionTest {
                 .hasMessageContaining("node4 is not a survivor");
     }
 
+    @Test
+    void shouldReportTheChosenSurvivorsCorruptionAndEveryEqualCopy() {
+        List<Survivor> survivors = List.of(
+                survivor("node1", 1, 9, SurvivorHealth.DEGRADED),
+                survivor("node2", 1, 9, SurvivorHealth.DEGRADED),
+                survivor("node3", 1, 8, SurvivorHealth.WHOLE));
+
+        assertThat(SurvivorSelection.select(survivors, Optional.empty(), "restore")
+                        .remarks())
+                .satisfiesExactly(
+                        remark -> assertThat(remark).contains("node1", "corrupt"),
+                        remark -> assertThat(remark).contains("node2", "same data"));
+    }
+
     private static List<List<Survivor>> everyCluster() {
         List<List<Survivor>> clusters = new ArrayList<>(List.of(List.of()));
         for (int number = 1; number <= SURVIVORS; number++) {
