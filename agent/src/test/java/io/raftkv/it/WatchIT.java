@@ -32,11 +32,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Watchers of one closed cluster through its whole life, over TLS. Each step leaves the cluster fit for the next. */
+/** Tests {@code GET /watch} on one secured cluster. The steps run in order, and share the cluster and its keys. */
 final class WatchIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String ADMIN = Tokens.until("admin", Instant.now().getEpochSecond() + 7200);
-    private static final int MANY = Campaign.scaled(200, 10_000);
+    private static final int WATCHERS = Campaign.scaled(200, 10_000);
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
@@ -69,17 +69,17 @@ final class WatchIT {
         TestAuthority signer = TestAuthority.named("prod");
         Path home = cluster.home().toAbsolutePath();
         authority = Files.writeString(home.resolve("ca.pem"), signer.pem());
-        Path own = Files.writeString(home.resolve("node.pem"), signer.member().pem());
+        Path nodePem = Files.writeString(home.resolve("node.pem"), signer.member().pem());
         Http.trust(authority);
         tls = Http.trusting(authority).getSocketFactory();
         cluster.equip(node -> node.set("auth.enabled", "true")
                 .setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET)
                 // Many watchers need the heap that an agent has by default.
                 .setEnvironment("JAVA_OPTS", TestNode.JAVA_OPTS + " -Xmx" + Campaign.scaled(192, 1024) + "m")
-                .set("watch.max_streams", Integer.toString(MANY + 10))
+                .set("watch.max_streams", Integer.toString(WATCHERS + 10))
                 .set("tls.enabled", "true")
-                .set("tls.certificate", own.toString())
-                .set("tls.key", own.toString())
+                .set("tls.certificate", nodePem.toString())
+                .set("tls.key", nodePem.toString())
                 .set("tls.ca", authority.toString())
                 .set("wal.segment_size", "64KiB")
                 .set("wal.compaction_margin", "0"));
@@ -111,13 +111,13 @@ final class WatchIT {
         }
     }
 
-    /** Heartbeats are 200 ms apart, and each write here follows the last message at once. */
+    /** Raft heartbeats are 200 ms apart, so a follower that waited for the next one would miss the 60 ms median. */
     private void shouldNotifyWatchersOnFollowerWithoutWaitingForHeartbeat() throws IOException {
         TestNode leader = cluster.awaitLeader();
         WatchClient watch = watch(cluster.awaitFollower(), ADMIN, "key=prompt");
         List<Long> millis = new ArrayList<>();
         for (int i = 0; i < 21; i++) {
-            long revision = served(leader, "PUT /keys/prompt", "v").revision();
+            long revision = sendUntilSuccessful(leader, "PUT /keys/prompt", "v").revision();
             long acknowledged = System.nanoTime();
             awaitChange(watch, revision);
             millis.add((System.nanoTime() - acknowledged) / 1_000_000);
@@ -130,19 +130,19 @@ final class WatchIT {
         closeWatchers();
         TestNode leader = cluster.awaitLeader();
         TestNode node = cluster.awaitFollower();
-        for (int i = 0; i < MANY; i++) {
+        for (int i = 0; i < WATCHERS; i++) {
             watch(node, ADMIN, "prefix=many/");
         }
         for (int round = 0; round < 5; round++) {
             long begun = System.nanoTime();
-            long revision = served(leader, "PUT /keys/many/a", "v" + round).revision();
+            long revision = sendUntilSuccessful(leader, "PUT /keys/many/a", "v" + round).revision();
             for (WatchClient watch : opened) {
                 awaitChange(watch, revision);
             }
             System.out.printf(
-                    "%d watchers have read a change after %d ms%n", MANY, (System.nanoTime() - begun) / 1_000_000);
+                    "%d watchers have read a change after %d ms%n", WATCHERS, (System.nanoTime() - begun) / 1_000_000);
         }
-        assertThat(node.get("/metrics").text()).contains("raftkv_watch_streams " + MANY + ".0");
+        assertThat(node.get("/metrics").text()).contains("raftkv_watch_streams " + WATCHERS + ".0");
         closeWatchers();
         Await.that("all have left", SOON, () -> node.get("/metrics").text().contains("raftkv_watch_streams 0.0"));
     }
@@ -154,14 +154,14 @@ final class WatchIT {
         WatchClient revoked = watch(node, tokens.create("revoked", grant), "prefix=app/");
         WatchClient kept = watch(node, tokens.create("kept", grant), "prefix=app/");
         long expiresMillis = System.currentTimeMillis() + 3000;
-        WatchClient brief = watch(node, tokens.create("brief", grant, expiresMillis), "prefix=app/");
+        WatchClient expiring = watch(node, tokens.create("brief", grant, expiresMillis), "prefix=app/");
 
         tokens.change("DELETE /admin/tokens?name=revoked", null);
         long revision = put("app/a", "secret");
 
         assertThat(revoked.news().end()).isEqualTo("UNAUTHENTICATED");
         awaitChange(kept, revision);
-        assertThat(brief.end()).isEqualTo("UNAUTHENTICATED");
+        assertThat(expiring.end()).isEqualTo("UNAUTHENTICATED");
         assertThat(System.currentTimeMillis()).isBetween(expiresMillis, expiresMillis + 5000);
     }
 
@@ -186,30 +186,30 @@ final class WatchIT {
         TestNode leader = cluster.awaitLeader();
         TestNode behind = cluster.awaitFollower();
         WatchClient plain = watch(behind, ADMIN, "prefix=snapshot/");
-        WatchClient renewed = watch(behind, ADMIN, "prefix=snapshot/&initial=true");
-        assertThat(renewed.next().reset()).isTrue();
+        WatchClient withInitialState = watch(behind, ADMIN, "prefix=snapshot/&initial=true");
+        assertThat(withInitialState.next().reset()).isTrue();
 
         behind.pause();
         Await.that("the leader has given up on " + behind.id(), SOON, () -> {
-            served(leader, "PUT /keys/filler", "x".repeat(30_000));
+            sendUntilSuccessful(leader, "PUT /keys/filler", "x".repeat(30_000));
             return leader.json("/cluster/nodes").findValuesAsText("status").contains("down");
         });
-        long revision = served(leader, "PUT /keys/snapshot/a", "1").revision();
+        long revision = sendUntilSuccessful(leader, "PUT /keys/snapshot/a", "1").revision();
         for (int i = 0; i < 3; i++) {
-            served(leader, "PUT /keys/filler", "x".repeat(70_000));
-            served(leader, "POST /admin/snapshot", "");
+            sendUntilSuccessful(leader, "PUT /keys/filler", "x".repeat(70_000));
+            sendUntilSuccessful(leader, "POST /admin/snapshot", "");
         }
         behind.resume();
 
         assertThat(plain.news().end()).isEqualTo("COMPACTED");
-        assertThat(renewed.news().reset()).isTrue();
-        assertThat(renewed.next().changes()).extracting(WatchChange::revision).containsExactly(revision);
-        // It may have received the next snapshot too, before it has caught up.
-        served(behind, "GET /keys/snapshot/a", null);
+        assertThat(withInitialState.news().reset()).isTrue();
+        assertThat(withInitialState.next().changes()).extracting(WatchChange::revision).containsExactly(revision);
+        // The node may install a second snapshot, so a linearizable read waits until it has caught up.
+        sendUntilSuccessful(behind, "GET /keys/snapshot/a", null);
         long later = put("snapshot/b", "2");
-        WatchLine line = renewed.news();
+        WatchLine line = withInitialState.news();
         while (line.revision() == null) {
-            line = renewed.news();
+            line = withInitialState.news();
         }
         assertThat(line.changes()).extracting(WatchChange::key).containsExactly("snapshot/b");
         assertThat(line.revision()).isLessThanOrEqualTo(later);
@@ -232,9 +232,9 @@ final class WatchIT {
                 watch(survivor, ADMIN, "prefix=curl/&after=" + bookmark).refusal();
         assertThat(refusal.path("code").asText()).isEqualTo("COMPACTED");
         assertThat(refusal.path("revision").asLong()).isGreaterThan(bookmark);
-        WatchClient renewed = watch(survivor, ADMIN, "prefix=curl/&initial=true&after=" + bookmark);
-        assertThat(renewed.next().reset()).isTrue();
-        assertThat(renewed.next().changes()).extracting(WatchChange::value).containsExactly("2");
+        WatchClient withInitialState = watch(survivor, ADMIN, "prefix=curl/&initial=true&after=" + bookmark);
+        assertThat(withInitialState.next().reset()).isTrue();
+        assertThat(withInitialState.next().changes()).extracting(WatchChange::value).containsExactly("2");
     }
 
     private WatchClient watch(TestNode node, String token, String query) {
@@ -250,7 +250,7 @@ final class WatchIT {
         return watch;
     }
 
-    /** A write that had to be repeated may have happened twice. */
+    /** Skips earlier changes, because a retried write may have been applied twice. */
     private static void awaitChange(WatchClient watch, long revision) throws IOException {
         WatchLine line;
         do {
@@ -261,10 +261,10 @@ final class WatchIT {
     }
 
     private long put(String key, String value) {
-        return served(cluster.awaitLeader(), "PUT /keys/" + key, value).revision();
+        return sendUntilSuccessful(cluster.awaitLeader(), "PUT /keys/" + key, value).revision();
     }
 
-    private static TestResponse served(TestNode node, String request, String body) {
+    private static TestResponse sendUntilSuccessful(TestNode node, String request, String body) {
         return Await.until(request, SOON, () -> {
             TestResponse response = TokenAdministrator.send(node, ADMIN, request, body);
             return response.status() < 300 ? response : null;

@@ -21,7 +21,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A member with intact data is not fenced, or can serve again without losing a write. */
+/**
+ * Checks that a member with intact data is not fenced (stopped from serving and voting), or can serve again without
+ * losing a write. A "copy" is a standalone agent that was started from the cluster's snapshots. It has the same cluster
+ * ID and a higher epoch, so the members can mistake it for a restored cluster.
+ */
 final class WrongFenceIT {
     private static final Duration SOON = Duration.ofSeconds(90);
 
@@ -34,7 +38,7 @@ final class WrongFenceIT {
         List<TestNode> voters = nodes.subList(0, 3);
         Path backup = snapshotAll();
         send("POST", "/cluster/remove", "{\"node_id\": \"node4\"}");
-        serveCopy(nodes.get(3), backup);
+        replaceWithStandaloneCopy(nodes.get(3), backup);
         assertThat(nodes.get(0).put("later", "1").status()).isEqualTo(201);
 
         voters.forEach(TestNode::kill9);
@@ -44,7 +48,7 @@ final class WrongFenceIT {
         }
 
         nodes.forEach(TestNode::kill9);
-        TestNode copy = serveCopy(nodes.get(2), backup);
+        TestNode copy = replaceWithStandaloneCopy(nodes.get(2), backup);
         TestNode survivor = nodes.get(0).start();
         assertThat(survivor.get("/keys/later").code()).isEqualTo("SUPERSEDED");
 
@@ -67,6 +71,7 @@ final class WrongFenceIT {
         cluster.node("node1").resume();
         cluster.node("node2").resume();
 
+        // This exit code only requests a restart.
         assertThat(lagging.awaitExit()).isEqualTo(AgentExitCode.HUNG.value());
         assertThat(lagging.logTail()).contains("refuted", "cause=STOPPED");
         cluster.awaitReady(lagging.start());
@@ -90,7 +95,7 @@ final class WrongFenceIT {
         Path backup = snapshotAll();
         TestNode lagging = nodes.get(2).kill9();
         send("POST", "/cluster/remove", "{\"node_id\": \"node4\"}");
-        serveCopy(nodes.get(3), backup);
+        replaceWithStandaloneCopy(nodes.get(3), backup);
         nodes.subList(0, 2).forEach(TestNode::pause);
         assertThat(lagging.start().get("/keys/a").code()).isEqualTo("SUPERSEDED");
         return lagging;
@@ -182,7 +187,7 @@ final class WrongFenceIT {
         return backup;
     }
 
-    private TestNode serveCopy(TestNode host, Path backup) {
+    private TestNode replaceWithStandaloneCopy(TestNode host, Path backup) {
         if (host.isAlive()) {
             host.kill9();
         }

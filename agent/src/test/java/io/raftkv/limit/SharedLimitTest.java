@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
+/** Tests a limit of 80 with a reserve of 10, from which a client may hold only as much as it leaves free. */
 final class SharedLimitTest {
     private static final Client HEAVY = Client.ofToken("heavy");
     private static final Client OTHER = Client.ofToken("other");
@@ -23,18 +24,19 @@ final class SharedLimitTest {
 
     @Test
     void shouldGiveOneClientTheWholeLimitAndEachFurtherClientHalfOfTheFreeReserve() {
-        assertThat(takeAll(HEAVY)).isEqualTo(80);
-        assertThat(takeAll(OTHER)).isEqualTo(5);
-        assertThat(takeAll(HEAVY.forControl())).isEqualTo(3);
+        assertThat(acquireUntilRejected(HEAVY)).isEqualTo(80);
+        assertThat(acquireUntilRejected(OTHER)).isEqualTo(5);
+        // A client's control requests count as a separate client.
+        assertThat(acquireUntilRejected(HEAVY.forControl())).isEqualTo(3);
     }
 
     @Test
     void shouldServeWaitingClientsInTurn() {
         Permit all = limit.permitFor(HEAVY);
         assertThat(all.tryGrowTo(80)).isTrue();
-        Permit first = await(HEAVY, "first");
-        await(HEAVY, "second");
-        Permit other = await(OTHER, "other");
+        Permit first = requestWholeLimit(HEAVY, "first");
+        requestWholeLimit(HEAVY, "second");
+        Permit other = requestWholeLimit(OTHER, "other");
         assertThat(served).isEmpty();
 
         all.close();
@@ -46,24 +48,24 @@ final class SharedLimitTest {
 
     @Test
     void shouldGrantNothingToAClosedPermit() {
-        Permit running = await(HEAVY, "running");
-        Permit canceled = await(HEAVY, "canceled");
+        Permit running = requestWholeLimit(HEAVY, "running");
+        Permit canceled = requestWholeLimit(HEAVY, "canceled");
 
         canceled.close();
         running.close();
 
         assertThat(served).containsExactly("running");
         assertThat(canceled.tryGrowTo(1)).isFalse();
-        assertThat(takeAll(HEAVY)).isEqualTo(80);
+        assertThat(acquireUntilRejected(HEAVY)).isEqualTo(80);
     }
 
     @Test
-    void shouldNameTheHeaviestAddressInsteadOfTheRejectedClientForFiveMinutes() {
+    void shouldReportTheHeaviestAddressInsteadOfTheRejectedClientForFiveMinutes() {
         for (int port = 1; port <= 3; port++) {
             assertThat(limit.permitFor(Client.ofConnection("192.0.2.1", port)).tryGrowTo(17))
                     .isTrue();
         }
-        takeAll(OTHER);
+        acquireUntilRejected(OTHER);
 
         assertThat(limit.permitFor(OTHER).reject().code()).isEqualTo(ErrorCode.OVERLOADED);
 
@@ -97,16 +99,16 @@ final class SharedLimitTest {
         }
         open.forEach(Permit::close);
 
-        assertThat(takeAll(HEAVY)).isEqualTo(80);
+        assertThat(acquireUntilRejected(HEAVY)).isEqualTo(80);
     }
 
-    private Permit await(Client client, String name) {
+    private Permit requestWholeLimit(Client client, String name) {
         Permit permit = limit.permitFor(client);
         permit.await(80, () -> served.add(name));
         return permit;
     }
 
-    private int takeAll(Client client) {
+    private int acquireUntilRejected(Client client) {
         int taken = 0;
         while (limit.permitFor(client).tryGrowTo(1)) {
             taken++;

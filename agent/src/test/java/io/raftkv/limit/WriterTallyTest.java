@@ -19,6 +19,7 @@ final class WriterTallyTest {
 
         ClientUsage heaviest = tally.heaviest().get(0);
         assertThat(heaviest.address()).isEqualTo("192.0.2.1");
+        // The address wrote 200 * CLIENTS_MAX bytes over many connections, and the tally reports a lower bound.
         assertThat(heaviest.amount()).isBetween(180L * WriterTally.CLIENTS_MAX, 200L * WriterTally.CLIENTS_MAX);
     }
 

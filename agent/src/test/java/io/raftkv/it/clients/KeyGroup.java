@@ -8,22 +8,22 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A few keys that meet in batches and lists, and so are judged together; what clients know of them. */
+/** Three keys that share batches and lists, and are therefore checked together, with their last seen revisions. */
 final class KeyGroup {
     private final String prefix;
     private final List<String> keys;
-    private final Map<String, Long> lastToldRevisions = new ConcurrentHashMap<>();
+    private final Map<String, Long> lastSeenRevisions = new ConcurrentHashMap<>();
     private final AtomicInteger values = new AtomicInteger();
     private final AtomicInteger operationsLeft;
 
-    /** @param operations after which clients go on to another group, so that what is unknown does not pile up here */
+    /** @param operations the number of operations after which clients move on, which bounds the unknown outcomes */
     KeyGroup(int number, int operations) {
         prefix = "group" + number + "/";
         keys = List.of(prefix + "a", prefix + "b", prefix + "c");
         operationsLeft = new AtomicInteger(operations);
     }
 
-    /** @return false when there were enough */
+    /** Claims one of the group's operations, or returns false if none is left. */
     boolean take() {
         return operationsLeft.getAndDecrement() > 0;
     }
@@ -36,7 +36,7 @@ final class KeyGroup {
         return Request.get(key(random));
     }
 
-    /** A request as a client may have it that has seen some revisions, old and new ones. */
+    /** Returns a random request. Conditions use the last seen revisions, which may be outdated. */
     Request draw(Random random) {
         int kind = random.nextInt(100);
         String key = key(random);
@@ -56,7 +56,7 @@ final class KeyGroup {
             return Request.when(Request.put(key, value()), key, 0);
         }
         if (kind < 89) {
-            long known = lastToldRevisions.getOrDefault(key, 0L);
+            long known = lastSeenRevisions.getOrDefault(key, 0L);
             Request.Write write =
                     random.nextInt(5) == 0 && known != 0 ? Request.delete(key) : Request.put(key, value());
             return Request.when(write, key, known);
@@ -64,15 +64,15 @@ final class KeyGroup {
         return batch(random);
     }
 
-    /** Remembers the revisions that an answer told. */
+    /** Records the revisions in a response. */
     void learn(Request request, Outcome outcome) {
         if (outcome instanceof Outcome.Seen seen) {
-            seen.versions().forEach((key, version) -> lastToldRevisions.put(key, version.revision()));
+            seen.versions().forEach((key, version) -> lastSeenRevisions.put(key, version.revision()));
         } else if (outcome instanceof Outcome.Refused refused && refused.revision() != Outcome.Refused.UNREPORTED) {
-            lastToldRevisions.put(refused.key(), refused.revision());
+            lastSeenRevisions.put(refused.key(), refused.revision());
         } else if (outcome instanceof Outcome.Written written && request instanceof Request.Write write) {
             for (int i = 0; i < written.revisions().size(); i++) {
-                lastToldRevisions.put(
+                lastSeenRevisions.put(
                         write.changes().get(i).key(), written.revisions().get(i));
             }
         }
@@ -90,7 +90,7 @@ final class KeyGroup {
         }
         for (int conditions = random.nextInt(3); conditions > 0; conditions--) {
             String key = key(random);
-            batch = Request.when(batch, key, lastToldRevisions.getOrDefault(key, 0L));
+            batch = Request.when(batch, key, lastSeenRevisions.getOrDefault(key, 0L));
         }
         return batch;
     }

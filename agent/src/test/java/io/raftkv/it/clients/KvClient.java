@@ -14,75 +14,75 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Carries out requests over HTTP, once each, and records what the answers say by the agent's own table of errors. */
+/** Sends each request once, and records its outcome in a history. The error code determines an error's effect. */
 public final class KvClient {
-    /** Longer than {@code limits.request_timeout} of the nodes, so that what they know is told. */
-    private static final Duration PATIENT = Duration.ofSeconds(8);
+    /** Exceeds the nodes' {@code limits.request_timeout}, so that their own error responses arrive. */
+    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(8);
 
-    private static final Duration IMPATIENT = Duration.ofMillis(500);
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(500);
 
     private final History history;
     private final List<KvProtocol> protocols;
     private final Optional<EtcdKvClient> etcd;
-    private final Duration answerWithin;
+    private final Duration timeout;
     private final NamedCounters withoutEffect;
 
     /** @param staleReads reads are sent with {@code consistency=stale}, and recorded as if they were not */
     public KvClient(History history, boolean staleReads) {
-        this(history, List.of(new NativeKvProtocol(staleReads)), Optional.empty(), PATIENT, new NamedCounters());
+        this(history, List.of(new NativeKvProtocol(staleReads)), Optional.empty(), LONG_TIMEOUT, new NamedCounters());
     }
 
     private KvClient(
             History history,
             List<KvProtocol> protocols,
             Optional<EtcdKvClient> etcd,
-            Duration answerWithin,
+            Duration timeout,
             NamedCounters withoutEffect) {
         this.history = history;
         this.protocols = protocols;
         this.etcd = etcd;
-        this.answerWithin = answerWithin;
+        this.timeout = timeout;
         this.withoutEffect = withoutEffect;
     }
 
     /** Returns a client that sends about half of its requests through the Consul API. */
     KvClient withConsulApi() {
         return new KvClient(
-                history, List.of(protocols.get(0), new ConsulKvProtocol()), etcd, answerWithin, withoutEffect);
+                history, List.of(protocols.get(0), new ConsulKvProtocol()), etcd, timeout, withoutEffect);
     }
 
     /** Returns a client that sends a third of its requests through the etcd API. */
     KvClient withEtcdApi(EtcdKvClient client) {
-        return new KvClient(history, protocols, Optional.of(client), answerWithin, withoutEffect);
+        return new KvClient(history, protocols, Optional.of(client), timeout, withoutEffect);
     }
 
-    /** The same for reads that give up soon: a node that was paused meets young ones when it wakes up. */
-    KvClient impatient() {
-        return new KvClient(history, protocols, etcd, IMPATIENT, withoutEffect);
+    /** Returns a client with a short timeout, so that a paused node finds recent reads when it resumes. */
+    KvClient withShortTimeout() {
+        return new KvClient(history, protocols, etcd, SHORT_TIMEOUT, withoutEffect);
     }
 
-    /** Why requests were refused that certainly had no effect, and how often. */
+    /** Returns the number of failed requests by cause. */
     NamedCounters withoutEffect() {
         return withoutEffect;
     }
 
-    /** @return what was told; empty when that is nothing about the keys */
-    Optional<Outcome> carryOut(String client, Server node, Request request) {
+    /** Returns the outcome, or empty if the request failed or its outcome is unknown. */
+    Optional<Outcome> execute(String client, Server node, Request request) {
         if (etcd.isPresent() && history.size() % 3 == 0) {
             return etcd.get()
-                    .run(node, request, answerWithin, history.begin(client + "@" + node.id() + "/etcd", request));
+                    .run(node, request, timeout, history.begin(client + "@" + node.id() + "/etcd", request));
         }
         KvProtocol protocol = protocols.get(history.size() % protocols.size());
         ApiCall call = protocol.encode(request);
         History.Pending pending = history.begin(client + "@" + node.id() + call.path(), request);
         TestResponse response;
         try {
-            response = call.sendTo(node, answerWithin);
+            response = call.sendTo(node, timeout);
         } catch (ConnectException | HttpConnectTimeoutException notSent) {
             withoutEffect.count("not connected");
             return Optional.empty();
         } catch (IOException unanswered) {
-            // Nobody was told anything: of a read there is nothing to judge.
+            // A write without a response may still have been applied.
             pending.unknown();
             return Optional.empty();
         }

@@ -26,9 +26,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Clients that take turns at one lock, and one that lets keys and sessions run out while it looks at them. They keep the rule
- * that a session counts from the sending of its last confirmed renewal. All of them share this machine's clock, so they can
- * judge whether anything ended before that, and whether two held the lock at once.
+ * Clients that compete for one lock, and one client that polls keys and sessions until they expire. A session's TTL
+ * counts from the moment that its last acknowledged renewal was sent. All clients share this machine's clock, so they
+ * can detect an early expiry, and two simultaneous holders.
  */
 final class LockWorkload implements AutoCloseable {
     private static final int HOLDERS = 3;
@@ -42,21 +42,26 @@ final class LockWorkload implements AutoCloseable {
     private final Supplier<List<? extends Server>> servers;
     private final List<CompletableFuture<Void>> clients = new ArrayList<>();
     private final Queue<Tenure> tenures = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger seenToEnd = new AtomicInteger();
+    private final AtomicInteger observedExpiries = new AtomicInteger();
     private final AtomicInteger consulTenures = new AtomicInteger();
     private volatile boolean finishing;
     private volatile boolean closed;
 
-    /** From the answer that granted the lock until its holder stopped relying on it. */
-    private record Tenure(long fence, long fromNanos, long untilNanos) {}
+    /**
+     * The period from the response that granted the lock until its holder stopped relying on the lock.
+     *
+     * @param token the fencing token
+     */
+    private record Tenure(long token, long fromNanos, long untilNanos) {}
 
-    /** @param servers the members at the time of asking */
+    /** @param servers supplies the current members */
     LockWorkload(Supplier<List<? extends Server>> servers, long seed, boolean consulApi) {
         this.servers = servers;
         for (int i = 0; i <= HOLDERS; i++) {
             Client client = new Client(new Random(seed * 31 + i));
-            Consumer<Client> round =
-                    i == HOLDERS ? Client::letRunOut : consulApi && i == 0 ? Client::takeConsulTurn : Client::takeATurn;
+            Consumer<Client> round = i == HOLDERS
+                    ? Client::awaitExpiry
+                    : consulApi && i == 0 ? Client::takeConsulTurn : Client::takeATurn;
             clients.add(CompletableFuture.runAsync(
                     () -> {
                         while (!finishing) {
@@ -67,12 +72,12 @@ final class LockWorkload implements AutoCloseable {
         }
     }
 
-    /** Fails if a promise was broken, or if something never ends in a cluster that is well. @return what they did */
+    /** Stops the clients, checks fencing tokens, mutual exclusion and eventual expiry, and returns a summary. */
     String judge() {
         Await.that(
                 "the lock has had several holders, and keys have ended",
                 FINISHED_WITHIN,
-                () -> (tenures.size() > 1 && seenToEnd.get() > 0)
+                () -> (tenures.size() > 1 && observedExpiries.get() > 0)
                         || clients.stream().anyMatch(CompletableFuture::isDone));
         finishing = true;
         Await.that(
@@ -81,15 +86,15 @@ final class LockWorkload implements AutoCloseable {
                 () -> clients.stream().allMatch(CompletableFuture::isDone));
         clients.forEach(CompletableFuture::join);
         List<Tenure> inOrder =
-                tenures.stream().sorted(Comparator.comparingLong(Tenure::fence)).toList();
+                tenures.stream().sorted(Comparator.comparingLong(Tenure::token)).toList();
         for (int i = 1; i < inOrder.size(); i++) {
             Tenure earlier = inOrder.get(i - 1);
-            assertThat(inOrder.get(i).fence()).as("a number was given twice").isGreaterThan(earlier.fence());
+            assertThat(inOrder.get(i).token()).as("a number was given twice").isGreaterThan(earlier.token());
             assertThat(inOrder.get(i).fromNanos() - earlier.untilNanos())
                     .as("nanoseconds from %s to the next number's %s", earlier, inOrder.get(i))
                     .isPositive();
         }
-        return inOrder.size() + " holders (" + consulTenures + " through the Consul API), " + seenToEnd
+        return inOrder.size() + " holders (" + consulTenures + " through the Consul API), " + observedExpiries
                 + " sessions seen to end";
     }
 
@@ -103,41 +108,43 @@ final class LockWorkload implements AutoCloseable {
         private final Random random;
         private String session;
         private long ttlNanos;
-        /** Up to which the session is promised to live. */
+        /** The time before which the session must not expire. */
         private long safeUntil;
 
         Client(Random random) {
             this.random = random;
         }
 
-        /** One in three holders dies: it releases nothing, and relies on the lock for as long as it may. */
+        /**
+         * One in three holders simulates a crash: it does not release the lock, and relies on it until the TTL ends.
+         */
         void takeATurn() {
-            if (!open()) {
+            if (!createSession()) {
                 return;
             }
-            Optional<Long> fence = Optional.empty();
-            while (fence.isEmpty() && !finishing && renew()) {
-                fence = acquire();
+            Optional<Long> token = Optional.empty();
+            while (token.isEmpty() && !finishing && renew()) {
+                token = acquire();
             }
             long from = System.nanoTime();
-            if (fence.isEmpty() || from - safeUntil >= 0) {
+            if (token.isEmpty() || from - safeUntil >= 0) {
                 return;
             }
             for (int writes = 1 + random.nextInt(6); writes > 0 && renew(); writes--) {
-                guarded(fence.get()).ifPresent(response -> {
+                sendFencedBatch(token.get()).ifPresent(response -> {
                     if (response.status() != 200) {
-                        requireOver(safeUntil, "a holder that was told " + response);
+                        requireTtlElapsed(safeUntil, "a holder that was told " + response);
                     }
                 });
                 pause();
             }
             boolean dies = random.nextInt(3) == 0;
-            tenures.add(new Tenure(fence.get(), from, dies ? safeUntil : Math.min(System.nanoTime(), safeUntil)));
+            tenures.add(new Tenure(token.get(), from, dies ? safeUntil : Math.min(System.nanoTime(), safeUntil)));
             if (!dies
                     && send("DELETE", "/sessions?session=" + session, null)
-                            .filter(LockWorkload::isDone)
+                            .filter(LockWorkload::isSuccess)
                             .isPresent()) {
-                guarded(fence.get())
+                sendFencedBatch(token.get())
                         .ifPresent(late -> assertThat(late.status())
                                 .as("a write with an old number")
                                 .isEqualTo(412));
@@ -153,13 +160,13 @@ final class LockWorkload implements AutoCloseable {
             while (id.isPresent() && !finishing) {
                 safeUntil = System.nanoTime() + ttlNanos;
                 if (send("PUT", "/v1/session/renew/" + id.get(), null)
-                        .filter(LockWorkload::isDone)
+                        .filter(LockWorkload::isSuccess)
                         .isEmpty()) {
                     return;
                 }
                 Optional<JsonNode> held = send("PUT", CONSUL_LOCK + "?acquire=" + id.get(), "")
                         .flatMap(acquired -> send("GET", CONSUL_LOCK, null))
-                        .filter(LockWorkload::isDone)
+                        .filter(LockWorkload::isSuccess)
                         .map(response -> response.json().get(0));
                 if (held.isEmpty()) {
                     continue;
@@ -177,19 +184,19 @@ final class LockWorkload implements AutoCloseable {
         private Optional<Long> acquire() {
             Optional<TestResponse> response =
                     send("PUT", LOCK + "?wait=400ms&session=" + session, "", "If-None-Match", "*");
-            if (response.filter(LockWorkload::isDone).isEmpty()) { // an earlier request may have taken it
+            if (response.filter(LockWorkload::isSuccess).isEmpty()) { // an earlier request may have taken it
                 response = send("GET", LOCK, null)
                         .filter(found -> session.equals(found.headers().get("x-raftkv-session")));
             }
             return response.map(TestResponse::revision);
         }
 
-        private Optional<TestResponse> guarded(long fence) {
-            return send("POST", "/batch", "{\"conditions\":[{\"key\":\"held/lock\",\"revision\":" + fence + "}]}");
+        private Optional<TestResponse> sendFencedBatch(long token) {
+            return send("POST", "/batch", "{\"conditions\":[{\"key\":\"held/lock\",\"revision\":" + token + "}]}");
         }
 
-        void letRunOut() {
-            if (!open()) {
+        void awaitExpiry() {
+            if (!createSession()) {
                 return;
             }
             String prefix = "held/" + session + "/";
@@ -200,7 +207,7 @@ final class LockWorkload implements AutoCloseable {
                       {"op": "put", "key": "PREFIXb", "value": "", "session": "ID"},
                       {"op": "put", "key": "PREFIXttl", "value": "", "ttl": "2s"}]}
                     """.replace("PREFIX", prefix).replace("ID", session);
-            if (send("POST", "/batch", batch).filter(LockWorkload::isDone).isEmpty()) {
+            if (send("POST", "/batch", batch).filter(LockWorkload::isSuccess).isEmpty()) {
                 return;
             }
             for (int look = 0, renewals = random.nextInt(10); !closed; look++) {
@@ -210,7 +217,7 @@ final class LockWorkload implements AutoCloseable {
                 Optional<String> keys = send("GET", "/keys?prefix=" + prefix, null)
                         .map(response -> response.json().path("keys").toString());
                 if (keys.isPresent() && areGone(keys.get(), keySafeUntil)) {
-                    seenToEnd.incrementAndGet();
+                    observedExpiries.incrementAndGet();
                     return;
                 }
                 pause();
@@ -222,15 +229,15 @@ final class LockWorkload implements AutoCloseable {
                     .as("the keys of a session vanish together: %s", keys)
                     .isEqualTo(keys.contains("/b\""));
             if (!keys.contains("/a\"")) {
-                requireOver(safeUntil, "the keys of session " + session);
+                requireTtlElapsed(safeUntil, "the keys of session " + session);
             }
             if (!keys.contains("/ttl\"")) {
-                requireOver(keySafeUntil, "a key with a ttl");
+                requireTtlElapsed(keySafeUntil, "a key with a ttl");
             }
             return keys.equals("[]");
         }
 
-        private boolean open() {
+        private boolean createSession() {
             int seconds = 2 + random.nextInt(2);
             ttlNanos = Duration.ofSeconds(seconds).toNanos();
             safeUntil = System.nanoTime() + ttlNanos;
@@ -244,13 +251,13 @@ final class LockWorkload implements AutoCloseable {
         private boolean renew() {
             long sent = System.nanoTime();
             Optional<TestResponse> response = send("PUT", "/sessions?session=" + session, null);
-            if (response.filter(LockWorkload::isDone).isPresent()) {
+            if (response.filter(LockWorkload::isSuccess).isPresent()) {
                 safeUntil = sent + ttlNanos;
             }
             return System.nanoTime() - safeUntil < 0;
         }
 
-        /** @return empty if no node could tell */
+        /** Sends a request to a random node, and returns empty if that node is unavailable. */
         private Optional<TestResponse> send(String method, String target, String body, String... headers) {
             List<? extends Server> now = servers.get();
             String url = now.get(random.nextInt(now.size())).url(target);
@@ -263,27 +270,27 @@ final class LockWorkload implements AutoCloseable {
                         .isNotIn(400, consul ? 503 : 500);
                 String code = consul ? "" : response.code();
                 if (code.equals("SESSION_LOST")) {
-                    requireOver(safeUntil, "session " + session);
+                    requireTtlElapsed(safeUntil, "session " + session);
                 }
                 if (response.status() < 500 && !code.equals("UNKNOWN_PATH")) { // of a version without sessions
                     return Optional.of(response);
                 }
             } catch (IOException unanswered) {
-                // The same as a node that cannot tell.
+                // Treated like an unavailable node.
             }
             pause();
             return Optional.empty();
         }
     }
 
-    /** It was seen gone just now, so it ended no later. */
-    private static void requireOver(long safeUntilNanos, String description) {
+    /** Checks that an expiry that was just observed did not happen early. */
+    private static void requireTtlElapsed(long safeUntilNanos, String description) {
         assertThat(Duration.ofNanos(safeUntilNanos - System.nanoTime()))
                 .as("the time that was still promised to %s", description)
                 .isLessThanOrEqualTo(Duration.ZERO);
     }
 
-    private static boolean isDone(TestResponse response) {
+    private static boolean isSuccess(TestResponse response) {
         return response.status() < 300;
     }
 

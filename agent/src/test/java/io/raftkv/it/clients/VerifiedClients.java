@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Clients at every node of a cluster, and at last the judgement on what they were told. */
+/** Runs clients against every node of a cluster, and finally checks that their history is linearizable. */
 public final class VerifiedClients implements AutoCloseable {
     public static final int BUSY = Campaign.scaled(300, 30);
-    /** Where nodes start again and again, and need the processor more. */
+    /** A longer pause, in milliseconds, for tests whose nodes restart often and need the CPU. */
     public static final int QUIET = Campaign.scaled(3_000, 500);
 
     public static final int CLIENTS = 10;
@@ -37,7 +37,7 @@ public final class VerifiedClients implements AutoCloseable {
     private final boolean consulApi;
     private final Optional<EtcdKvClient> etcd;
     private final Optional<EtcdHistoryWorkload> etcdHistory;
-    private Optional<WatchWorkload> followers = Optional.empty();
+    private Optional<WatchWorkload> watchers = Optional.empty();
     private Optional<LockWorkload> holders = Optional.empty();
 
     private VerifiedClients(
@@ -87,12 +87,12 @@ public final class VerifiedClients implements AutoCloseable {
                 () -> enable.sendTo(servers.get(0), Duration.ofSeconds(10)).status() == 200);
     }
 
-    /** Adds clients that watch the keys, and are judged too. @param servers the members at the time of asking */
+    /** Adds clients that watch the keys. The supplier returns the current members. */
     public void watch(Supplier<List<? extends Server>> servers, long seed) {
-        followers = Optional.of(new WatchWorkload(servers, seed));
+        watchers = Optional.of(new WatchWorkload(servers, seed));
     }
 
-    /** Adds clients with sessions, locks and keys that expire, which are judged too. */
+    /** Adds clients that check sessions, locks and expiring keys. */
     public void hold(Supplier<List<? extends Server>> servers, long seed) {
         holders = Optional.of(new LockWorkload(servers, seed, consulApi));
     }
@@ -106,11 +106,10 @@ public final class VerifiedClients implements AutoCloseable {
     }
 
     /**
-     * Ends the clients' work, reads everything once more, and fails unless one copy of the data could have answered all of
-     * this.
+     * Stops the clients, reads all keys once more, and fails unless the history is linearizable.
      *
-     * @param directory where {@code history.txt} is left
-     * @return what the clients did, for a report
+     * @param directory the directory for {@code history.txt}
+     * @return a summary for the test report
      */
     public String judge(Path directory) throws IOException {
         workload.close();
@@ -126,7 +125,7 @@ public final class VerifiedClients implements AutoCloseable {
             System.out.println("by " + checkMode + ": " + verdict);
             assertThat(verdict).as("history in %s", file).isInstanceOf(Verdict.Linearizable.class);
         }
-        var watched = followers.map(WatchWorkload::finish);
+        var watched = watchers.map(WatchWorkload::finish);
         watched.ifPresent(streams -> System.out.println("watchers: " + WatchChecker.check(operations, streams)));
         etcdHistory.ifPresent(
                 readers -> System.out.println("etcd: " + readers.verify(operations, watched.orElse(List.of()))));
@@ -135,10 +134,9 @@ public final class VerifiedClients implements AutoCloseable {
                 + client.withoutEffect();
     }
 
-    /** Ends the clients' work. */
     @Override
     public void close() {
-        followers.ifPresent(WatchWorkload::close);
+        watchers.ifPresent(WatchWorkload::close);
         holders.ifPresent(LockWorkload::close);
         // A method reference would link the etcd clients, but the tests of raftkvctl do not have gRPC.
         if (etcd.isPresent()) {

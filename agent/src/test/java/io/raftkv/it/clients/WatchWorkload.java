@@ -19,9 +19,9 @@ import java.util.function.Supplier;
 import javax.net.SocketFactory;
 
 /**
- * Clients that follow the keys of a {@link Workload} with {@code GET /watch}. Each goes from node to node, when its stream
- * ends or is silent and also just so, and continues from its bookmark. One of them forgets its bookmark each time, so
- * that there are many resets to compare with what the others have.
+ * Clients that watch a {@link Workload}'s keys with {@code GET /watch}. Each client moves to a random node when its
+ * stream ends or after a random time, and resumes from its bookmark. One client discards its bookmark each time, which
+ * produces many resets to compare with the other clients' changes.
  */
 final class WatchWorkload implements AutoCloseable {
     private static final int CLIENTS = 4;
@@ -32,37 +32,37 @@ final class WatchWorkload implements AutoCloseable {
     private static final Duration CAUGHT_UP_WITHIN = Duration.ofSeconds(60);
 
     private final Supplier<List<? extends Server>> servers;
-    private final List<Follower> followers = new ArrayList<>();
+    private final List<Watcher> watchers = new ArrayList<>();
     private volatile boolean finishing;
     private volatile boolean closed;
 
-    /** @param servers the members at the time of asking */
+    /** @param servers supplies the current members */
     WatchWorkload(Supplier<List<? extends Server>> servers, long seed) {
         this.servers = servers;
         for (int i = 0; i < CLIENTS; i++) {
-            followers.add(new Follower(i == 0, new Random(seed * CLIENTS + i)));
+            watchers.add(new Watcher(i == 0, new Random(seed * CLIENTS + i)));
         }
-        followers.forEach(follower -> DaemonThreads.start("follower", follower));
+        watchers.forEach(watcher -> DaemonThreads.start("follower", watcher));
     }
 
-    /** Lets each client catch up once more. @return of each, all its connections */
+    /** Lets each client catch up once more, and returns each client's connections. */
     List<List<Connection>> finish() {
         finishing = true;
-        followers.forEach(Follower::leave);
+        watchers.forEach(Watcher::leave);
         Await.that(
                 "all watchers have caught up",
                 CAUGHT_UP_WITHIN,
-                () -> followers.stream().allMatch(follower -> follower.done.isDone()));
-        return followers.stream().map(follower -> follower.done.join()).toList();
+                () -> watchers.stream().allMatch(watcher -> watcher.done.isDone()));
+        return watchers.stream().map(watcher -> watcher.done.join()).toList();
     }
 
     @Override
     public void close() {
         closed = true;
-        followers.forEach(Follower::leave);
+        watchers.forEach(Watcher::leave);
     }
 
-    private final class Follower implements Runnable {
+    private final class Watcher implements Runnable {
         private final CompletableFuture<List<Connection>> done = new CompletableFuture<>();
         private final List<Connection> connections = new ArrayList<>();
         private final boolean forgetful;
@@ -70,7 +70,7 @@ final class WatchWorkload implements AutoCloseable {
         private volatile WatchClient current;
         private Long bookmark;
 
-        Follower(boolean forgetful, Random random) {
+        Watcher(boolean forgetful, Random random) {
             this.forgetful = forgetful;
             this.random = random;
         }
@@ -87,7 +87,7 @@ final class WatchWorkload implements AutoCloseable {
             }
         }
 
-        /** @param last whether to leave when it has caught up. @return whether it has done so */
+        /** Watches one node for a while. If {@code last} is set, it returns true as soon as it has caught up. */
         private boolean visit(boolean last) {
             List<? extends Server> now = servers.get();
             Server node = now.get(random.nextInt(now.size()));

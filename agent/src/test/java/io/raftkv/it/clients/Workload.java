@@ -13,18 +13,16 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Clients that stay with one node each and ask it for anything, one request at a time, while others do the same with
- * the same keys at other nodes; and at every node a few that only read and do not wait long for an answer.
+ * Concurrent clients that each send random requests for shared keys to one node, one request at a time. Each node also
+ * has a few readers with a short timeout.
  */
 public final class Workload implements AutoCloseable {
 
-    private static final int READERS_OF_A_NODE = 3;
-    private static final int OPERATIONS_OF_A_GROUP = 60;
+    private static final int READERS_PER_NODE = 3;
+    private static final int OPERATIONS_PER_GROUP = 60;
     private static final Duration READ_WITHIN = Duration.ofSeconds(60);
 
-    /**
-     * One of so many requests reads a group that nobody writes any more: what was acknowledged long ago is still there.
-     */
+    /** One in this many requests reads any group, including retired ones, to check that old writes are still there. */
     private static final int LOOK_BACK_ONCE_IN = 20;
 
     private final List<? extends Server> servers;
@@ -57,7 +55,7 @@ public final class Workload implements AutoCloseable {
             Random random = new Random(seed * clients + i);
             workload.begin("client" + (i + 1), name -> workload.write(name, node, random));
         }
-        for (int i = 0; i < READERS_OF_A_NODE * servers.size(); i++) {
+        for (int i = 0; i < READERS_PER_NODE * servers.size(); i++) {
             Server node = servers.get(i % servers.size());
             Random random = new Random(-seed * clients - i);
             workload.begin("reader" + (i + 1), name -> workload.read(name, node, random));
@@ -65,7 +63,7 @@ public final class Workload implements AutoCloseable {
         return workload;
     }
 
-    /** Ends the clients' work after the requests that are under way. */
+    /** Stops the clients after their requests in flight. */
     @Override
     public void close() {
         stopping = true;
@@ -95,7 +93,7 @@ public final class Workload implements AutoCloseable {
             Await.that(
                     node.id() + " answers " + request,
                     READ_WITHIN,
-                    () -> client.carryOut("last", node, request).isPresent());
+                    () -> client.execute("last", node, request).isPresent());
         }
     }
 
@@ -121,16 +119,16 @@ public final class Workload implements AutoCloseable {
 
     private void write(String name, Server node, Random random) {
         if (random.nextInt(LOOK_BACK_ONCE_IN) == 0) {
-            client.carryOut(name, node, lookBack(random).readAll());
+            client.execute(name, node, lookBack(random).readAll());
             return;
         }
         KeyGroup group = group(random);
         Request request = group.draw(random);
-        client.carryOut(name, node, request).ifPresent(outcome -> group.learn(request, outcome));
+        client.execute(name, node, request).ifPresent(outcome -> group.learn(request, outcome));
     }
 
     private void read(String name, Server node, Random random) {
-        client.impatient().carryOut(name, node, current(random).drawRead(random));
+        client.withShortTimeout().execute(name, node, current(random).drawRead(random));
     }
 
     private synchronized KeyGroup group(Random random) {
@@ -141,7 +139,7 @@ public final class Workload implements AutoCloseable {
                 return group;
             }
             KeyGroup fresh = add();
-            // The last few are the current ones: an exhausted one changes places with the oldest of those.
+            // The active groups are at the end of the list, so the exhausted group is moved in front of them.
             groups.set(at, groups.get(groups.size() - 1 - activeGroups));
             groups.set(groups.size() - 1 - activeGroups, group);
             if (fresh.take()) {
@@ -163,7 +161,7 @@ public final class Workload implements AutoCloseable {
     }
 
     private synchronized KeyGroup add() {
-        KeyGroup group = new KeyGroup(groups.size(), OPERATIONS_OF_A_GROUP);
+        KeyGroup group = new KeyGroup(groups.size(), OPERATIONS_PER_GROUP);
         groups.add(group);
         return group;
     }

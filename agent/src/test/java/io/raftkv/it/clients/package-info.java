@@ -1,5 +1,5 @@
 /**
- * Clients of real agents that record what they were told ({@code io.raftkv.linearizability}), and have it judged. The agents may
- * be those of any test: one that breaks the network, one that replaces members, or one that upgrades them.
+ * Clients that record their requests and responses, and check this history with {@code io.raftkv.linearizability}. The
+ * tests for network faults, membership changes and upgrades share them.
  */
 package io.raftkv.it.clients;

@@ -3,19 +3,21 @@ package io.raftkv.it.cluster;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 
-/** Waits for something to become true, and says what was seen last when it does not. */
+/** Polls a condition. After a timeout, the failure includes the last exception. */
 public final class Await {
     private static final Duration POLL = Duration.ofMillis(100);
 
     private Await() {}
 
-    /** Waits until {@code look} returns something; {@code null} and exceptions mean "not yet". */
-    public static <T> T until(String description, Duration limit, Callable<T> look) {
+    /**
+     * Waits until {@code poll} returns a value. {@code null} and exceptions cause a retry, but assertion errors do not.
+     */
+    public static <T> T until(String description, Duration limit, Callable<T> poll) {
         long end = System.nanoTime() + limit.toNanos();
         Exception last = null;
         do {
             try {
-                T seen = look.call();
+                T seen = poll.call();
                 if (seen != null) {
                     return seen;
                 }
@@ -27,9 +29,9 @@ public final class Await {
         throw new AssertionError("not within " + limit.toSeconds() + " s: " + description, last);
     }
 
-    /** Waits until {@code look} says yes. */
-    public static void that(String description, Duration limit, Callable<Boolean> look) {
-        until(description, limit, () -> Boolean.TRUE.equals(look.call()) ? true : null);
+    /** Waits until {@code poll} returns true. */
+    public static void that(String description, Duration limit, Callable<Boolean> poll) {
+        until(description, limit, () -> Boolean.TRUE.equals(poll.call()) ? true : null);
     }
 
     private static void pause() {

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports on loopback for agents that a test stops and starts again. They lie below the range from which Linux gives
- * ports to outgoing connections (32768 upwards) and apart for each process of a divided test run: nothing takes one
- * while its agent is down. A port is not given again before a thousand others were.
+ * Allocates loopback ports for agents that a test restarts. The ports are below Linux's ephemeral range (from 32768),
+ * and each test JVM has its own range, so no other process takes a port while its agent is down. The last 1,000 ports
+ * are not reused.
  */
 public final class FreePorts {
     /** The playground of {@code raftkvctl} chooses from 20000 upwards. */
@@ -18,7 +18,7 @@ public final class FreePorts {
 
     private static final int PORTS_PER_FORK = 2_500;
     private static final int FORKS = 4;
-    private static final int NOT_AGAIN_FOR = 1_000;
+    private static final int RECENT_MAX = 1_000;
     private static final Set<Integer> RECENT = new LinkedHashSet<>();
 
     private FreePorts() {}
@@ -30,7 +30,7 @@ public final class FreePorts {
             int port = ThreadLocalRandom.current().nextInt(lowest, lowest + PORTS_PER_FORK);
             if (!RECENT.contains(port) && isFree(port)) {
                 RECENT.add(port);
-                if (RECENT.size() > NOT_AGAIN_FOR) {
+                if (RECENT.size() > RECENT_MAX) {
                     RECENT.remove(RECENT.iterator().next());
                 }
                 return port;

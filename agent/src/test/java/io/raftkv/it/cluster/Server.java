@@ -9,7 +9,7 @@ public interface Server {
     /** @param path with its leading slash */
     String url(String path);
 
-    /** Names and values that every request to it carries, such as a token. */
+    /** Returns alternating names and values of the headers for every request, such as a token. */
     default List<String> headers() {
         return List.of();
     }

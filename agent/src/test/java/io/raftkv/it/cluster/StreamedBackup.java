@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A backup on its way from a node, saved as far as it comes, as a careless client would. */
+/** Downloads a backup from a node, and keeps the partial file if the download is interrupted. */
 public final class StreamedBackup {
     private final HttpURLConnection connection;
 
@@ -25,8 +25,7 @@ public final class StreamedBackup {
     }
 
     /**
-     * @param event happens once, after this part of the content
-     * @return whether the answer came to its end
+     * Downloads the backup, runs {@code event} after the given fraction, and returns whether the download completed.
      */
     public boolean readTo(Path file, double fraction, Runnable event) throws IOException {
         try (InputStream in = connection.getInputStream()) {
@@ -38,7 +37,7 @@ public final class StreamedBackup {
         }
     }
 
-    /** Leaves after this part of the content. @return whether the answer came to its end before */
+    /** Disconnects after the given fraction, and returns whether the download had already completed. */
     public boolean cutAt(Path file, double fraction) throws IOException {
         InputStream in = connection.getInputStream();
         try {
@@ -48,7 +47,7 @@ public final class StreamedBackup {
         }
     }
 
-    /** @return whether the answer came to its end */
+    /** Returns whether the response is complete. */
     private boolean copy(InputStream in, Path file, double fraction, Runnable event) throws IOException {
         if (connection.getResponseCode() != 200) {
             throw new AssertionError("no backup: " + connection.getResponseCode());

@@ -18,9 +18,8 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Real agents on this machine, for one test. Directories stand in memory where there is room, as no test here asks what
- * a force costs and each waits for thousands; else under {@code target/it}. Those of a test that failed are kept there,
- * logs and all.
+ * Runs real agent processes for one test. Their directories are in {@code /dev/shm} if it has enough space, which makes
+ * fsyncs fast, and otherwise in {@code target/it}. A failed test's directories and logs are kept in {@code target/it}.
  */
 public final class TestCluster implements BeforeEachCallback, AfterEachCallback {
     public static final Duration LEADER_WITHIN = Duration.ofSeconds(90);
@@ -28,7 +27,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
     private static final Duration YIELD = Duration.ofMillis(Campaign.scaled(200, 0));
     private static final Path KEPT = Path.of("target/it");
     private static final Path IN_MEMORY = Path.of("/dev/shm");
-    /** Several times what the largest cluster here writes, and another test process has one too. */
+    /** Leaves a wide margin for the largest cluster, and for a second test JVM. */
     private static final long MEMORY_BYTES_MIN = 4L << 30;
 
     private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
@@ -39,7 +38,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
 
     @Override
     public void beforeEach(ExtensionContext context) throws IOException {
-        // A test run that is interrupted leaves no agents, takes no memory, and begins no further test.
+        // An interrupted test run must not leave agents or files in /dev/shm behind.
         atExit = new Thread(() -> close(false));
         Runtime.getRuntime().addShutdownHook(atExit);
         open(context.getRequiredTestClass().getSimpleName() + "-"
@@ -52,7 +51,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         close(context.getExecutionException().isPresent());
     }
 
-    /** Opens a home for agents that outlive one test; whoever does this closes it. */
+    /** Creates the cluster's directory. A caller that shares the cluster between tests must also close it. */
     public TestCluster open(String name) throws IOException {
         Files.createDirectories(KEPT);
         boolean inMemory =
@@ -64,7 +63,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         return this;
     }
 
-    /** Ends all agents. @param failed keeps their directories, with the threads of those that do not answer */
+    /** Kills all agents. After a failure, it keeps their directories and dumps the threads of unresponsive agents. */
     public void close(boolean failed) {
         List<Path> dumps = failed
                 ? UnresponsiveAgents.dumpThreads(home).stream()
@@ -82,7 +81,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         }
     }
 
-    /** Where the directories are once they are out of memory. */
+    /** Moves the directories to {@code target/it}, and returns their new location. */
     private Path kept() {
         if (!home.startsWith(KEPT)) {
             Path kept = KEPT.resolve(home.getFileName());
@@ -93,14 +92,14 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         return home;
     }
 
-    /** Ends all nodes and forgets them with their data, for a test that builds several clusters one after the other. */
+    /** Kills all nodes and deletes their data, so that the test can start another cluster. */
     public void startOver() {
         nodes.stream().filter(TestNode::isAlive).forEach(TestNode::kill9);
         nodes.forEach(node -> DirectoryTree.delete(home.resolve(node.id())));
         nodes.clear();
     }
 
-    /** Forgets a node that has ended, and its data. */
+    /** Drops a stopped node, and deletes its data. */
     public void forget(TestNode node) {
         nodes.remove(node);
         DirectoryTree.delete(home.resolve(node.id()));
@@ -110,7 +109,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         return home;
     }
 
-    /** Every node that is made from now on gets this too before its first start. */
+    /** Adds a configuration step for every node that is created after this call. */
     public void equip(Consumer<TestNode> with) {
         equipment = equipment.andThen(with);
     }
@@ -121,7 +120,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         return this;
     }
 
-    /** A node that is configured and not started; it knows nobody. */
+    /** Creates a node without peers, and does not start it. */
     public TestNode newNode(String id) {
         TestNode node = new TestNode(id, home.resolve(id), hosts.address(id), FreePorts.next(), FreePorts.next())
                 .launchedBy(hosts.launcher(id).toArray(String[]::new));
@@ -130,14 +129,14 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         return node;
     }
 
-    /** One node, {@code raft.enabled: false}, running. */
+    /** Starts one standalone node, and waits until it is ready. */
     public TestNode single() {
         TestNode node = newNode("node1").set("raft.enabled", "false").start();
         awaitReady(node);
         return node;
     }
 
-    /** {@code node1} founds, the others join it and become voters. */
+    /** Starts a cluster that {@code node1} bootstraps, and waits until all nodes are voters. */
     public List<TestNode> voters(int count) {
         TestNode first = newNode("node1").set("raft.bootstrap", "true");
         for (int i = 2; i <= count; i++) {
@@ -146,10 +145,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         return startTogether();
     }
 
-    /**
-     * Starts all nodes at once, one that founds and others that ask it until it lets them in, and waits for their
-     * votes.
-     */
+    /** Starts all created nodes at once, and waits until they are ready and are voters. */
     public List<TestNode> startTogether() {
         nodes.forEach(TestNode::launch);
         nodes.forEach(TestNode::awaitStarted);
@@ -213,7 +209,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         return alive().stream().filter(node -> node != leader).findFirst().orElseThrow();
     }
 
-    /** Waits until every running node names exactly {@code count} voters and nobody else. */
+    /** Waits until every running node lists exactly {@code count} members, all of them voters. */
     public void awaitVoters(int count) {
         Await.that(count + " voters", LEADER_WITHIN, () -> {
             for (TestNode node : alive()) {
@@ -230,7 +226,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         });
     }
 
-    /** Runs a line of the runbook in a shell. @return what it printed */
+    /** Runs a command line with bash in the cluster's directory, and returns its output. */
     public String shell(String line) {
         try {
             Process process = new ProcessBuilder("bash", "-euo", "pipefail", "-c", line)

@@ -12,17 +12,16 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-/** Changes the tokens of a cluster, through a follower if there is one, and returns when all nodes that run have applied it. */
+/** Changes a cluster's tokens, preferably through a follower, and waits until all running nodes have the change. */
 public final class TokenAdministrator {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private final TestCluster cluster;
-    private final String own;
+    private final String adminToken;
 
-    /** @param own an administrator's token */
-    public TokenAdministrator(TestCluster cluster, String own) {
+    public TokenAdministrator(TestCluster cluster, String adminToken) {
         this.cluster = cluster;
-        this.own = own;
+        this.adminToken = adminToken;
     }
 
     /** @param request method and target; {@code body} is {@code null} for none */
@@ -58,7 +57,7 @@ public final class TokenAdministrator {
         long revision = Await.until(request, SOON, () -> {
             TestNode asked = cluster.alive().size() > 1 ? cluster.awaitFollower() : cluster.awaitLeader();
             TestResponse response = send(
-                    asked, own, request, body == null ? null : Json.mapper().writeValueAsString(body));
+                    asked, adminToken, request, body == null ? null : Json.mapper().writeValueAsString(body));
             assertThat(response.status()).as(response.text()).isIn(200, 503, 504);
             return response.status() == 200 ? (Long) revisionIn(response) : null;
         });
@@ -66,7 +65,7 @@ public final class TokenAdministrator {
             Await.that(
                     node.id() + " has applied it",
                     SOON,
-                    () -> revisionIn(send(node, own, "GET /admin/tokens", null)) >= revision);
+                    () -> revisionIn(send(node, adminToken, "GET /admin/tokens", null)) >= revision);
         }
     }
 

@@ -12,18 +12,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Agents that run and do not answer. What their threads wait for is the only trace of some defects, and is gone with the
- * process.
- */
+/** Saves thread dumps of unresponsive agents before they are killed, because some bugs leave no other trace. */
 public final class UnresponsiveAgents {
-    /** Beside the agent's log: the stack of each of its threads, and the locks that it holds. */
+    /** The name of the thread dump, next to the agent's log. */
     private static final String DUMP = "threads.txt";
 
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
-    /** A process that was stopped by a signal never gives its threads. */
+    /** The attach timeout, because jstack cannot attach to a paused process. */
     private static final Duration THREADS_WITHIN = Duration.ofSeconds(5);
-    /** With all above less than the 30 seconds that a test process has to end. */
+    /** Together, the timeouts stay below the 30 seconds in which a test JVM must exit. */
     private static final Duration DUMPED_WITHIN = Duration.ofSeconds(15);
 
     private static final Path JSTACK = Path.of(System.getProperty("java.home"), "bin", "jstack");
@@ -63,13 +60,13 @@ public final class UnresponsiveAgents {
             dump(process.pid(), dump);
             return Optional.of(dump);
         } catch (IOException e) {
-            // Whoever asks is about to end the agents, and has to.
+            // The caller must still be able to kill the agents.
             System.err.println("no threads of the agent with " + config + ": " + e);
             return Optional.empty();
         }
     }
 
-    /** Whether it answers a linearizable read. One that wants a token or TLS is taken for silent, as it may be. */
+    /** Returns whether the agent serves a linearizable read. An agent that requires a token or TLS fails this check. */
     private static boolean answers(Path config) throws IOException {
         Matcher address = HTTP_ADDRESS.matcher(Files.readString(config));
         if (!address.find()) {
@@ -84,7 +81,7 @@ public final class UnresponsiveAgents {
         }
     }
 
-    /** Where the process does not give its threads, the file says so. */
+    /** If jstack fails, the file contains its error message. */
     private static void dump(long pid, Path dump) throws IOException {
         Process jstack = new ProcessBuilder(
                         JSTACK.toString(),

@@ -25,7 +25,7 @@ import javax.net.SocketFactory;
 public final class WatchClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int CONNECT_MILLIS = 2000;
-    /** Small, so that a client that does not read is soon felt. */
+    /** A small buffer, so that a client that stops reading soon causes backpressure. */
     private static final int RECEIVE_BYTES = 32 << 10;
 
     private final Socket socket;
@@ -39,7 +39,7 @@ public final class WatchClient implements AutoCloseable {
         this.in = new BufferedInputStream(socket.getInputStream(), 2048);
     }
 
-    /** Returns when the head of the answer has come. @param headers whole lines, without line ends */
+    /** Opens a watch, and waits for the response headers. Each request header is a line without its terminator. */
     public static WatchClient open(String url, String... headers) throws IOException {
         return open(SocketFactory.getDefault(), TIMEOUT, url, headers);
     }
@@ -81,20 +81,20 @@ public final class WatchClient implements AutoCloseable {
         return status;
     }
 
-    /** @param name in small letters */
+    /** @param name in lowercase */
     public String header(String name) {
         return headers.get(name);
     }
 
-    /** The body of an answer that is no stream. */
+    /** Reads the body of an error response. */
     public JsonNode refusal() throws IOException {
         return Json.mapper().readTree(in.readNBytes(Integer.parseInt(header("content-length"))));
     }
 
     /**
-     * The next line as it was sent; {@code null} if the stream has ended in good order.
+     * Returns the next raw line, or {@code null} if the stream has ended cleanly.
      *
-     * @throws IOException if it was cut, or is silent for too long
+     * @throws IOException if the connection is lost or the read times out
      */
     public String text() throws IOException {
         if (status != 200) {
@@ -137,7 +137,7 @@ public final class WatchClient implements AutoCloseable {
         }
     }
 
-    /** Reads up to the end of the stream. @return its code */
+    /** Reads to the end of the stream, and returns the code with which it ended. */
     public String end() throws IOException {
         while (true) {
             String end = next().end();

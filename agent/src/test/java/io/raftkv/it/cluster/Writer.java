@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Writes keys of its own, one after the other on several threads, and remembers what was acknowledged. But for torture
- * it pauses in between: nodes that start meanwhile need the processor more.
+ * Writes unique keys from several threads, and records the acknowledged writes. Except in torture runs, it pauses
+ * between writes to leave CPU time for starting nodes.
  */
 public final class Writer implements AutoCloseable {
     private static final int PAUSE_MILLIS_MAX = 10;
@@ -71,10 +71,7 @@ public final class Writer implements AutoCloseable {
         }
     }
 
-    /**
-     * Everything acknowledged is there, with its value and its revision, listed at {@code node}; some is read by itself
-     * too.
-     */
+    /** Checks that the node lists every acknowledged write with its value and revision, and reads a sample by key. */
     public void verify(TestNode node) throws IOException {
         assertThat(acknowledged).isNotEmpty();
         Map<String, Acknowledged> listed = new HashMap<>();
@@ -133,7 +130,7 @@ public final class Writer implements AutoCloseable {
                     acknowledged.put(key, new Acknowledged(value, response.revision()));
                 }
             } catch (IOException unanswered) {
-                // It may have happened; the key is not written again.
+                // The outcome is unknown, so the key is neither retried nor checked.
                 continue;
             }
         }

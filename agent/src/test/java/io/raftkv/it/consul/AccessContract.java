@@ -28,7 +28,7 @@ interface AccessContract extends ConsulFixture {
             assertThat(client().withToken("unknown").expect(403, request).text())
                     .isEqualTo("ACL not found");
         }
-        client().withToken("").expect(differs(403, 404), "GET /v1/kv/a?recurse");
+        client().withToken("").expect(raftKvOrConsul(403, 404), "GET /v1/kv/a?recurse");
     }
 
     @Test
@@ -50,13 +50,13 @@ interface AccessContract extends ConsulFixture {
         JsonNode denied = limited.transact(409, step("delete", key + "/a"), step("set", key));
         assertThat(denied.findValuesAsText("OpIndex")).containsExactly("1");
         assertThat(denied.findValuesAsText("What")).containsExactly("Permission denied");
-        limited.transact(differs(409, 200), step("get-tree", key));
-        limited.expect(differs(200, 403), "GET /v1/agent/self");
+        limited.transact(raftKvOrConsul(409, 200), step("get-tree", key));
+        limited.expect(raftKvOrConsul(200, 403), "GET /v1/agent/self");
         assertThat(client().names(key + "?keys")).containsExactly(key + "/a");
     }
 
     @Test
-    default void shouldFilterLists() {
+    default void shouldOmitUnreadableKeysFromLists() {
         String key = newKey();
         ConsulClient limited = clientFor(key + "/");
         client().put(key + "/own", "v");
@@ -65,20 +65,20 @@ interface AccessContract extends ConsulFixture {
         assertThat(limited.names("?keys")).containsExactly(key + "/own");
         assertThat(limited.list(key + "?recurse").findValuesAsText("Key")).containsExactly(key + "/own");
         assertThat(limited.expect(404, "GET /v1/kv/" + key + "-?recurse").header(filtered))
-                .isEqualTo(differs("true", null));
+                .isEqualTo(raftKvOrConsul("true", null));
         assertThat(limited.get(key + "/?recurse").header(filtered)).isNull();
-        assertThat(limited.index(key + "?recurse")).isEqualTo(client().index(key + differs("/own", "-other")));
+        assertThat(limited.index(key + "?recurse")).isEqualTo(client().index(key + raftKvOrConsul("/own", "-other")));
     }
 
     @Test
-    default void shouldReserveSessionForItsToken() {
+    default void shouldDenyOtherTokensASessionUnlikeConsul() {
         String key = newKey();
         String id = clientFor(key).createSession("");
         ConsulClient other = clientFor(key);
-        assertThat(other.session(id).isMissingNode()).isEqualTo(differs(true, false));
-        other.expect(differs(500, 200), "PUT /v1/kv/" + key + "?acquire=" + id);
-        other.expect(differs(404, 200), "PUT /v1/session/renew/" + id);
-        other.expect(differs(403, 200), "PUT /v1/session/destroy/" + id);
+        assertThat(other.session(id).isMissingNode()).isEqualTo(raftKvOrConsul(true, false));
+        other.expect(raftKvOrConsul(500, 200), "PUT /v1/kv/" + key + "?acquire=" + id);
+        other.expect(raftKvOrConsul(404, 200), "PUT /v1/session/renew/" + id);
+        other.expect(raftKvOrConsul(403, 200), "PUT /v1/session/destroy/" + id);
         client().destroySession(id);
         assertThat(client().session(id).isMissingNode()).isTrue();
     }

@@ -45,7 +45,7 @@ interface BlockingQueryContract extends ConsulFixture {
     }
 
     @Test
-    default void shouldNotWaitWithoutCurrentIndex() {
+    default void shouldNotBlockIfTheIndexIsMissingOrOutdated() {
         String key = newKey();
         client().put(key, "v");
         for (String query : List.of("?wait=1h", "?index=0", "?index=1&wait=1m30s", "?index=1&stale")) {
@@ -58,6 +58,6 @@ interface BlockingQueryContract extends ConsulFixture {
         String key = newKey();
         long index = client().index(key);
         client().put(newKey(), "v");
-        assertThat(client().index(key) == index).isEqualTo(differs(true, false));
+        assertThat(client().index(key) == index).isEqualTo(raftKvOrConsul(true, false));
     }
 }

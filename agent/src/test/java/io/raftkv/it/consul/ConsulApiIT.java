@@ -99,7 +99,7 @@ final class ConsulApiIT {
         }
 
         @Override
-        public <T> T differs(T raftkv, T consul) {
+        public <T> T raftKvOrConsul(T raftkv, T consul) {
             return raftkv;
         }
 
@@ -226,6 +226,7 @@ final class ConsulApiIT {
 
                 IntStream.range(6, 10).forEach(i -> client().put(key + "/" + i, value));
                 assertThat(client().list(key + "/?recurse").size()).isEqualTo(10);
+                // Unlike a list, a transaction can read only 8 MiB.
                 client().transact(409, step("get-tree", key));
             } finally {
                 for (RawClient slow : slowClients) {
@@ -247,7 +248,7 @@ final class ConsulApiIT {
         }
 
         @Test
-        void shouldReportTroubleOnlyAs500() {
+        void shouldReportUnavailabilityAs500AndNeverAsAMissingKey() {
             TestNode oldLeader = CLUSTER.awaitLeader();
             blockingQuerySurvivesLossOf(oldLeader);
             keyIsNeverMissingWhileStarting(oldLeader);

@@ -12,8 +12,8 @@ interface ConsulFixture {
     /** Returns a client whose new token may write below the prefix. */
     ConsulClient clientFor(String prefix);
 
-    /** Selects this server's side of a difference that {@code docs/consul-api.md} lists. */
-    <T> T differs(T raftkv, T consul);
+    /** Returns the expected value for the server under test. {@code docs/consul-api.md} lists the differences. */
+    <T> T raftKvOrConsul(T raftkv, T consul);
 
     /** Returns an unused key that is not a prefix of any other test's keys. */
     default String newKey() {

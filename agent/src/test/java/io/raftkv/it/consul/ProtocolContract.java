@@ -29,10 +29,10 @@ interface ProtocolContract extends ConsulFixture {
         for (String path : List.of("/v1/kv//a/b", "/v1/kv/a//b", "/v1//kv/a/b", "//v1/kv/a/b")) {
             assertThat(client().expect(301, "GET " + path + "?raw").header("Location"))
                     .isEqualTo("/v1/kv/a/b?raw");
-            client().expect(differs(400, 301), "PUT " + path);
-            client().expect(differs(400, 301), "DELETE " + path);
+            client().expect(raftKvOrConsul(400, 301), "PUT " + path);
+            client().expect(raftKvOrConsul(400, 301), "DELETE " + path);
         }
-        client().expect(differs(404, 301), "GET /v1/kv/a/../b");
+        client().expect(raftKvOrConsul(404, 301), "GET /v1/kv/a/../b");
     }
 
     @Test
@@ -58,7 +58,7 @@ interface ProtocolContract extends ConsulFixture {
             client().expect(400, request);
         }
         for (String query : List.of("?cas=", "?cas=x", "?flags=-1", "?flags=18446744073709551616")) {
-            client().expect(differs(400, 500), "PUT" + path + query);
+            client().expect(raftKvOrConsul(400, 500), "PUT" + path + query);
         }
         client().expect(405, "POST" + path);
         client().expect(405, "GET /v1/txn");
@@ -72,8 +72,8 @@ interface ProtocolContract extends ConsulFixture {
 
     @Test
     default void shouldNotReportUnofferedRouteAsMissingKey() {
-        client().expect(differs(501, 404), "GET /v1/unknown");
-        client().expect(differs(501, 200), "GET /v1/catalog/services");
+        client().expect(raftKvOrConsul(501, 404), "GET /v1/unknown");
+        client().expect(raftKvOrConsul(501, 200), "GET /v1/catalog/services");
     }
 
     @Test

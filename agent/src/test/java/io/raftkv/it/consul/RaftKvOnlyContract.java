@@ -44,7 +44,7 @@ interface RaftKvOnlyContract extends ConsulFixture {
     }
 
     @Test
-    default void shouldNotWaitForIndexOfAnotherCluster() {
+    default void shouldNotBlockOnAnIndexFarAheadOfTheCluster() {
         String key = newKey();
         client().put(key, "v");
         client().expect(200, "GET /v1/kv/" + key + "?index=18446744073709551615");
@@ -83,6 +83,7 @@ interface RaftKvOnlyContract extends ConsulFixture {
     @Test
     default void shouldDeleteLargePrefixInPartsButNotInTransaction() {
         String key = newKey();
+        // A transaction can affect at most 10,000 keys by prefix.
         String batch = IntStream.rangeClosed(0, 10_000)
                 .mapToObj(i -> "{'op':'put','key':'" + key + "/" + i + "','value':''}")
                 .collect(Collectors.joining(",", "{'operations':[", "]}"));

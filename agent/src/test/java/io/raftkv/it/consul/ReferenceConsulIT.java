@@ -75,7 +75,7 @@ final class ReferenceConsulIT implements RoutesContract, ExpiryContract {
     }
 
     @Override
-    public <T> T differs(T raftkv, T reference) {
+    public <T> T raftKvOrConsul(T raftkv, T reference) {
         return reference;
     }
 }

@@ -35,7 +35,7 @@ interface SessionContract extends ConsulFixture {
         client().destroySession(id);
         assertThat(client().expect(200, "GET /v1/session/info/" + id).json()).hasToString("[]");
         client().expect(404, "PUT /v1/session/renew/" + id);
-        client().expect(differs(404, 500), "PUT /v1/session/renew/not-an-id");
+        client().expect(raftKvOrConsul(404, 500), "PUT /v1/session/renew/not-an-id");
     }
 
     @Test
@@ -56,10 +56,11 @@ interface SessionContract extends ConsulFixture {
                 });
     }
 
+    /** RaftKV keeps 1,024 bytes, which hold 341 three-byte characters. */
     @Test
     default void shouldTruncateLongName() {
         String id = client().createSession("{'Name':'" + "€".repeat(400) + "'}");
-        assertThat(client().session(id).get("Name").asText()).isEqualTo("€".repeat(differs(341, 400)));
+        assertThat(client().session(id).get("Name").asText()).isEqualTo("€".repeat(raftKvOrConsul(341, 400)));
     }
 
     @Test
@@ -79,7 +80,7 @@ interface SessionContract extends ConsulFixture {
                 "{'Checks':['web']}",
                 "{'NodeChecks':['web']}",
                 "{'ServiceChecks':[{'ID':'web'}]}")) {
-            client().expect(differs(400, 500), create, body);
+            client().expect(raftKvOrConsul(400, 500), create, body);
         }
     }
 
@@ -100,13 +101,13 @@ interface SessionContract extends ConsulFixture {
 
         assertThat(client().put(key, "f")).isTrue();
         assertThat(client().entry(key).get("Session").asText()).isEqualTo(second);
-        assertThat(client().entry(key).get("LockIndex").asInt()).isEqualTo(differs(2, 0));
+        assertThat(client().entry(key).get("LockIndex").asInt()).isEqualTo(raftKvOrConsul(2, 0));
         assertThat(client().delete(key)).isTrue();
         assertThat(client().put(key + "?acquire=" + first, "g")).isTrue();
     }
 
     @Test
-    default void shouldRejectLockOfEndedOrForeignSession() {
+    default void shouldRejectLockOfDestroyedOrUnknownSession() {
         String ended = client().createSession("");
         client().destroySession(ended);
         String foreign = "00000000" + client().createSession("").substring(8);

@@ -27,7 +27,7 @@ final class SlowListClientIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldKeepViewThroughCompactionButNotThroughStallOrShutdown() throws IOException {
+    void shouldFinishASlowListAfterCompactionButAbortItOnStallOrShutdown() throws IOException {
         TestNode node = cluster.single();
         ConsulClient client = fill(node);
 

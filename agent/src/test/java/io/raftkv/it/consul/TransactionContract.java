@@ -27,12 +27,13 @@ interface TransactionContract extends ConsulFixture {
                         step("get-tree", key));
 
         assertThat(response.get("Errors").isNull()).isTrue();
+        // Only get and get-tree return values, and check-not-exists has no result.
         assertThat(response.findValuesAsText("Value"))
                 .containsExactly("null", "YQ==", "null", "null", "null", "YQ==", "Yg==");
         assertThat(response.findValues("Session")).hasSize(2);
         assertThat(response.at("/Results/1/KV")).isEqualTo(client().entry(key));
         assertThat(response.at("/Results/0/KV/Flags").asInt()).isEqualTo(7);
-        assertThat(Set.copyOf(response.findValuesAsText("ModifyIndex"))).hasSize(differs(3, 1));
+        assertThat(Set.copyOf(response.findValuesAsText("ModifyIndex"))).hasSize(raftKvOrConsul(3, 1));
     }
 
     @Test
@@ -87,14 +88,14 @@ interface TransactionContract extends ConsulFixture {
         }
         for (String bad :
                 List.of(step("unknown", key), step("set", ""), "{'Node':{'Verb':'get','Node':{'Node':'other'}}}")) {
-            client().expect(differs(400, 409), "PUT /v1/txn", List.of(set, bad).toString());
+            client().expect(raftKvOrConsul(400, 409), "PUT /v1/txn", List.of(set, bad).toString());
         }
         client().expect(404, "GET /v1/kv/" + key);
     }
 
     @Test
     default void shouldLimitNumberOfSteps() {
-        int limit = differs(128, 64);
+        int limit = raftKvOrConsul(128, 64);
         String delete = step("delete", newKey());
         client().expect(200, "PUT /v1/txn", Collections.nCopies(limit, delete).toString());
         client().expect(

@@ -21,6 +21,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("seeded")
 class SingleNodeDamageIT {
+    private static final int CHECK_TOLERABLE_CORRUPTION = 10;
+    private static final int CHECK_FATAL_CORRUPTION = 11;
+
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
 
@@ -63,12 +66,12 @@ class SingleNodeDamageIT {
         if (!serves) {
             assertThat(check.exitCode())
                     .as("%s: offline check printed %s", damage, check.text())
-                    .isEqualTo(11);
+                    .isEqualTo(CHECK_FATAL_CORRUPTION);
             return false;
         }
         assertThat(check.exitCode())
                 .as("%s: offline check printed %s", damage, check.text())
-                .isIn(0, 10);
+                .isIn(0, CHECK_TOLERABLE_CORRUPTION);
         int written = contents.indexOf(DamagedNodeStartup.content(node));
         assertThat(written)
                 .as("%s: the contents match a prefix of the writes", damage)

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@code rm -rf /var/lib/raftkv/*} on a machine whose agent runs. */
+/**
+ * Deletes the data files of running agents. A node leaves the cluster ({@code FILES_DELETED}), unless the cluster needs
+ * the data that the node still has open ({@code FILES_MISSING}).
+ */
 final class DeletedFilesIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -28,19 +31,19 @@ final class DeletedFilesIT {
         }
     }
 
-    private static boolean says(TestNode node, String code) throws IOException {
+    private static boolean reportsProblem(TestNode node, String code) throws IOException {
         return node.json("/health").path("problems").findValuesAsText("code").contains(code);
     }
 
-    private static void awaitStaying(TestNode node) {
-        node.await("says that its files are missing", SOON, () -> says(node, "FILES_MISSING"));
+    private static void awaitFilesMissing(TestNode node) {
+        node.await("says that its files are missing", SOON, () -> reportsProblem(node, "FILES_MISSING"));
     }
 
-    private static void awaitOut(TestNode node) {
+    private static void awaitLeftCluster(TestNode node) {
         node.await(
                 "has left",
                 SOON,
-                () -> says(node, "FILES_DELETED")
+                () -> reportsProblem(node, "FILES_DELETED")
                         && !node.json("/health").path("votes").asBoolean(true));
         assertThat(node.isAlive()).as("its process stays").isTrue();
         assertThat(node.logText()).contains("raftkvctl replace " + node.id());
@@ -53,7 +56,7 @@ final class DeletedFilesIT {
             writer.awaitMore(100);
             TestNode follower = cluster.awaitFollower();
             deleteFilesOf(follower);
-            awaitOut(follower);
+            awaitLeftCluster(follower);
 
             TestNode leader = Await.until(
                     "leader",
@@ -63,7 +66,7 @@ final class DeletedFilesIT {
                             .findFirst()
                             .orElse(null));
             deleteFilesOf(leader);
-            awaitOut(leader);
+            awaitLeftCluster(leader);
 
             writer.awaitMore(100);
             writer.close();
@@ -94,7 +97,7 @@ final class DeletedFilesIT {
 
         deleteFilesOf(node);
 
-        awaitStaying(node);
+        awaitFilesMissing(node);
         node.await("refuses", SOON, () -> node.put("more", "1").status() == 507);
         assertThat(node.json("/keys?limit=1000&prefix=key-").path("keys")).hasSize(100);
         assertThat(node.get("/keys/key-7").text()).isEqualTo("value-7");
@@ -103,7 +106,7 @@ final class DeletedFilesIT {
         assertThat(node.post("/admin/snapshot", "").text()).contains("no snapshot was created");
         assertThat(node.get("/keys/key-7").text()).isEqualTo("value-7");
 
-        // Without its directory the log cannot begin a segment, and deletes fill the last one.
+        // Without its directory, the WAL cannot start a new segment, so the deletes fill the last one.
         node.wipe();
         String key = "x".repeat(1000);
         int deletes = 0;
@@ -117,7 +120,7 @@ final class DeletedFilesIT {
         assertThat(node.terminate()).isZero();
     }
 
-    /** Their votes have no file to go to. */
+    /** The two survivors must elect a leader although they cannot persist their votes. */
     @Test
     @Tag("weekly-processes")
     void shouldSurviveElectionWhenOpenFilesAreTheLastCopies() throws IOException {
@@ -129,8 +132,8 @@ final class DeletedFilesIT {
         for (TestNode node : others) {
             deleteFilesOf(node);
         }
-        awaitStaying(others.get(0));
-        awaitStaying(others.get(1));
+        awaitFilesMissing(others.get(0));
+        awaitFilesMissing(others.get(1));
 
         leader.kill9();
 
@@ -139,18 +142,18 @@ final class DeletedFilesIT {
         assertThat(cluster.alive()).hasSize(2);
     }
 
-    /** Each of the two would count on the other. */
+    /** Either node could leave alone, but the cluster would lose its quorum if both did. */
     @Test
     @Tag("weekly-processes")
-    void shouldNotExitTogetherWhenOneNodeIsNeededForQuorum() throws IOException {
+    void shouldStayInClusterWhenTwoOfThreeNodesLoseTheirFiles() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         try (Writer writer = Writer.start(cluster, 2)) {
             writer.awaitMore(100);
             deleteFilesOf(nodes.get(1));
             deleteFilesOf(nodes.get(2));
 
-            awaitStaying(nodes.get(1));
-            awaitStaying(nodes.get(2));
+            awaitFilesMissing(nodes.get(1));
+            awaitFilesMissing(nodes.get(2));
             Await.that("refusal", SOON, () -> nodes.get(0).put("more", "1").status() == 507);
             writer.close();
             writer.verify(nodes.get(0));

@@ -31,7 +31,7 @@ public final class DiskProbe {
      * @param startNanos the start time on the {@link System#nanoTime} clock
      * @param errno the error number, or 0 if the call succeeded
      */
-    public record Force(long pid, long startNanos, long endNanos, int errno, String path) {}
+    public record Fsync(long pid, long startNanos, long endNanos, int errno, String path) {}
 
     /** A write that contained marked keys. */
     public record Write(long pid, long startNanos, long endNanos, String path, List<String> marks) {}
@@ -95,9 +95,9 @@ public final class DiskProbe {
         return Files.exists(fault);
     }
 
-    public List<Force> forces() {
+    public List<Fsync> fsyncs() {
         return lines("force").stream()
-                .map(line -> new Force(
+                .map(line -> new Fsync(
                         Long.parseLong(line[1]),
                         Long.parseLong(line[2]),
                         Long.parseLong(line[3]),

@@ -18,19 +18,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Between a request and its answer a majority of the nodes wrote this very entry to its log and then forced that file,
- * as seen at the system calls of the real processes.
+ * Traces the agents' system calls, and checks that a majority has written each entry to its WAL and fsynced that file
+ * between the request and its response.
  */
 class FsyncBeforeAckIT {
-    private static final int ANSWERS = Campaign.scaled(60, 3_000);
+    private static final int WRITES = Campaign.scaled(60, 3_000);
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
 
     private final Map<TestNode, DiskProbe> probes = new HashMap<>();
 
-    /** @param key unique; times on the clock of the probes */
-    private record Answered(String key, long sentNanos, long answeredNanos) {}
+    /** An acknowledged write of a unique key. The times use the same clock as the probes. */
+    private record Acknowledged(String key, long sentNanos, long acknowledgedNanos) {}
 
     @Test
     void shouldAcknowledgeOnlyAfterQuorumHasFsyncedTheEntry() throws IOException {
@@ -53,48 +53,48 @@ class FsyncBeforeAckIT {
         }
         cluster.awaitLeader();
 
-        List<Answered> answered = write();
+        List<Acknowledged> acknowledged = write();
 
-        assertThat(answered).hasSize(ANSWERS);
-        Map<String, Integer> forcedBy = nodesThatForced(answered);
-        for (Answered one : answered) {
-            assertThat(forcedBy.getOrDefault(one.key(), 0))
+        assertThat(acknowledged).hasSize(WRITES);
+        Map<String, Integer> syncedBy = countNodesThatSynced(acknowledged);
+        for (Acknowledged one : acknowledged) {
+            assertThat(syncedBy.getOrDefault(one.key(), 0))
                     .as("nodes of %s that forced %s before it was answered", nodes, one.key())
                     .isGreaterThan(nodes / 2);
         }
-        System.out.printf("force before answer, %d nodes: %d of %d%n", nodes, answered.size(), ANSWERS);
+        System.out.printf("force before answer, %d nodes: %d of %d%n", nodes, acknowledged.size(), WRITES);
     }
 
-    /** One after the other, through every node in turn. */
-    private List<Answered> write() throws IOException {
-        List<Answered> answered = new ArrayList<>();
-        for (int number = 0; answered.size() < ANSWERS; number++) {
-            assertThat(number).as("requests for %s answers", ANSWERS).isLessThan(2 * ANSWERS);
+    /** Writes sequentially, through each node in turn. */
+    private List<Acknowledged> write() throws IOException {
+        List<Acknowledged> acknowledged = new ArrayList<>();
+        for (int number = 0; acknowledged.size() < WRITES; number++) {
+            assertThat(number).as("requests for %s answers", WRITES).isLessThan(2 * WRITES);
             String key = DiskProbe.MARK + number;
             TestNode node = cluster.nodes().get(number % cluster.nodes().size());
             long sent = System.nanoTime();
             TestResponse response = node.put(key, "value of " + key);
             long received = System.nanoTime();
             if (response.status() == 201) {
-                answered.add(new Answered(key, sent, received));
+                acknowledged.add(new Acknowledged(key, sent, received));
             }
         }
-        return answered;
+        return acknowledged;
     }
 
-    private Map<String, Integer> nodesThatForced(List<Answered> answered) {
+    private Map<String, Integer> countNodesThatSynced(List<Acknowledged> acknowledged) {
         Map<String, Integer> count = new HashMap<>();
         for (DiskProbe probe : probes.values()) {
-            List<DiskProbe.Force> forces = probe.forces();
+            List<DiskProbe.Fsync> fsyncs = probe.fsyncs();
             Map<String, DiskProbe.Write> writes = new HashMap<>();
             probe.writes().stream()
                     .filter(write -> write.path().endsWith(".wal"))
                     .forEach(write -> write.marks().forEach(mark -> writes.putIfAbsent(mark, write)));
-            for (Answered one : answered) {
+            for (Acknowledged one : acknowledged) {
                 DiskProbe.Write write = writes.get(one.key());
                 if (write != null
                         && write.startNanos() > one.sentNanos()
-                        && isForced(forces, write, one.answeredNanos())) {
+                        && isSynced(fsyncs, write, one.acknowledgedNanos())) {
                     count.merge(one.key(), 1, Integer::sum);
                 }
             }
@@ -102,11 +102,11 @@ class FsyncBeforeAckIT {
         return count;
     }
 
-    private static boolean isForced(List<DiskProbe.Force> forces, DiskProbe.Write write, long byNanos) {
-        return forces.stream()
-                .anyMatch(force -> force.errno() == 0
-                        && force.path().equals(write.path())
-                        && force.startNanos() >= write.endNanos()
-                        && force.endNanos() <= byNanos);
+    private static boolean isSynced(List<DiskProbe.Fsync> fsyncs, DiskProbe.Write write, long byNanos) {
+        return fsyncs.stream()
+                .anyMatch(fsync -> fsync.errno() == 0
+                        && fsync.path().equals(write.path())
+                        && fsync.startNanos() >= write.endNanos()
+                        && fsync.endNanos() <= byNanos);
     }
 }

@@ -18,9 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A force that fails with an input/output error: the process ends, it acknowledged nothing that the force was to cover
- * and did not force that file again, one line says which file and what to do, and after a start everything acknowledged
- * is there.
+ * Makes an fsync fail with EIO ({@code Fault.FORCE}). The agent must exit without acknowledging the affected writes or
+ * retrying the fsync, and log the file and a remedy. After a restart, it must have every acknowledged write.
  */
 class FsyncFailureIT {
     private static final int EXIT_FATAL = 70;
@@ -40,20 +39,20 @@ class FsyncFailureIT {
         "snapshot, false, */snapshots/*",
         "snapshot, false, */snapshots/*.sst"
     })
-    void shouldExitSingleNodeWithoutAcknowledgingTheWrite(String description, boolean forGood, String pattern)
+    void shouldExitSingleNodeWithoutAcknowledgingTheWrite(String description, boolean permanent, String pattern)
             throws IOException {
-        TestNode node = lone();
+        TestNode node = startSingleNode();
         DiskProbe probe = probes.get(node);
         try (Writer writer = Writer.start(cluster, 2)) {
             writer.awaitMore(50);
-            order(probe, forGood, pattern);
+            injectFsyncFailure(probe, permanent, pattern);
             if (description.equals("snapshot")) {
-                assertNotDone(() -> node.post("/admin/snapshot", ""));
+                assertNotAcknowledged(() -> node.post("/admin/snapshot", ""));
             }
             assertThat(node.awaitExit()).isEqualTo(EXIT_FATAL);
             writer.close();
-            requireExplained(node, probe);
-            if (forGood) {
+            assertLoggedAndNotRetried(node, probe);
+            if (permanent) {
                 assertThat(node.launch().awaitExit()).isEqualTo(EXIT_NOT_STARTED);
                 assertThat(node.logTail())
                         .contains("cannot start: could not fsync")
@@ -67,14 +66,14 @@ class FsyncFailureIT {
         }
     }
 
-    /** The write that was on its way may have happened; nobody was told that it has. */
+    /** The write may survive the restart, but must not have been acknowledged. */
     @Test
     void shouldNeverAcknowledgeTheAffectedWrite() throws IOException {
-        TestNode node = lone();
+        TestNode node = startSingleNode();
         assertThat(node.put("before", "1").status()).isEqualTo(201);
         probes.get(node).failOnce(Fault.FORCE, "*.wal");
 
-        assertNotDone(() -> node.put("concerned", "1"));
+        assertNotAcknowledged(() -> node.put("concerned", "1"));
 
         assertThat(node.awaitExit()).isEqualTo(EXIT_FATAL);
         node.start();
@@ -86,14 +85,14 @@ class FsyncFailureIT {
     @Test
     @Tag("weekly-processes")
     void shouldExitWhenTermCannotBePersisted() throws IOException {
-        TestNode node = lone();
+        TestNode node = startSingleNode();
         assertThat(node.put("before", "1").status()).isEqualTo(201);
         node.terminate();
         probes.get(node).failOnce(Fault.FORCE, "*/raft/term-and-vote.tmp");
 
         assertThat(node.launch().awaitExit()).isEqualTo(EXIT_FATAL);
 
-        requireExplained(node, probes.get(node));
+        assertLoggedAndNotRetried(node, probes.get(node));
         node.start();
         cluster.awaitReady(node);
         assertThat(node.get("/keys/before").text()).isEqualTo("1");
@@ -116,9 +115,9 @@ class FsyncFailureIT {
     private void failAndRepair(TestNode failing) throws IOException {
         try (Writer writer = Writer.start(cluster, 2)) {
             writer.awaitMore(50);
-            order(probes.get(failing), true, "*.wal");
+            injectFsyncFailure(probes.get(failing), true, "*.wal");
             assertThat(failing.awaitExit()).isEqualTo(EXIT_FATAL);
-            requireExplained(failing, probes.get(failing));
+            assertLoggedAndNotRetried(failing, probes.get(failing));
             cluster.awaitLeader();
             writer.awaitMore(50);
             probes.get(failing).repair();
@@ -132,7 +131,6 @@ class FsyncFailureIT {
         }
     }
 
-    /** A vote that the disk did not take is not given: the candidate wins without it, or not at all. */
     @Test
     @Tag("weekly-processes")
     void shouldExitVoterThatCannotPersistVoteAndElectWithoutIt() throws IOException {
@@ -146,7 +144,7 @@ class FsyncFailureIT {
         leader.kill9();
 
         assertThat(failing.awaitExit()).isEqualTo(EXIT_FATAL);
-        requireExplained(failing, probes.get(failing));
+        assertLoggedAndNotRetried(failing, probes.get(failing));
         leader.start();
         TestNode next = cluster.awaitLeader();
         assertThat(next.get("/keys/before").text()).isEqualTo("1");
@@ -155,7 +153,7 @@ class FsyncFailureIT {
         assertThat(failing.get("/keys/before").text()).isEqualTo("1");
     }
 
-    private TestNode lone() {
+    private TestNode startSingleNode() {
         cluster.equip(node -> {
             probes.put(node, DiskProbe.on(node));
             node.set("wal.segment_size", "64KiB");
@@ -163,29 +161,29 @@ class FsyncFailureIT {
         return cluster.single();
     }
 
-    private static void order(DiskProbe probe, boolean forGood, String pattern) {
-        if (forGood) {
+    private static void injectFsyncFailure(DiskProbe probe, boolean permanent, String pattern) {
+        if (permanent) {
             probe.failAlways(Fault.FORCE, pattern);
         } else {
             probe.failOnce(Fault.FORCE, pattern);
         }
     }
 
-    /** The file is named, the remedy too, and it was not forced again before the process ended. */
-    private static void requireExplained(TestNode node, DiskProbe probe) {
-        List<DiskProbe.Force> forces = probe.forces();
-        DiskProbe.Force failed =
-                forces.stream().filter(force -> force.errno() != 0).findFirst().orElseThrow();
+    /** Checks that one log line names the file and the remedy, and that the failed fsync was not retried. */
+    private static void assertLoggedAndNotRetried(TestNode node, DiskProbe probe) {
+        List<DiskProbe.Fsync> fsyncs = probe.fsyncs();
+        DiskProbe.Fsync failed =
+                fsyncs.stream().filter(fsync -> fsync.errno() != 0).findFirst().orElseThrow();
         assertThat(node.logText().lines().filter(line -> line.contains("fatal error, the agent stops now")))
                 .singleElement()
                 .asString()
                 .contains(failed.path())
                 .contains("Input/output error")
                 .contains("remedy=\"check the disk");
-        assertThat(forces.stream()
-                        .filter(force -> force.pid() == failed.pid()
-                                && force.path().equals(failed.path())
-                                && force.startNanos() > failed.endNanos()))
+        assertThat(fsyncs.stream()
+                        .filter(fsync -> fsync.pid() == failed.pid()
+                                && fsync.path().equals(failed.path())
+                                && fsync.startNanos() > failed.endNanos()))
                 .as("forces after the failed one")
                 .isEmpty();
     }
@@ -194,11 +192,11 @@ class FsyncFailureIT {
         TestResponse send() throws IOException;
     }
 
-    private static void assertNotDone(Request request) {
+    private static void assertNotAcknowledged(Request request) {
         try {
             assertThat(request.send().status()).isGreaterThanOrEqualTo(500);
         } catch (IOException unanswered) {
-            // It may have happened: nobody said so.
+            // A missing response is not an acknowledgment either.
         }
     }
 }

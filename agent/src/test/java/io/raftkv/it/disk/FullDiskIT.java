@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A node on a small file system that really fills up, is set read-only by the kernel, or is mounted read-only. */
+/**
+ * Runs a node on a small file system that fills up or becomes read-only. While the free space is below
+ * {@code storage.reserve}, puts are rejected with 507.
+ */
 class FullDiskIT {
     private static final int SIZE_MEBIBYTES = 96;
     private static final long MEBIBYTE = 1 << 20;
@@ -44,7 +47,7 @@ class FullDiskIT {
     private TestNode node;
 
     @BeforeEach
-    void putTheNodeOnADiskOfItsOwn() {
+    void putTheNodeOnItsOwnDisk() {
         node = cluster.newNode("node1").set("raft.bootstrap", "true").set("wal.segment_size", "1MiB");
         disks.under(node, SIZE_MEBIBYTES);
     }
@@ -53,7 +56,7 @@ class FullDiskIT {
     void shouldRejectPutsBelowDiskReserveUntilSpaceIsFreed() throws IOException {
         String etcd = "127.0.0.1:" + FreePorts.next();
         node.set("etcd.addr", etcd);
-        start("16MiB");
+        startWithReserve("16MiB");
         write(20, 100);
 
         disks.of(node).fillLeaving(8 * MEBIBYTE);
@@ -77,20 +80,20 @@ class FullDiskIT {
                 .isEqualTo(200);
         second.kill9();
 
-        disks.of(node).makeRoom();
+        disks.of(node).freeSpace();
         Await.that("room again", SOON, () -> node.put("fits", "1").status() == 201);
         acknowledged.add("fits");
-        requireEverything();
+        assertAcknowledgedKeysIntact();
     }
 
-    /** One key, written again and again: few operations, but much log. */
+    /** Overwriting one large value grows the WAL, but not the state. */
     @Test
     @Tag("weekly-processes")
     void shouldCompactWalToFreeDiskSpace() throws IOException {
         node.set("wal.compaction_margin", "0")
                 .set("storage.snapshot_min_interval", "1s")
                 .set("limits.memory", "256MiB");
-        start("32MiB");
+        startWithReserve("32MiB");
         String value = value("large", 1_000_000);
         for (int i = 0; i < 30; i++) {
             assertThat(node.put("large", value).status()).isEqualTo(201);
@@ -136,7 +139,7 @@ class FullDiskIT {
             return cluster.awaitLeader() == leader;
         });
         write(6, 1_000_000);
-        requireEverything();
+        assertAcknowledgedKeysIntact();
 
         disks.of(node).fillLeaving(30 * MEBIBYTE);
 
@@ -150,7 +153,7 @@ class FullDiskIT {
 
     private void startWithShortWal() {
         node.set("limits.memory", "256MiB").set("wal.compaction_margin", "0");
-        start("32MiB");
+        startWithReserve("32MiB");
     }
 
     private void fillDiskAndDeleteKeys() throws IOException {
@@ -183,10 +186,9 @@ class FullDiskIT {
         cluster.awaitReady(node);
         assertThat(node.getServed("/keys/large-19").text())
                 .isEqualTo(Base64.getEncoder().encodeToString(incompressible));
-        requireEverything();
+        assertAcknowledgedKeysIntact();
     }
 
-    /** One node's disk fills up while the others have room: that must not be the operator's problem at night. */
     @Test
     @Tag("weekly-processes")
     void shouldTransferLeadershipToNodeWithDiskSpace() throws IOException {
@@ -205,13 +207,13 @@ class FullDiskIT {
         Await.that("another leads", SOON, () -> cluster.awaitLeader() != node);
         assertThat(node.put("fits", "1").status()).as("through the full node").isEqualTo(201);
         acknowledged.add("fits");
-        requireEverything();
+        assertAcknowledgedKeysIntact();
     }
 
     @Test
     @Tag("weekly-processes")
     void shouldNotAdviseReplacingIntactDataWhenTheDiskIsTooFullToStart() throws IOException {
-        start("0");
+        startWithReserve("0");
         write(20, 100);
         assertThat(node.post("/admin/snapshot", "").status()).isEqualTo(200);
         node.terminate();
@@ -221,40 +223,40 @@ class FullDiskIT {
         assertThat(node.launch().awaitExit()).isIn(EXIT_NOT_STARTED, EXIT_FATAL);
         assertThat(node.logTail()).contains("the data disk is full").doesNotContain("raftkvctl replace");
 
-        disks.of(node).makeRoom();
+        disks.of(node).freeSpace();
         cluster.awaitReady(node.start());
-        requireEverything();
+        assertAcknowledgedKeysIntact();
     }
 
-    /** Nothing is kept in reserve, and clients write until the last block is gone. */
+    /** The reserve is zero, so clients write until the disk is completely full. */
     @Test
     void shouldLoseNoWritesWhenDiskFillsCompletely() throws IOException {
-        start("0");
+        startWithReserve("0");
         write(20, 100);
         disks.of(node).fillLeaving(2 * MEBIBYTE);
 
-        writeUntilItEnds();
+        writeUntilExit();
 
         disks.of(node).fillLeaving(0);
         assertThat(node.launch().awaitExit()).isIn(EXIT_NOT_STARTED, EXIT_FATAL);
         assertThat(node.logTail()).contains("No space left on device");
-        disks.of(node).makeRoom();
+        disks.of(node).freeSpace();
         node.start();
         cluster.awaitReady(node);
-        requireEverything();
+        assertAcknowledgedKeysIntact();
         write(5, 100);
-        requireEverything();
+        assertAcknowledgedKeysIntact();
     }
 
     @Test
     @Tag("weekly-processes")
     void shouldExitWhenFileSystemBecomesReadOnly() throws IOException {
-        start("1MiB");
+        startWithReserve("1MiB");
         write(20, 100);
 
         disks.of(node).becomeReadOnly();
 
-        writeUntilItEnds();
+        writeUntilExit();
         assertThat(node.logTail())
                 .contains("fatal error, the agent stops now")
                 .contains(node.data().toString())
@@ -268,9 +270,9 @@ class FullDiskIT {
         disks.of(node).mountAgain();
         node.start();
         cluster.awaitReady(node);
-        requireEverything();
+        assertAcknowledgedKeysIntact();
         write(5, 100);
-        requireEverything();
+        assertAcknowledgedKeysIntact();
     }
 
     private long walSegments() throws IOException {
@@ -279,7 +281,7 @@ class FullDiskIT {
         }
     }
 
-    private void start(String reserve) {
+    private void startWithReserve(String reserve) {
         node.set("storage.reserve", reserve).start();
         cluster.awaitReady(node);
     }
@@ -292,8 +294,8 @@ class FullDiskIT {
         }
     }
 
-    /** Whatever is answered 201 counts, up to the end of the process. */
-    private void writeUntilItEnds() {
+    /** Writes until the process exits, and records the acknowledged keys. */
+    private void writeUntilExit() {
         for (int i = 0; node.isAlive(); i++) {
             assertThat(i).as("requests to a node that should have ended").isLessThan(REQUESTS_MAX);
             String key = "filling-" + i + "-100000";
@@ -308,7 +310,7 @@ class FullDiskIT {
         assertThat(node.awaitExit()).isEqualTo(EXIT_FATAL);
     }
 
-    private void requireEverything() throws IOException {
+    private void assertAcknowledgedKeysIntact() throws IOException {
         for (String key : acknowledged) {
             TestResponse response = node.get("/keys/" + key);
             assertThat(response.status()).as(key).isEqualTo(200);

@@ -104,7 +104,7 @@ public final class LoopDisk implements AutoCloseable {
     }
 
     /** Frees the disk space that {@link #fillLeaving} allocated. */
-    public void makeRoom() {
+    public void freeSpace() {
         delete(mountPoint.resolve(FILLER));
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Writes that the kernel carries out in part: finished, or the process ends; a torn record is never acknowledged. */
+/** Injects partial writes. The agent must complete the write or exit, and never acknowledge a torn record. */
 @Tag("weekly-processes")
 class PartialWriteIT {
     private static final int EXIT_FATAL = 70;
@@ -24,7 +24,7 @@ class PartialWriteIT {
     private DiskProbe probe;
 
     @BeforeEach
-    void startALoneNode() {
+    void startSingleNode() {
         cluster.equip(made -> {
             probe = DiskProbe.on(made);
             made.set("wal.segment_size", "64KiB");

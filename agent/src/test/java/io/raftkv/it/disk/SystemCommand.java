@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** A command of the system that a test cannot do without. */
+/** Runs the system commands that the disk tests require. */
 final class SystemCommand {
     private SystemCommand() {}
 

@@ -1,5 +1,5 @@
 /**
- * Real agents on disks that fail: a library loaded before the agent watches and fails its calls ({@code DiskProbe}),
- * and file systems of their own on loop devices are filled, frozen and set read-only ({@code LoopDisk}; needs root).
+ * Tests real agents on failing disks. {@code DiskProbe} traces and fails system calls through a preloaded library.
+ * {@code LoopDisk} provides file systems that fill up, lose power or become read-only, and needs root.
  */
 package io.raftkv.it.disk;

@@ -69,7 +69,7 @@ final class ApiClient implements AutoCloseable {
     }
 
     /** Writes a key and returns its revision. */
-    long written(String key, String value) throws IOException {
+    long putAndGetRevision(String key, String value) throws IOException {
         RawClient.Answer response = put(key, value);
         assertThat(response.status()).as(response.text()).isEqualTo(201);
         return revision(response);

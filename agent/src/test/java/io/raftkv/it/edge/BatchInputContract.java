@@ -11,14 +11,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A batch that is not exactly what the document describes is refused as a whole, and the answer says where. */
+/** Checks that an invalid {@code POST /batch} is rejected as a whole, with an error that locates the mistake. */
 abstract class BatchInputContract {
     private static final String PUT = "{\"op\":\"put\",\"key\":\"batch-input\",\"value\":\"x\"}";
 
     @RegisterExtension
     static final SharedAgents AGENTS = new SharedAgents();
 
-    /** Bodies, and what the answer must name. */
+    /** Maps each malformed body to a text that its error message must contain. */
     private static Map<String, String> malformed() {
         Map<String, String> bodies = new LinkedHashMap<>();
         bodies.put("", "empty");
@@ -130,13 +130,13 @@ abstract class BatchInputContract {
                 byte[] body = ("{\"operations\":[{\"op\":\"put\",\"key\":\"batch-input\",\"value\":\"@\"}]}")
                         .getBytes(StandardCharsets.US_ASCII);
                 int at = new String(body, StandardCharsets.US_ASCII).indexOf('@');
-                byte[] spoilt = new byte[body.length - 1 + bytes.length];
-                System.arraycopy(body, 0, spoilt, 0, at);
+                byte[] corrupted = new byte[body.length - 1 + bytes.length];
+                System.arraycopy(body, 0, corrupted, 0, at);
                 for (int i = 0; i < bytes.length; i++) {
-                    spoilt[at + i] = (byte) bytes[i];
+                    corrupted[at + i] = (byte) bytes[i];
                 }
-                System.arraycopy(body, at + 1, spoilt, at + bytes.length, body.length - at - 1);
-                assertThat(client.request("POST", "/batch", spoilt).status()).isEqualTo(400);
+                System.arraycopy(body, at + 1, corrupted, at + bytes.length, body.length - at - 1);
+                assertThat(client.request("POST", "/batch", corrupted).status()).isEqualTo(400);
             }
             assertThat(client.stateRevision()).isEqualTo(before);
         }
@@ -155,7 +155,7 @@ abstract class BatchInputContract {
             assertThat(client.batch(full + " ").status()).isEqualTo(413);
             assertThat(client.stateRevision()).isEqualTo(before);
 
-            // As many operations as fit: they take one entry and as many revisions.
+            // A batch with as many operations as fit is accepted, and each operation gets its own revision.
             StringBuilder many = new StringBuilder("{\"operations\":[");
             int count = 0;
             String operation = "{\"op\":\"put\",\"key\":\"m" + targetRole + "/%05d\",\"value\":\"\"}";

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Batches: all or nothing, in order, conditions first, compared with a model after each. */
+/**
+ * Compares random batches with a model. A batch checks its conditions first, and then applies all of its operations in
+ * order, or none.
+ */
 @Tag("seeded")
 abstract class BatchesContract {
     private static final int BATCHES = Campaign.scaled(120, 10_000);
@@ -48,10 +51,10 @@ abstract class BatchesContract {
             for (int i = 0; i < BATCHES; i++) {
                 runOne(client, random, keys, model);
                 if (i % 20 == 0) {
-                    assertHolds(reader, keys, model);
+                    assertMatches(reader, keys, model);
                 }
             }
-            assertHolds(reader, keys, model);
+            assertMatches(reader, keys, model);
         }
     }
 
@@ -62,13 +65,14 @@ abstract class BatchesContract {
         long before = client.stateRevision();
         Map<Bytes, Value> next = new TreeMap<>(model);
         long revision = before;
+        // Each expected result is {revision, 1 if the key existed}.
         List<long[]> results = new ArrayList<>();
         ArrayNode operations = batch.putArray("operations");
         int count = random.nextInt(6) + (batch.path("conditions").isEmpty() ? 1 : 0);
         for (int i = 0; i < count; i++) {
             Bytes key = keys.get(random.nextInt(keys.size()));
             ObjectNode operation = operations.addObject();
-            name(operation, key, random.nextBoolean());
+            setKey(operation, key, random.nextBoolean());
             boolean existed = next.containsKey(key);
             if (random.nextInt(3) == 0) {
                 operation.put("op", "delete");
@@ -89,7 +93,7 @@ abstract class BatchesContract {
             assertThat(response.json().path("error").asText()).contains("conditions[" + failing + "]");
             Bytes key = keys.stream()
                     .filter(candidate ->
-                            named(batch.path("conditions").get(failing)).equals(candidate))
+                            keyOf(batch.path("conditions").get(failing)).equals(candidate))
                     .findFirst()
                     .orElseThrow();
             long actual = model.containsKey(key) ? model.get(key).revision() : 0;
@@ -111,7 +115,7 @@ abstract class BatchesContract {
         model.putAll(next);
     }
 
-    /** @return the index of the first that does not hold, -1 when all do */
+    /** Adds random conditions, and returns the index of the first false one, or -1 if all hold. */
     private static int addConditions(ArrayNode conditions, Random random, List<Bytes> keys, Map<Bytes, Value> model) {
         int failing = -1;
         int count = random.nextInt(4);
@@ -119,7 +123,7 @@ abstract class BatchesContract {
             Bytes key = keys.get(random.nextInt(keys.size()));
             long actual = model.containsKey(key) ? model.get(key).revision() : 0;
             long wanted = random.nextInt(6) == 0 ? (actual == 0 ? 1 : random.nextBoolean() ? 0 : actual - 1) : actual;
-            name(conditions.addObject().put("revision", wanted), key, random.nextBoolean());
+            setKey(conditions.addObject().put("revision", wanted), key, random.nextBoolean());
             if (wanted != actual && failing < 0) {
                 failing = i;
             }
@@ -127,8 +131,8 @@ abstract class BatchesContract {
         return failing;
     }
 
-    /** Text where the key is text and nothing speaks against it. */
-    private static void name(ObjectNode node, Bytes key, boolean asText) {
+    /** Sets the key as text if that is requested and the key is valid UTF-8, and otherwise in Base64. */
+    private static void setKey(ObjectNode node, Bytes key, boolean asText) {
         if (asText && Keys.of(key.toUtf8()).equals(key)) {
             node.put("key", key.toUtf8());
         } else {
@@ -136,11 +140,11 @@ abstract class BatchesContract {
         }
     }
 
-    private static Bytes named(JsonNode node) {
+    private static Bytes keyOf(JsonNode node) {
         return Keys.decoded(node.path("key").asText(), node.path("key_encoding").asText());
     }
 
-    private static void assertHolds(ApiClient reader, List<Bytes> keys, Map<Bytes, Value> model) throws IOException {
+    private static void assertMatches(ApiClient reader, List<Bytes> keys, Map<Bytes, Value> model) throws IOException {
         for (Bytes key : keys) {
             RawClient.Answer response = reader.get("/keys/" + Keys.plain(key));
             Value value = model.get(key);

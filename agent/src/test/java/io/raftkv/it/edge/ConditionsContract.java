@@ -91,7 +91,7 @@ abstract class ConditionsContract {
     @EnumSource
     void shouldRejectMalformedTagListWithoutWriting(TargetRole targetRole) throws IOException {
         try (ApiClient client = AGENTS.client(targetRole)) {
-            long revision = client.written("malformed-" + targetRole, "kept");
+            long revision = client.putAndGetRevision("malformed-" + targetRole, "kept");
             long before = client.stateRevision();
             for (String value : MALFORMED) {
                 for (String header : List.of("If-Match: ", "If-None-Match: ")) {
@@ -117,7 +117,7 @@ abstract class ConditionsContract {
     void shouldCombineRepeatedHeadersIntoOneList(TargetRole targetRole) throws IOException {
         try (ApiClient client = AGENTS.client(targetRole)) {
             String key = "twice-" + targetRole;
-            long revision = client.written(key, "first");
+            long revision = client.putAndGetRevision(key, "first");
             RawClient.Answer written = client.put(key, "second", "If-Match: \"1\"", "If-Match: \"" + revision + "\"");
             assertThat(written.status()).as(written.text()).isEqualTo(201);
             assertThat(client.put(key, "third", "If-Match: \"1\"", "If-Match: \"" + revision + "\"")
@@ -220,8 +220,8 @@ abstract class ConditionsContract {
             key = prefix + "-" + count++;
             revision = 0;
             if (wanted != State.ABSENT) {
-                last = client.written(key, "before");
-                revision = client.written(key, "old");
+                last = client.putAndGetRevision(key, "before");
+                revision = client.putAndGetRevision(key, "old");
             }
             if (wanted == State.DELETED) {
                 last = revision;

@@ -142,7 +142,7 @@ final class CredentialKindsIT {
         IssuedCertificate member = authority.member();
         Path home = cluster.home().toAbsolutePath();
         Path ca = Files.writeString(home.resolve("ca.pem"), authority.pem());
-        Path own = Files.writeString(home.resolve("node.pem"), member.pem());
+        Path nodePem = Files.writeString(home.resolve("node.pem"), member.pem());
         secrets.put(
                 "the private key as text",
                 PemFiles.text(member.key()).lines().toList().get(2));
@@ -159,8 +159,8 @@ final class CredentialKindsIT {
                     .set("log.level", "trace");
             for (String section : List.of("tls", "raft.tls")) {
                 node.set(section + ".enabled", "true")
-                        .set(section + ".certificate", own.toString())
-                        .set(section + ".key", own.toString())
+                        .set(section + ".certificate", nodePem.toString())
+                        .set(section + ".key", nodePem.toString())
                         .set(section + ".ca", ca.toString());
             }
         });
@@ -179,29 +179,30 @@ final class CredentialKindsIT {
         tokens.change("DELETE /admin/tokens?jwt=true&name=" + PRIVATE + "-gone", null);
         writer = tokens.create(PRIVATE + "-write", Grant.of(Role.WRITE));
 
-        bearer("unknown token", TokenSecretFormat.random(), Refusal.NOT_VALID);
-        bearer("token with one wrong character", good.substring(0, good.length() - 1) + "-", Refusal.NOT_VALID);
-        bearer("truncated token", good.substring(0, good.length() - 6), Refusal.NOT_VALID);
-        bearer("revoked token", revoked, Refusal.NOT_VALID);
-        bearer("token that was rotated out", replaced, Refusal.NOT_VALID);
-        bearer("token of another cluster", foreign, Refusal.NOT_VALID);
-        bearer("expired token", shortLived, Refusal.UNAUTHENTICATED);
+        addBearer("unknown token", TokenSecretFormat.random(), Refusal.NOT_VALID);
+        addBearer("token with one wrong character", good.substring(0, good.length() - 1) + "-", Refusal.NOT_VALID);
+        addBearer("truncated token", good.substring(0, good.length() - 6), Refusal.NOT_VALID);
+        addBearer("revoked token", revoked, Refusal.NOT_VALID);
+        addBearer("token that was rotated out", replaced, Refusal.NOT_VALID);
+        addBearer("token of another cluster", foreign, Refusal.NOT_VALID);
+        addBearer("expired token", shortLived, Refusal.UNAUTHENTICATED);
         kinds.add(new Kind("hash of a token", "Bearer " + TokenSecretFormat.hash(good), Refusal.NOT_VALID, Set.of()));
-        header("token without its scheme", good);
-        header(
+        addRawHeader("token without its scheme", good);
+        addRawHeader(
                 "token as a password",
                 "Basic " + Base64.getEncoder().encodeToString(("ann:" + good).getBytes(ISO_8859_1)));
 
-        valid("monitor token", tokens.create(PRIVATE + "-monitor", Grant.of(Role.MONITOR)), "monitor");
-        valid("read token", tokens.create(PRIVATE + "-read", Grant.of(Role.READ)), "monitor", "read");
-        valid("write token", writer, "monitor", "read", "write");
-        valid("backup token", tokens.create(PRIVATE + "-backup", Grant.of(Role.BACKUP)), "monitor", "read", "backup");
-        valid(
+        addValid("monitor token", tokens.create(PRIVATE + "-monitor", Grant.of(Role.MONITOR)), "monitor");
+        addValid("read token", tokens.create(PRIVATE + "-read", Grant.of(Role.READ)), "monitor", "read");
+        addValid("write token", writer, "monitor", "read", "write");
+        addValid(
+                "backup token", tokens.create(PRIVATE + "-backup", Grant.of(Role.BACKUP)), "monitor", "read", "backup");
+        addValid(
                 "token for another prefix",
                 tokens.create(PRIVATE + "-other", new Grant(Role.WRITE, "other/")),
                 "/whoami",
                 "/sessions");
-        valid(
+        addValid(
                 "token that only reads the prefix",
                 tokens.create(PRIVATE + "-part", new Grant(Role.READ, PRIVATE + "/")),
                 "/whoami",
@@ -221,46 +222,46 @@ final class CredentialKindsIT {
         String unsigned = Tokens.signed("{\"alg\":\"none\"}", CLAIMS, Tokens.SECRET);
         String readerJwt = jwt(CLAIMS.replace("admin", "read"));
         String escalated = ADMIN.substring(0, ADMIN.lastIndexOf('.')) + readerJwt.substring(readerJwt.lastIndexOf('.'));
-        bearer("JWT signed with another key", Tokens.signed(HS256, CLAIMS, Tokens.SECRET + "2"), Refusal.NOT_VALID);
-        bearer("JWT with alg none", unsigned.substring(0, unsigned.lastIndexOf('.') + 1), Refusal.NOT_VALID);
-        bearer("JWT whose role was changed", escalated, Refusal.NOT_VALID);
-        bearer("JWT of a revoked sub", jwt(CLAIMS.replace("ann", PRIVATE + "-gone")), Refusal.NOT_VALID);
-        bearer("JWT without an expiry", jwt(CLAIMS.replace("exp", "until")), Refusal.NOT_VALID);
-        bearer("expired JWT", jwt(CLAIMS.replaceFirst("\\d+", "" + (NOW - 3600))), Refusal.UNAUTHENTICATED);
-        bearer(
+        addBearer("JWT signed with another key", Tokens.signed(HS256, CLAIMS, Tokens.SECRET + "2"), Refusal.NOT_VALID);
+        addBearer("JWT with alg none", unsigned.substring(0, unsigned.lastIndexOf('.') + 1), Refusal.NOT_VALID);
+        addBearer("JWT whose role was changed", escalated, Refusal.NOT_VALID);
+        addBearer("JWT of a revoked sub", jwt(CLAIMS.replace("ann", PRIVATE + "-gone")), Refusal.NOT_VALID);
+        addBearer("JWT without an expiry", jwt(CLAIMS.replace("exp", "until")), Refusal.NOT_VALID);
+        addBearer("expired JWT", jwt(CLAIMS.replaceFirst("\\d+", "" + (NOW - 3600))), Refusal.UNAUTHENTICATED);
+        addBearer(
                 "JWT that is not valid yet",
                 jwt(CLAIMS.replace("}", ",\"nbf\":" + (NOW + 3000) + "}")),
                 Refusal.UNAUTHENTICATED);
-        bearer("JWT for another audience", jwt(CLAIMS.replace("prod", "test")), Refusal.UNAUTHENTICATED);
-        valid("JWT without a role", jwt(CLAIMS.replace("role", "rank")));
-        valid("read JWT", readerJwt, "monitor", "read");
-        valid("write JWT", jwt(CLAIMS.replace("admin", "write")), "monitor", "read", "write");
+        addBearer("JWT for another audience", jwt(CLAIMS.replace("prod", "test")), Refusal.UNAUTHENTICATED);
+        addValid("JWT without a role", jwt(CLAIMS.replace("role", "rank")));
+        addValid("read JWT", readerJwt, "monitor", "read");
+        addValid("write JWT", jwt(CLAIMS.replace("admin", "write")), "monitor", "read", "write");
     }
 
     private void addOthers() {
-        header("none", null);
-        header("empty header", "");
-        header("scheme alone", "Bearer");
-        bearer("the JWT secret itself", Tokens.SECRET, Refusal.NOT_VALID);
-        bearer("wrong cluster token", CLUSTER_TOKEN.replace("know", "knew"), Refusal.NOT_VALID);
-        valid("cluster token", CLUSTER_TOKEN, "member");
+        addRawHeader("none", null);
+        addRawHeader("empty header", "");
+        addRawHeader("scheme alone", "Bearer");
+        addBearer("the JWT secret itself", Tokens.SECRET, Refusal.NOT_VALID);
+        addBearer("wrong cluster token", CLUSTER_TOKEN.replace("know", "knew"), Refusal.NOT_VALID);
+        addValid("cluster token", CLUSTER_TOKEN, "member");
     }
 
     private static String jwt(String claims) {
         return Tokens.signed(HS256, claims, Tokens.SECRET);
     }
 
-    private void header(String name, String authorization) {
+    private void addRawHeader(String name, String authorization) {
         kinds.add(new Kind(name, authorization, Refusal.UNAUTHENTICATED, Set.of()));
     }
 
-    private void bearer(String name, String credential, Refusal refusal, String... allowed) {
+    private void addBearer(String name, String credential, Refusal refusal, String... allowed) {
         secrets.put(name, credential);
         kinds.add(new Kind(name, "Bearer " + credential, refusal, Set.of(allowed)));
     }
 
-    private void valid(String name, String credential, String... allowed) {
-        bearer(name, credential, Refusal.FORBIDDEN, allowed);
+    private void addValid(String name, String credential, String... allowed) {
+        addBearer(name, credential, Refusal.FORBIDDEN, allowed);
     }
 
     /**

@@ -14,7 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The contract's "Bad input", for every route of the document: the right code, in JSON, under the caller's request id.
+ * Sends invalid requests to every route in {@code docs/api.md}. Each error must have the right code, a JSON body and
+ * the caller's request ID.
  */
 abstract class ErrorResponsesContract {
     private static final List<String> METHODS = List.of(
@@ -31,7 +32,7 @@ abstract class ErrorResponsesContract {
             "Get",
             "GETS",
             "BREW");
-    /** Probes answer whatever comes with the question. */
+    /** These routes ignore query parameters. */
     private static final Set<String> PROBES = Set.of("GET /health", "GET /ready", "GET /metrics");
 
     private static final List<String> UNKNOWN = List.of(
@@ -141,7 +142,7 @@ abstract class ErrorResponsesContract {
                 "start", List.of("%", "%g0"),
                 "end", List.of("%0", "%%%"),
                 "from", List.of("", "newest", "OLDEST", "1")));
-        List<String> noTimes = List.of("", "7d", "yesterday", "2026-01-02", "2026-01-02T03:04:05", "1767322800");
+        List<String> invalidTimes = List.of("", "7d", "yesterday", "2026-01-02", "2026-01-02T03:04:05", "1767322800");
         malformed.putAll(Map.of(
                 "rate",
                 List.of("", "-1", "1MiB", "1e3", "99999999999"),
@@ -152,9 +153,9 @@ abstract class ErrorResponsesContract {
                 "hashes",
                 List.of("", "yes", "2"),
                 "since",
-                noTimes,
+                invalidTimes,
                 "until",
-                noTimes));
+                invalidTimes));
         malformed.putAll(Map.of(
                 "key",
                 List.of("", "%", "%zz"),
@@ -175,8 +176,8 @@ abstract class ErrorResponsesContract {
         malformed.put("prefixes", malformed.get("initial"));
         malformed.put("previous_values", malformed.get("initial"));
         // Each parameter of an incremental backup is sent without the others.
-        for (String ofContinuation : List.of("parent", "cluster_id", "epoch", "after_term", "after_index")) {
-            malformed.put(ofContinuation, List.of("", "-1", "x", "b-20261122T020001Z"));
+        for (String incrementalParameter : List.of("parent", "cluster_id", "epoch", "after_term", "after_index")) {
+            malformed.put(incrementalParameter, List.of("", "-1", "x", "b-20261122T020001Z"));
         }
         try (ApiClient client = AGENTS.client(targetRole)) {
             for (Map.Entry<String, List<String>> route : document.parameters().entrySet()) {
@@ -186,16 +187,16 @@ abstract class ErrorResponsesContract {
                     continue;
                 }
                 for (String query : List.of("x=1", "x", "Limit=1", "prefix[]=a", "%00=1", "a=1&a=2")) {
-                    assertNamed(client, method, path + "?" + query, "parameter");
+                    assertBadRequestMentions(client, method, path + "?" + query, "parameter");
                 }
                 for (String name : route.getValue()) {
                     assertThat(malformed).as("values to try for it").containsKey(name);
                     for (String value : malformed.get(name)) {
-                        assertNamed(
+                        assertBadRequestMentions(
                                 client, method, path + "?" + name + "=" + value.replace(" ", "%20"), "'" + name + "'");
                     }
-                    assertNamed(client, method, path + "?" + name + "=1&" + name + "=1", "'" + name + "'");
-                    assertNamed(client, method, path + "?" + name + "=1&x=1", "parameter");
+                    assertBadRequestMentions(client, method, path + "?" + name + "=1&" + name + "=1", "'" + name + "'");
+                    assertBadRequestMentions(client, method, path + "?" + name + "=1&x=1", "parameter");
                 }
             }
             for (String write : List.of("PUT /keys/never-written", "DELETE /keys/never-written", "POST /batch")) {
@@ -247,7 +248,8 @@ abstract class ErrorResponsesContract {
                 .matches(id -> expected == null ? id.matches("[0-9a-f]+-[0-9a-f]+") : id.equals(expected));
     }
 
-    private static void assertNamed(ApiClient client, String method, String target, String name) throws IOException {
+    private static void assertBadRequestMentions(ApiClient client, String method, String target, String name)
+            throws IOException {
         RawClient.Answer response = client.request(method, target, null, "X-Request-ID: p");
         assertThat(response.status())
                 .as("%s %s: %s", method, target, response.text())

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** HEAD is GET without the content (RFC 9110, section 9.3.2), on every answer there is. */
+/** Checks that HEAD returns GET's status and headers without a body (RFC 9110, section 9.3.2), even for errors. */
 abstract class HeadContract {
-    /** They change from one answer to the next. */
+    /** The headers that differ between responses. */
     private static final Set<String> VARY = Set.of("date", "x-request-id", "server-timing");
-    /** So does the length of what reports figures. */
+    /** The routes whose Content-Length differs between responses, because they report statistics. */
     private static final Set<String> REPORTS =
             Set.of("/metrics", "/stats", "/cluster/nodes", "/admin/wal", "/admin/hash");
 
@@ -27,8 +27,8 @@ abstract class HeadContract {
     @EnumSource
     void shouldRespondToHeadLikeGetWithoutBody(TargetRole targetRole) throws IOException {
         try (ApiClient client = AGENTS.client(targetRole)) {
-            long revision = client.written("head-" + targetRole, "value of some length");
-            client.written("head-empty-" + targetRole, "");
+            long revision = client.putAndGetRevision("head-" + targetRole, "value of some length");
+            client.putAndGetRevision("head-empty-" + targetRole, "");
             for (String target : List.of(
                     "/keys/head-" + targetRole,
                     "/keys/head-" + targetRole + "?consistency=stale",
@@ -67,20 +67,20 @@ abstract class HeadContract {
         RawClient.Answer head = client.request("HEAD", target, null, headers);
         assertThat(head.status()).as("%.60s", target).isEqualTo(get.status());
         assertThat(head.body()).isEmpty();
-        Map<String, String> expected = compared(get, target);
-        assertThat(compared(head, target)).as("%.60s", target).isEqualTo(expected);
-        // Nothing is left on the connection that would be taken for the next answer.
+        Map<String, String> expected = stableHeaders(get, target);
+        assertThat(stableHeaders(head, target)).as("%.60s", target).isEqualTo(expected);
+        // A stray body on the connection would corrupt this next response.
         assertThat(client.get("/health").status()).isEqualTo(200);
     }
 
-    private static Map<String, String> compared(RawClient.Answer response, String target) {
+    private static Map<String, String> stableHeaders(RawClient.Answer response, String target) {
         Map<String, String> headers = new TreeMap<>(response.headers());
         headers.keySet().removeAll(VARY);
         if (REPORTS.contains(target)) {
             assertThat(headers.remove("content-length")).isNotNull();
         }
         if (headers.getOrDefault("content-type", "").equals("application/json") && response.status() >= 400) {
-            // The request id in the body is made anew and may have grown by a digit.
+            // The body contains a new request ID, which may be one digit longer.
             headers.remove("content-length");
         }
         return headers;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A key is the bytes that were sent: written on one node, it is read, listed and deleted as those bytes on another. */
+/** Checks that a key keeps its exact bytes when it is written on one node, and read and listed on another. */
 @Tag("seeded")
 abstract class KeyEncodingContract {
     private static final int KEY_BYTES_MAX = 4096;
@@ -40,7 +40,7 @@ abstract class KeyEncodingContract {
             assertThat(listed(reader, prefix)).hasSize(256);
             for (int b = 0; b < 256; b++) {
                 Bytes key = Keys.join(prefix, Keys.ofBytes(b));
-                assertReadAndDeleted(key, "value " + b, writer, reader, b % 2 == 0);
+                verifyAndDelete(key, "value " + b, writer, reader, b % 2 == 0);
             }
             assertThat(listed(writer, prefix)).isEmpty();
         }
@@ -56,7 +56,7 @@ abstract class KeyEncodingContract {
                 String value = targetRole + " " + target.getKey();
                 put(writer, target.getKey(), value);
                 assertThat(reader.get("/keys/" + target.getKey()).text()).isEqualTo(value);
-                assertReadAndDeleted(target.getValue(), value, writer, reader, true);
+                verifyAndDelete(target.getValue(), value, writer, reader, true);
             }
         }
     }
@@ -71,7 +71,7 @@ abstract class KeyEncodingContract {
             for (int i = 0; i < RANDOM_KEYS; i++) {
                 Bytes key = Keys.random(random, i % 10 == 0 ? KEY_BYTES_MAX : 40);
                 put(writer, Keys.percent(key, random.nextBoolean()), "value " + i);
-                assertReadAndDeleted(key, "value " + i, writer, reader, random.nextBoolean());
+                verifyAndDelete(key, "value " + i, writer, reader, random.nextBoolean());
             }
         }
     }
@@ -86,7 +86,7 @@ abstract class KeyEncodingContract {
                 java.util.Arrays.fill(longest, (byte) b);
                 Bytes key = Bytes.wrap(longest);
                 put(writer, Keys.percent(key, true), "longest");
-                assertReadAndDeleted(key, "longest", writer, reader, false);
+                verifyAndDelete(key, "longest", writer, reader, false);
 
                 String longer = Keys.percent(key, true) + "a";
                 long before = writer.stateRevision();
@@ -103,7 +103,7 @@ abstract class KeyEncodingContract {
         }
     }
 
-    /** Spellings after {@code /keys/}, sent as they stand, and the bytes that they mean. */
+    /** Maps raw request paths after {@code /keys/} to the keys that they denote. */
     private static Map<String, Bytes> targets() {
         Map<String, Bytes> targets = new LinkedHashMap<>();
         for (String same : List.of(
@@ -199,8 +199,8 @@ abstract class KeyEncodingContract {
                 .isEqualTo(201);
     }
 
-    /** The key exists; afterwards it does not. */
-    private static void assertReadAndDeleted(
+    /** Checks that the key can be read and listed, then deletes it and checks that it is gone. */
+    private static void verifyAndDelete(
             Bytes key, String value, ApiClient writer, ApiClient reader, boolean upperCase) throws IOException {
         String target = Keys.percent(key, upperCase);
         RawClient.Answer read = reader.get("/keys/" + target);

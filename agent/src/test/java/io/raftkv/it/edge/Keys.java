@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Random;
 
-/** Keys as bytes, and the spellings of them in targets and in JSON. */
+/** Builds binary keys, and encodes them for URLs and JSON. */
 final class Keys {
     private static final String UNRESERVED = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~";
 
@@ -36,7 +36,7 @@ final class Keys {
         return Bytes.wrap(bytes);
     }
 
-    /** Every byte as a percent sign and two digits. */
+    /** Percent-encodes every byte. */
     static String percent(Bytes key, boolean upperCase) {
         StringBuilder text = new StringBuilder(key.length() * 3);
         for (byte b : key.unsafeArray()) {
@@ -45,7 +45,7 @@ final class Keys {
         return text.toString();
     }
 
-    /** Only what has to be encoded is. */
+    /** Percent-encodes all bytes except the unreserved characters. */
     static String plain(Bytes key) {
         StringBuilder text = new StringBuilder(key.length());
         for (byte b : key.unsafeArray()) {
@@ -62,7 +62,7 @@ final class Keys {
         return Base64.getEncoder().encodeToString(bytes.unsafeArray());
     }
 
-    /** The bytes of a field of a listing or of a batch. @param encoding {@code base64}, or anything else for text */
+    /** Decodes a key or value in JSON. Any encoding other than {@code base64} means UTF-8 text. */
     static Bytes decoded(String text, String encoding) {
         return encoding.equals("base64")
                 ? Bytes.wrap(Base64.getDecoder().decode(text))

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Bodies of 64 MB, many at once: each is refused, none is stored, and the agent does not grow. */
+/** Sends many 64 MB bodies at once. The agent must reject each one without storing or buffering it. */
 abstract class LargeBodiesContract {
     private static final int CLIENTS = 24;
     private static final int BODY_BYTES = 64_000_000;
@@ -28,8 +28,8 @@ abstract class LargeBodiesContract {
     @EnumSource
     void shouldRejectWithoutMemoryGrowth(TargetRole targetRole) throws Exception {
         TestNode node = AGENTS.node(targetRole);
-        try (ApiClient watch = AGENTS.client(targetRole)) {
-            String keys = watch.get("/keys?limit=1000").text();
+        try (ApiClient observer = AGENTS.client(targetRole)) {
+            String keys = observer.get("/keys?limit=1000").text();
             ProcessMemory before = ProcessMemory.of(node);
             ProcessMemory.forgetPeak(node);
             List<String> refusals = Collections.synchronizedList(new ArrayList<>());
@@ -50,11 +50,11 @@ abstract class LargeBodiesContract {
             long grown = ProcessMemory.of(node).peakResidentBytes() - before.residentBytes();
             System.out.printf("64 MB bodies, %s: %d at once, grown by %d MiB%n", targetRole, CLIENTS, grown >> 20);
             assertThat(grown).isLessThan(GROWTH_BYTES_MAX);
-            assertThat(watch.get("/keys?limit=1000").text()).isEqualTo(keys).doesNotContain("large-");
+            assertThat(observer.get("/keys?limit=1000").text()).isEqualTo(keys).doesNotContain("large-");
         }
     }
 
-    /** Sends all of it, as a client does that reads no answer before it has sent its body. */
+    /** Sends the whole body before it reads the response, as simple clients do. */
     private static String send(TestNode node, String target, boolean chunked) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.httpPort())) {
             socket.setSoTimeout(60_000);

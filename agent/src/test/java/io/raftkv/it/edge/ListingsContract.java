@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Listings in every combination of their parameters, over binary keys and values, against {@link ListModel}. */
+/** Compares random list queries over binary keys and values with {@link ListModel}. */
 @Tag("seeded")
 abstract class ListingsContract {
     private static final int KEYS = 250;
@@ -39,8 +39,8 @@ abstract class ListingsContract {
         Bytes root = Keys.of("list-" + targetRole + "/");
         try (ApiClient writer = AGENTS.client(targetRole);
                 ApiClient reader = AGENTS.client(targetRole.other())) {
-            ListModel model = filled(writer, random, root);
-            awaitStale(reader, writer);
+            ListModel model = writeRandomKeys(writer, random, root);
+            awaitCaughtUp(reader, writer);
             for (int i = 0; i < QUERIES; i++) {
                 ListModel.Query query = model.query(random, root);
                 String target = query.target(null, random.nextBoolean());
@@ -55,7 +55,7 @@ abstract class ListingsContract {
         Random random = random("walks", targetRole);
         Bytes root = Keys.of("walk-" + targetRole + "/");
         try (ApiClient client = AGENTS.client(targetRole)) {
-            ListModel model = filled(client, random, root);
+            ListModel model = writeRandomKeys(client, random, root);
             for (int i = 0; i < WALKS; i++) {
                 ListModel.Query drawn = model.query(random, root);
                 int limit = 1 + random.nextInt(60);
@@ -83,7 +83,7 @@ abstract class ListingsContract {
         Bytes root = Keys.of("moving-" + targetRole + "/");
         try (ApiClient client = AGENTS.client(targetRole);
                 ApiClient other = AGENTS.client(targetRole.other())) {
-            ListModel model = filled(client, random, root);
+            ListModel model = writeRandomKeys(client, random, root);
             for (boolean reverse : new boolean[] {false, true}) {
                 ListModel.Query query = new ListModel.Query(root, null, null, 20, reverse, true);
                 Set<Bytes> seen = new HashSet<>();
@@ -97,7 +97,7 @@ abstract class ListingsContract {
                     seen.addAll(page.keys());
                     last = page.keys().get(page.keys().size() - 1);
                     cursor = page.cursor();
-                    // The very key of the cursor goes, keys come before and behind it, one changes.
+                    // Delete the cursor's key, add its successor and a random key, and overwrite another key.
                     change(client, model, last, null);
                     change(client, model, last.successor(), Keys.of("new"));
                     change(client, model, Keys.join(root, Keys.random(random, 4)), Keys.random(random, 9));
@@ -118,7 +118,7 @@ abstract class ListingsContract {
         Bytes root = Keys.of("cursor-" + targetRole + "/");
         try (ApiClient client = AGENTS.client(targetRole)) {
             for (String key : List.of("a", "b", "c")) {
-                client.written("cursor-" + targetRole + "/" + key, key);
+                client.putAndGetRevision("cursor-" + targetRole + "/" + key, key);
             }
             ListModel.Query query = new ListModel.Query(root, null, null, 1, false, null);
             String cursor =
@@ -172,8 +172,8 @@ abstract class ListingsContract {
     void shouldDistinguishBinaryKeyFromItsPercentEncodedText(TargetRole targetRole) throws IOException {
         String root = "spelling-" + targetRole + "/";
         try (ApiClient client = AGENTS.client(targetRole)) {
-            client.written(root + "%FF", "binary");
-            client.written(root + "%25FF", "text");
+            client.putAndGetRevision(root + "%FF", "binary");
+            client.putAndGetRevision(root + "%25FF", "text");
             JsonNode page = client.json("/keys?prefix=" + root);
             assertThat(page.path("keys").get(0).asText()).isEqualTo(root + "%FF");
             assertThat(page.path("keys").get(1).asText()).isEqualTo("spelling-" + targetRole + "%2F%FF");
@@ -192,7 +192,7 @@ abstract class ListingsContract {
         return new Random(seed * 31 + targetRole.ordinal());
     }
 
-    private static ListModel filled(ApiClient client, Random random, Bytes root) throws IOException {
+    private static ListModel writeRandomKeys(ApiClient client, Random random, Bytes root) throws IOException {
         ListModel model = new ListModel();
         for (int i = 0; i < KEYS; i++) {
             Bytes key = switch (i % 5) {
@@ -217,21 +217,21 @@ abstract class ListingsContract {
         model.put(key, value, ApiClient.revision(response));
     }
 
-    private static void awaitStale(ApiClient reader, ApiClient writer) throws IOException {
+    private static void awaitCaughtUp(ApiClient reader, ApiClient writer) throws IOException {
         long revision = writer.stateRevision();
         Await.that("the other node has applied all", Duration.ofSeconds(30), () -> reader.stateRevision() >= revision);
     }
 
-    /** One page; its values and revisions are compared here. */
+    /** Fetches one page, and compares its values and revisions with the model. */
     private static Page page(ApiClient client, String target, ListModel.Query query, ListModel model)
             throws IOException {
         JsonNode page = client.json(target);
         List<Bytes> keys = new ArrayList<>();
-        Set<Integer> spelt = new HashSet<>();
-        page.path("percent_encoded").forEach(index -> spelt.add(index.asInt()));
+        Set<Integer> percentEncoded = new HashSet<>();
+        page.path("percent_encoded").forEach(index -> percentEncoded.add(index.asInt()));
         for (JsonNode item : page.path("keys")) {
             if (!query.withValues()) {
-                keys.add(spelt.contains(keys.size()) ? unspelt(item.asText()) : Keys.of(item.asText()));
+                keys.add(percentEncoded.contains(keys.size()) ? percentDecode(item.asText()) : Keys.of(item.asText()));
                 continue;
             }
             Bytes key = Keys.decoded(
@@ -248,7 +248,7 @@ abstract class ListingsContract {
         return new Page(keys, page.path("has_more").asBoolean(), cursor.isMissingNode() ? null : cursor.asText());
     }
 
-    private static Bytes unspelt(String text) {
+    private static Bytes percentDecode(String text) {
         byte[] bytes = new byte[text.length()];
         int length = 0;
         for (int i = 0; i < text.length(); i++) {

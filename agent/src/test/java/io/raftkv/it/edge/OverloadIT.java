@@ -18,16 +18,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * Past each of its bounds an agent refuses at once and without effect, says when to come back, and recovers by itself.
- */
+/** Checks that an overloaded agent rejects requests without effect, sends Retry-After, and recovers automatically. */
 final class OverloadIT {
-    /** {@code InFlightRequests.EXCHANGES_MAX}: requests under way at one agent. */
-    private static final int UNDER_WAY_MAX = 4096;
+    /** The agent's limit on requests in flight, {@code InFlightRequests.EXCHANGES_MAX}. */
+    private static final int IN_FLIGHT_MAX = 4096;
 
     private static final int READS_MAX = 20_000;
 
-    private static final int CLIENTS = UNDER_WAY_MAX + 304;
+    private static final int CLIENTS = IN_FLIGHT_MAX + 304;
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
@@ -119,13 +117,13 @@ final class OverloadIT {
                     assertThat(response.header("Retry-After")).isEqualTo("1");
                 }
             }
-            // Writes may be too slow for the rate limit, on a busy machine; reads of what is in memory are not.
+            // On a busy machine, writes may be too slow to reach the rate limit, but stale reads are not.
             for (int i = 0; i < READS_MAX && !statuses.containsValue(429); i++) {
                 statuses.put(
                         "read",
                         clients.get(0).get("/keys/limit/0?consistency=stale").status());
             }
-            // Probes get through on any connection, however many came before.
+            // Health probes are exempt from the rate limit.
             for (RawClient client : clients) {
                 assertThat(client.get("/health").status()).isEqualTo(200);
                 assertThat(client.get("/ready").status()).isEqualTo(200);
@@ -146,7 +144,7 @@ final class OverloadIT {
         }
     }
 
-    /** Reads under the same rate limit. */
+    /** Retries on 429, because the rate limit also applies to these reads. */
     private static void awaitStatus(TestNode node, String key, int expected) {
         Await.that(key + " answers " + expected, Duration.ofSeconds(30), () -> {
             int status = node.get("/keys/" + key + "?consistency=stale").status();

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The table of routes in {@code docs/api.md}, which an operator goes by. */
+/** Parses the route table in {@code docs/api.md}. */
 final class RouteDocument {
     private final Map<String, Set<String>> methods = new TreeMap<>();
     private final Map<String, List<String>> parameters = new LinkedHashMap<>();

@@ -11,13 +11,13 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Three real voters, started with the first test class that needs them and stopped by {@link SharedClusterIT}. Tests keep out
- * of each other's way by prefixes of their own.
+ * A three-voter cluster that the first test class starts and {@link SharedClusterIT} stops. Each test uses its own key
+ * prefix.
  */
 final class SharedAgents implements BeforeAllCallback, AfterTestExecutionCallback {
     private static final TestCluster CLUSTER = new TestCluster();
     private static final Duration SETTLED_WITHIN = Duration.ofMinutes(2);
-    /** Members introduce themselves every second here. */
+    /** Test agents exchange a hello every second. */
     private static final Duration TWO_HELLOS = Duration.ofSeconds(3);
 
     private static boolean running;
@@ -30,7 +30,7 @@ final class SharedAgents implements BeforeAllCallback, AfterTestExecutionCallbac
                 return;
             }
             CLUSTER.open("edge-");
-            // Otherwise the leader would write a record of its own every second, and the tests count changes.
+            // The leader's periodic records would otherwise advance the revision, which the tests compare.
             CLUSTER.equip(node -> node.setEnvironment(
                     "JAVA_OPTS",
                     TestNode.JAVA_OPTS + " -Draftkv.reachMillis=86400000 -Draftkv.eventLogMillis=86400000"));
@@ -41,7 +41,7 @@ final class SharedAgents implements BeforeAllCallback, AfterTestExecutionCallbac
                 running = true;
             } finally {
                 if (!running) {
-                    // The next class opens another home and would forget these.
+                    // The next test class would reopen the cluster, and leak these agents.
                     CLUSTER.close(true);
                 }
             }
@@ -55,7 +55,7 @@ final class SharedAgents implements BeforeAllCallback, AfterTestExecutionCallbac
         }
     }
 
-    /** The cluster's own records count as changes too: tests that count theirs begin after the last of those. */
+    /** Waits until the cluster's internal records have stopped advancing the revision. */
     private static void awaitSettledRecords() {
         AtomicLong last = new AtomicLong(-1);
         AtomicLong sinceNanos = new AtomicLong();
@@ -74,7 +74,7 @@ final class SharedAgents implements BeforeAllCallback, AfterTestExecutionCallbac
         failed |= context.getExecutionException().isPresent();
     }
 
-    /** The node on this side of forwarding, and a client for it. */
+    /** Connects to the current leader or to a follower. */
     ApiClient client(TargetRole targetRole) throws IOException {
         return ApiClient.of(node(targetRole));
     }

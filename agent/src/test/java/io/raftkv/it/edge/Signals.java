@@ -3,7 +3,7 @@ package io.raftkv.it.edge;
 import io.raftkv.it.cluster.TestNode;
 import java.io.IOException;
 
-/** Stops and continues an agent as a hypervisor does with a machine: it notices nothing but the clock. */
+/** Pauses and resumes an agent with SIGSTOP and SIGCONT. */
 final class Signals {
     private Signals() {}
 

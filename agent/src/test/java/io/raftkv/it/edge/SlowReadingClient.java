@@ -11,9 +11,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/**
- * A client that asks once and takes its answer at a pace of its own. Closes its side when the server has closed its.
- */
+/** Sends one request, and reads the response at a fixed rate. */
 final class SlowReadingClient implements Closeable {
     private static final int RECEIVE_BUFFER_BYTES = 4096;
     private static final int LARGE_RECEIVE_BUFFER_BYTES = 64 << 10;
@@ -21,18 +19,18 @@ final class SlowReadingClient implements Closeable {
     private final SocketChannel channel;
     private final String target;
     private final Pace pace;
-    private long taken;
+    private long bytesRead;
     private boolean open = true;
     private Duration end = Duration.ZERO;
 
-    /** Bytes a second. */
+    /** The read rate, in bytes per second. */
     enum Pace {
-        /** Looks only whether the connection is still there. */
+        /** Only checks whether the connection is still open. */
         NOTHING(0),
-        /** Never idle, and below what an answer has to be taken at. */
+        /** Never idle, but below the server's minimum rate of 32 KiB per second. */
         TOO_SLOW(4 << 10),
-        /** A little faster than it has to be. */
-        SLOW(40 << 10);
+        /** Slightly above the minimum rate. */
+        FAST_ENOUGH(40 << 10);
 
         private final int bytesPerSecond;
 
@@ -47,11 +45,12 @@ final class SlowReadingClient implements Closeable {
         this.pace = pace;
     }
 
-    /** Connects and asks. */
+    /** Connects and sends the request. */
     static SlowReadingClient of(TestNode node, String target, Pace pace) throws IOException {
         SocketChannel channel = SocketChannel.open();
         channel.setOption(
-                StandardSocketOptions.SO_RCVBUF, pace == Pace.SLOW ? LARGE_RECEIVE_BUFFER_BYTES : RECEIVE_BUFFER_BYTES);
+                StandardSocketOptions.SO_RCVBUF,
+                pace == Pace.FAST_ENOUGH ? LARGE_RECEIVE_BUFFER_BYTES : RECEIVE_BUFFER_BYTES);
         URI url = URI.create(node.url("/"));
         channel.connect(new InetSocketAddress(url.getHost(), url.getPort()));
         String head = "GET " + target + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
@@ -64,32 +63,32 @@ final class SlowReadingClient implements Closeable {
         return pace;
     }
 
-    /** Bytes of the answer, its head included. */
-    long taken() {
-        return taken;
+    /** Returns the number of bytes read, including the headers. */
+    long bytesRead() {
+        return bytesRead;
     }
 
     boolean isOpen() {
         return open;
     }
 
-    /** When it was seen that the server had left, since it asked. */
+    /** Returns the time from the request until the client noticed the disconnect. */
     Duration end() {
         return end;
     }
 
-    /** Takes what its pace allows until now. @param soFar since it asked */
-    void take(Duration soFar) {
+    /** Reads the bytes that the pace allows in {@code soFar}, the time since the request. */
+    void readAtPace(Duration soFar) {
         if (open) {
-            takeMore(soFar);
+            readDueBytes(soFar);
             end = soFar;
         }
     }
 
-    private void takeMore(Duration soFar) {
-        long due = pace.bytesPerSecond * soFar.toMillis() / 1000 - taken;
+    private void readDueBytes(Duration soFar) {
+        long due = pace.bytesPerSecond * soFar.toMillis() / 1000 - bytesRead;
         try {
-            if (pace != Pace.SLOW && isReset()) {
+            if (pace != Pace.FAST_ENOUGH && isReset()) {
                 open = false;
                 return;
             }
@@ -99,7 +98,7 @@ final class SlowReadingClient implements Closeable {
                     open = read == 0;
                     return;
                 }
-                taken += read;
+                bytesRead += read;
                 due -= read;
             }
         } catch (IOException reset) {
@@ -108,8 +107,8 @@ final class SlowReadingClient implements Closeable {
     }
 
     /**
-     * Without reading: behind what was not taken no end can be seen, but what is sent to a connection that the server
-     * has left is answered with a reset. The server does not look at it before it is done with the answer.
+     * Detects a disconnect by writing, because unread data hides the end of the stream. A closed connection responds
+     * with a reset, while an open one ignores the byte until the response is complete.
      */
     private boolean isReset() {
         try {

@@ -1,6 +1,6 @@
 package io.raftkv.it.edge;
 
-/** Which kind of node a client talks to: the answers must be the same. */
+/** The role of the node that a client connects to. Both roles must return the same responses. */
 enum TargetRole {
     LEADER,
     /** Serves reads itself and forwards what has to be written. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A request that ends early stores nothing, wherever it ends and however the client went away. */
+/** Checks that a truncated request has no effect, wherever it ends and however the client disconnects. */
 abstract class TruncatedBodiesContract {
     @RegisterExtension
     static final SharedAgents AGENTS = new SharedAgents();
@@ -21,16 +21,15 @@ abstract class TruncatedBodiesContract {
     @EnumSource
     void shouldNotStoreRequestTruncatedAtAnyOffset(TargetRole targetRole) throws IOException {
         TestNode node = AGENTS.node(targetRole);
-        try (ApiClient watch = AGENTS.client(TargetRole.LEADER)) {
+        try (ApiClient observer = AGENTS.client(TargetRole.LEADER)) {
             for (String request : requests("cut-" + targetRole)) {
                 boolean deletes = request.startsWith("DELETE");
                 if (deletes) {
-                    watch.written("cut-" + targetRole, "still there");
+                    observer.putAndGetRevision("cut-" + targetRole, "still there");
                 }
                 byte[] whole = request.getBytes(StandardCharsets.US_ASCII);
-                long before = watch.stateRevision();
-                // Once its last chunk has come, a chunked body is whole (RFC 9112, section 8): the empty line may be
-                // missing.
+                long before = observer.stateRevision();
+                // A chunked body is complete after its last chunk, even without the empty line (RFC 9112, section 8).
                 int last = request.contains("chunked") ? whole.length - 2 : whole.length;
                 for (int end = 1; end < last; end++) {
                     byte[] part = Arrays.copyOf(whole, end);
@@ -42,13 +41,13 @@ abstract class TruncatedBodiesContract {
                         RawResponses.abandoned(node.httpPort(), part);
                     }
                 }
-                assertThat(watch.stateRevision()).as("nothing of %s", request).isEqualTo(before);
-                assertThat(watch.get("/keys/cut-" + targetRole).status()).isEqualTo(deletes ? 200 : 404);
+                assertThat(observer.stateRevision()).as("nothing of %s", request).isEqualTo(before);
+                assertThat(observer.get("/keys/cut-" + targetRole).status()).isEqualTo(deletes ? 200 : 404);
 
-                // Not cut, the same bytes do store: what was refused above was the cut.
+                // The complete request succeeds, so only the truncation caused the rejections above.
                 assertThat(RawResponses.to(node.httpPort(), whole).statuses()).allMatch(status -> status / 100 == 2);
-                assertThat(watch.stateRevision()).isEqualTo(before + 1);
-                assertThat(watch.delete("cut-" + targetRole).status()).isEqualTo(204);
+                assertThat(observer.stateRevision()).isEqualTo(before + 1);
+                assertThat(observer.delete("cut-" + targetRole).status()).isEqualTo(204);
             }
         }
     }

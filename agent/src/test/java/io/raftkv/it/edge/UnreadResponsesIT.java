@@ -64,16 +64,16 @@ final class UnreadResponsesIT {
                 for (int i = 0; i < VALUES; i++) {
                     clients.add(SlowReadingClient.of(node, "/keys/value", i % 2 == 0 ? Pace.NOTHING : Pace.TOO_SLOW));
                 }
-                SlowReadingClient fastEnough = SlowReadingClient.of(node, "/keys/value", Pace.SLOW);
+                SlowReadingClient fastEnough = SlowReadingClient.of(node, "/keys/value", Pace.FAST_ENOUGH);
                 clients.add(fastEnough);
                 for (int i = 0; i < PAGES; i++) {
                     clients.add(SlowReadingClient.of(node, "/keys?values=true&prefix=page/", Pace.NOTHING));
                 }
                 readUntilAllDisconnected(node, clients);
-                assertThat(fastEnough.taken())
+                assertThat(fastEnough.bytesRead())
                         .as("a client that reads fast enough receives the whole value")
                         .isGreaterThan(VALUE_BYTES);
-                assertThat(clients.stream().filter(client -> client.taken() > VALUE_BYTES))
+                assertThat(clients.stream().filter(client -> client.bytesRead() > VALUE_BYTES))
                         .hasSize(1);
                 assertThat(clients.stream().filter(client -> client.pace() == Pace.TOO_SLOW))
                         .allMatch(client -> client.end().compareTo(BASE_TIMEOUT) >= 0);
@@ -99,7 +99,7 @@ final class UnreadResponsesIT {
         for (int round = 0; clients.stream().anyMatch(SlowReadingClient::isOpen); round++) {
             Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
             for (SlowReadingClient client : clients) {
-                client.take(elapsed);
+                client.readAtPace(elapsed);
                 assertThat(client.isOpen() && elapsed.compareTo(limit(client).plus(MARGIN)) > 0)
                         .as("%s is still open after %s", client, elapsed)
                         .isFalse();

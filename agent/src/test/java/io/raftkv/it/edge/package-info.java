@@ -1,6 +1,6 @@
 /**
- * The agent's HTTP interface and Raft port at their edges: odd keys, every condition, bad input, overload. The tests of
- * this package share three real agents ({@link io.raftkv.it.edge.SharedAgents}), and most run twice, against the leader
- * and against a follower that forwards; a test that has to kill or to configure an agent starts its own.
+ * Tests edge cases of the HTTP API and the Raft port: unusual keys, preconditions, invalid input and overload. Most
+ * tests share three agents ({@link io.raftkv.it.edge.SharedAgents}), and run against both the leader and a follower. A
+ * test that kills or configures an agent starts its own.
  */
 package io.raftkv.it.edge;

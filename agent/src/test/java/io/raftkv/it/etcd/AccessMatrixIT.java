@@ -9,9 +9,9 @@ import static io.raftkv.it.clients.EtcdMessages.rangeOf;
 import static io.raftkv.it.clients.EtcdMessages.utf8;
 import static io.raftkv.it.clients.EtcdMessages.watchOf;
 import static io.raftkv.it.etcd.SecuredEtcdCluster.ADMIN;
-import static io.raftkv.it.etcd.SecuredEtcdCluster.FOR_CERTIFICATES;
-import static io.raftkv.it.etcd.SecuredEtcdCluster.FOR_TOKENS;
-import static io.raftkv.it.etcd.SecuredEtcdCluster.WITHOUT_PORT;
+import static io.raftkv.it.etcd.SecuredEtcdCluster.CERT_AUTH_NODE;
+import static io.raftkv.it.etcd.SecuredEtcdCluster.NODE_WITHOUT_ETCD_PORT;
+import static io.raftkv.it.etcd.SecuredEtcdCluster.TOKEN_AUTH_NODE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.ibm.etcd.api.LockGrpc;
@@ -62,7 +62,7 @@ final class AccessMatrixIT {
     /**
      * A request for the keys below {@code app/}.
      *
-     * @param body in the notation of {@link GatewayClient}, with {@code #} for a unique number
+     * @param body the body, with {@code <text>} for text in Base64 and {@code #} for a unique number
      * @param rpc the same request in gRPC, or {@code null} on the HTTP port
      */
     private record Route(Access needs, String method, String target, String body, Consumer<EtcdClient> rpc) {
@@ -143,9 +143,9 @@ final class AccessMatrixIT {
     @BeforeAll
     static void start() throws IOException {
         CLUSTER.start();
-        TestNode leader = CLUSTER.makeLeader(WITHOUT_PORT);
+        TestNode leader = CLUSTER.makeLeader(NODE_WITHOUT_ETCD_PORT);
         enableApis(leader, "Authorization", "Bearer " + ADMIN);
-        EtcdClient administrator = CLUSTER.connect(FOR_TOKENS, null).withToken(ADMIN);
+        EtcdClient administrator = CLUSTER.connect(TOKEN_AUTH_NODE, null).withToken(ADMIN);
         Await.that(
                 "the etcd port is open", Duration.ofMinutes(1), () -> isServed(() -> administrator.put("app/k", "v")));
     }
@@ -180,7 +180,7 @@ final class AccessMatrixIT {
     @Test
     void shouldAcceptACertificateOnlyOnTheEtcdPortAndNotFromAForeignPage() throws Exception {
         checkCertificate(
-                "stranger", CLUSTER.connect(FOR_CERTIFICATES, CLUSTER.clientCa.client("stranger")), Access.NONE);
+                "stranger", CLUSTER.connect(CERT_AUTH_NODE, CLUSTER.clientCa.client("stranger")), Access.NONE);
         checkCertificate("neighbor", CLUSTER.connectAs("neighbor", new Grant(Role.WRITE, "apple/")), Access.NONE);
         checkCertificate("reader", CLUSTER.connectAs("reader", Grant.of(Role.READ)), Access.READ);
         checkCertificate("writer", CLUSTER.connectAs("writer", Grant.of(Role.WRITE)), Access.WRITE);
@@ -239,15 +239,15 @@ final class AccessMatrixIT {
 
     private void checkToken(String name, String token, Access access) throws Exception {
         HttpClient http = CLUSTER.gateway(HttpClient.Version.HTTP_1_1, null).http();
-        EtcdClient anonymous = CLUSTER.connect(FOR_TOKENS, null);
+        EtcdClient anonymous = CLUSTER.connect(TOKEN_AUTH_NODE, null);
         for (Route route : ROUTES) {
             boolean allowed = access.compareTo(route.needs) >= 0;
-            check(name, route, allowed, () -> send(http, FOR_TOKENS, route, token, null));
+            check(name, route, allowed, () -> send(http, TOKEN_AUTH_NODE, route, token, null));
             check(
                     name + " from a foreign page",
                     route,
                     allowed,
-                    () -> send(http, FOR_TOKENS, route, token, FOREIGN_ORIGIN));
+                    () -> send(http, TOKEN_AUTH_NODE, route, token, FOREIGN_ORIGIN));
             if (route.rpc != null) {
                 check(
                         name + " in gRPC",
@@ -262,12 +262,12 @@ final class AccessMatrixIT {
         HttpClient browser = CLUSTER.browser(name);
         for (Route route : ROUTES) {
             boolean allowed = route.rpc != null && access.compareTo(route.needs) >= 0;
-            check(name, route, allowed, () -> send(browser, FOR_CERTIFICATES, route, null, null));
+            check(name, route, allowed, () -> send(browser, CERT_AUTH_NODE, route, null, null));
             check(
                     name + " from a foreign page",
                     route,
                     false,
-                    () -> send(browser, FOR_CERTIFICATES, route, null, FOREIGN_ORIGIN));
+                    () -> send(browser, CERT_AUTH_NODE, route, null, FOREIGN_ORIGIN));
             if (route.rpc != null) {
                 check(name + " in gRPC", route, allowed, () -> call(etcd, route));
             }
@@ -275,7 +275,7 @@ final class AccessMatrixIT {
     }
 
     private void check(String caller, Route route, boolean allowed, Callable<Boolean> request) throws Exception {
-        TestNode leader = CLUSTER.nodes.node(WITHOUT_PORT);
+        TestNode leader = CLUSTER.nodes.node(NODE_WITHOUT_ETCD_PORT);
         check(
                 caller,
                 route,

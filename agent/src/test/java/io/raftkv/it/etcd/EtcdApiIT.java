@@ -12,9 +12,9 @@ import static io.raftkv.it.clients.EtcdMessages.txnOf;
 import static io.raftkv.it.clients.EtcdMessages.utf8;
 import static io.raftkv.it.clients.EtcdMessages.watchOf;
 import static io.raftkv.it.etcd.SecuredEtcdCluster.ADMIN;
-import static io.raftkv.it.etcd.SecuredEtcdCluster.FOR_CERTIFICATES;
-import static io.raftkv.it.etcd.SecuredEtcdCluster.FOR_TOKENS;
-import static io.raftkv.it.etcd.SecuredEtcdCluster.WITHOUT_PORT;
+import static io.raftkv.it.etcd.SecuredEtcdCluster.CERT_AUTH_NODE;
+import static io.raftkv.it.etcd.SecuredEtcdCluster.NODE_WITHOUT_ETCD_PORT;
+import static io.raftkv.it.etcd.SecuredEtcdCluster.TOKEN_AUTH_NODE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -75,15 +75,20 @@ import org.junit.jupiter.api.TestClassOrder;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests the etcd API on one secured cluster, mostly through the followers of a leader that has no etcd port. */
+/**
+ * Tests the etcd API on one secured cluster, mostly through the followers of a leader that has no etcd port.
+ *
+ * <p>In JSON gateway requests, {@code <text>} is sent as the Base64 encoding of the text. The result of
+ * {@code callAsText} is the HTTP status, followed by the body or by the gRPC code and error message.
+ */
 @TestClassOrder(ClassOrderer.OrderAnnotation.class)
 final class EtcdApiIT {
     private static final SecuredEtcdCluster CLUSTER = new SecuredEtcdCluster();
     private static EtcdClient anonymous;
-    private static EtcdClient certified;
+    private static EtcdClient certificateClient;
     private static boolean failed;
 
-    // These streams wait while the other tests run.
+    // These calls stay idle while the other tests run, until AfterIdling checks them.
     private static EtcdStream<WatchRequest, WatchResponse> idleWatch;
     private static EtcdStream<WatchRequest, WatchResponse> notifiedWatch;
     private static List<CompletableFuture<GatewayClient.Lines>> waitingLocks;
@@ -95,17 +100,19 @@ final class EtcdApiIT {
     @BeforeAll
     static void startAndEnable() throws IOException {
         CLUSTER.start();
-        anonymous = CLUSTER.connect(FOR_TOKENS, null);
-        certified = CLUSTER.connectAs("writer", Grant.of(Role.WRITE));
-        assertThatThrownBy(() -> certified.put("a", "v")).hasMessageContaining("raftkvctl etcd enable");
-        EtcdClient.enableApi(CLUSTER.makeLeader(WITHOUT_PORT), "Authorization", "Bearer " + ADMIN);
-        idleWatch = certified.watch(watchOf("idle"));
-        notifiedWatch = certified.watch(watchOf("idle").setProgressNotify(true));
-        certified.put("held-HTTP_1_1/1", "");
-        certified.put("held-HTTP_2/1", "");
+        anonymous = CLUSTER.connect(TOKEN_AUTH_NODE, null);
+        certificateClient = CLUSTER.connectAs("writer", Grant.of(Role.WRITE));
+        assertThatThrownBy(() -> certificateClient.put("a", "v")).hasMessageContaining("raftkvctl etcd enable");
+        EtcdClient.enableApi(CLUSTER.makeLeader(NODE_WITHOUT_ETCD_PORT), "Authorization", "Bearer " + ADMIN);
+        idleWatch = certificateClient.watch(watchOf("idle"));
+        notifiedWatch = certificateClient.watch(watchOf("idle").setProgressNotify(true));
+        certificateClient.put("held-HTTP_1_1/1", "");
+        certificateClient.put("held-HTTP_2/1", "");
         waitingLocks = Stream.of(HttpClient.Version.values())
                 .map(version -> CLUSTER.gateway(version, ADMIN)
-                        .start("lock/lock", "{'name':<held-%s>,'lease':%d}".formatted(version, certified.grant(3600))))
+                        .start(
+                                "lock/lock",
+                                "{'name':<held-%s>,'lease':%d}".formatted(version, certificateClient.grant(3600))))
                 .toList();
     }
 
@@ -122,7 +129,7 @@ final class EtcdApiIT {
 
         @Override
         public EtcdClient otherClient() {
-            return certified;
+            return certificateClient;
         }
 
         @Override
@@ -142,6 +149,7 @@ final class EtcdApiIT {
                 stream.exchange(progressRequest());
                 stream.exchange(create(watchOf(newPrefix()).setStartRevision(seenElsewhere + 1)));
                 stream.send(progressRequest());
+                // This round trip gives the node time to handle the progress request before the next write.
                 client().range(rangeOf(key));
 
                 client().put(key, "2");
@@ -162,7 +170,7 @@ final class EtcdApiIT {
             assertThatThrownBy(() ->
                             client().call(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance()))
                     .hasMessageContainingAll("UNIMPLEMENTED", "raftkvctl backup create");
-            assertThat(gateway().describe("auth/user/add", "{}"))
+            assertThat(gateway().callAsText("auth/user/add", "{}"))
                     .startsWith("501 12")
                     .endsWith("raftkvctl token");
             assertCode(
@@ -177,37 +185,37 @@ final class EtcdApiIT {
             String put = "{'key':<" + newPrefix() + ">,'value':<%s>}";
             String nested = "{'success':[{'request_txn':";
 
-            assertThat(gateway().describe("kv/put", put.formatted("x".repeat(1_500_000))))
+            assertThat(gateway().callAsText("kv/put", put.formatted("x".repeat(1_500_000))))
                     .isEqualTo("200 {}");
             for (int length : new int[] {1_600_000, 8_000_000}) {
-                assertThat(gateway().describe("kv/put", put.formatted("x".repeat(length))))
+                assertThat(gateway().callAsText("kv/put", put.formatted("x".repeat(length))))
                         .isEqualTo("400 3 etcdserver: request is too large");
             }
             assertThat(gateway()
-                            .describe(
+                            .callAsText(
                                     "kv/txn",
                                     nested.repeat(8) + "{'success':[{'request_range':{'key':<a>}}]}" + "}]}".repeat(8)))
                     .startsWith("200 ");
             for (int levels : new int[] {9, 50_000}) {
-                assertThat(gateway().describe("kv/txn", nested.repeat(levels) + "{}" + "}]}".repeat(levels)))
+                assertThat(gateway().callAsText("kv/txn", nested.repeat(levels) + "{}" + "}]}".repeat(levels)))
                         .isEqualTo("400 3 transactions can be nested only 8 levels deep");
             }
-            assertThat(gateway().describe("kv/txn", "{'success':[" + "{},".repeat(500_000) + "{}]}"))
+            assertThat(gateway().callAsText("kv/txn", "{'success':[" + "{},".repeat(500_000) + "{}]}"))
                     .endsWith("too many operations in txn request");
-            assertThat(gateway().describe("kv/txn", "{'compare':[{'key':<a>,'target':'mod'}]}"))
+            assertThat(gateway().callAsText("kv/txn", "{'compare':[{'key':<a>,'target':'mod'}]}"))
                     .isEqualTo("400 3 field 'target' must be one of [VERSION, CREATE, MOD, VALUE, LEASE]");
         }
 
         @Test
-        void shouldNotWithdrawALockThatALaterCallHasTakenOver() throws IOException {
+        void shouldKeepARetriedLockCallQueuedWhenTheFirstCallIsCanceled() throws IOException {
             String name = newPrefix() + "lock";
-            String held = gateway()
+            String holderKey = gateway()
                     .call("lock/lock", "{'name':<%s>}".formatted(name))
                     .required("key")
                     .toString();
             long lease = client().grant(60);
             String key = name + "/" + Long.toHexString(lease);
-            var first = waitingLock(name, lease);
+            var first = startLockCall(name, lease);
             Await.that(
                     "the first call waits",
                     client().timeout(),
@@ -219,38 +227,42 @@ final class EtcdApiIT {
                     () -> client().range(rangeOf(key)).getKvs(0).getVersion() == 2);
 
             first.close();
+            // This round trip gives the node time to handle the cancellation before the unlock.
             client().range(rangeOf(key));
-            gateway().call("lock/unlock", "{'key':" + held + "}");
+            gateway().call("lock/unlock", "{'key':" + holderKey + "}");
 
             assertThat(second.orTimeout(30, TimeUnit.SECONDS).join().status()).isEqualTo(200);
             assertThat(client().range(rangeOf(key)).getKvs(0).getVersion()).isEqualTo(2);
         }
 
-        /** The test sends the two writes of a repeated call whose node pauses between them, and is then canceled. */
+        /**
+         * A retried Lock call rewrites the waiter's key. If that call is canceled, its node deletes the key unless the
+         * key's revision has changed. The test imitates both writes, and lets the first call win the lock between them.
+         */
         @Test
-        void shouldKeepALockThatAnEarlierCallHasWonWhenALaterCallIsCanceled() throws IOException {
+        void shouldKeepAGrantedLockDespiteTheLateCleanupOfARetriedCall() throws IOException {
             String name = newPrefix() + "lock";
-            String held = gateway()
+            String holderKey = gateway()
                     .call("lock/lock", "{'name':<%s>}".formatted(name))
                     .required("key")
                     .toString();
             long lease = client().grant(60);
             String key = name + "/" + Long.toHexString(lease);
-            try (var first = waitingLock(name, lease)) {
+            try (var first = startLockCall(name, lease)) {
                 Await.that(
                         "the first call waits",
                         client().timeout(),
                         () -> client().range(rangeOf(key)).getCount() == 1);
                 client().put(putOf(key, "").setLease(lease));
-                long repeated = client().range(rangeOf(key)).getKvs(0).getModRevision();
-                gateway().call("lock/unlock", "{'key':" + held + "}");
+                long rewriteRevision = client().range(rangeOf(key)).getKvs(0).getModRevision();
+                gateway().call("lock/unlock", "{'key':" + holderKey + "}");
                 assertThat(first.next().getKey().toStringUtf8()).isEqualTo(key);
 
                 gateway()
                         .call(
                                 "kv/txn",
                                 "{'compare':[{'key':<%s>,'target':'MOD','mod_revision':%d}],'success':[{'request_delete_range':{'key':<%s>}}]}"
-                                        .formatted(key, repeated, key));
+                                        .formatted(key, rewriteRevision, key));
 
                 assertThat(client().range(rangeOf(key)).getCount())
                         .as("the holder's key")
@@ -259,11 +271,11 @@ final class EtcdApiIT {
         }
 
         @Test
-        void shouldNameTheSlashAtTheEndOfAnEndpoint() throws IOException {
-            GatewayClient slashed = new GatewayClient(
+        void shouldAdviseRemovingTheTrailingSlashOfAnEndpointUrl() throws IOException {
+            GatewayClient withTrailingSlash = new GatewayClient(
                     gateway().http(), gateway().url() + "/", gateway().token());
 
-            assertThat(slashed.call("kv/range", "{}").path("error").asText()).contains("remove the slash");
+            assertThat(withTrailingSlash.call("kv/range", "{}").path("error").asText()).contains("remove the slash");
         }
 
         @Test
@@ -297,12 +309,16 @@ final class EtcdApiIT {
             assertCode(Code.INVALID_ARGUMENT, () -> client().timeToLive(lease, true));
         }
 
+        /**
+         * A restore raises the revision by at least 2^32. If the restore is rolled back, clients may still resume from
+         * such a revision, and must not wait for it. The test only imitates that revision.
+         */
         @Test
-        void shouldNotWaitForARevisionOfARestoreThatWasRolledBack() {
+        void shouldCancelAWatchFromALaterEpochAsCompacted() {
             String key = newPrefix();
-            long ofNextEpoch = client().put(key, "v") + (1L << 32);
+            long revisionOfNextEpoch = client().put(key, "v") + (1L << 32);
 
-            try (var watch = client().watch(watchOf(key).setStartRevision(ofNextEpoch))) {
+            try (var watch = client().watch(watchOf(key).setStartRevision(revisionOfNextEpoch))) {
                 assertThat(watch.next().getCompactRevision()).isPositive();
             }
         }
@@ -310,7 +326,7 @@ final class EtcdApiIT {
         @Test
         void shouldKeepServingWhileDrained() throws IOException {
             String key = newPrefix();
-            TestNode node = CLUSTER.nodes.node(FOR_TOKENS);
+            TestNode node = CLUSTER.nodes.node(TOKEN_AUTH_NODE);
             try (var earlier = client().watch(watchOf(key))) {
                 assertThat(TokenAdministrator.send(node, ADMIN, "POST /admin/drain", "")
                                 .text())
@@ -351,7 +367,7 @@ final class EtcdApiIT {
 
         private int putAsText(HttpClient client, String... headers) throws Exception {
             HttpRequest request = HttpRequest.newBuilder(
-                            URI.create("https://" + CLUSTER.address(FOR_CERTIFICATES) + "/v3/kv/put"))
+                            URI.create("https://" + CLUSTER.address(CERT_AUTH_NODE) + "/v3/kv/put"))
                     .header("Content-Type", "text/plain")
                     .headers(headers)
                     .POST(HttpRequest.BodyPublishers.ofString(GatewayClient.expand("{'key':<%s>}".formatted(prefix))))
@@ -387,7 +403,7 @@ final class EtcdApiIT {
             // Rejections are audited at a limited rate.
             Await.that("the login is audited", Duration.ofMinutes(2), () -> {
                 assertCode(Code.INVALID_ARGUMENT, () -> logIn("leaked", secret));
-                return TokenAdministrator.send(CLUSTER.nodes.node(FOR_TOKENS), ADMIN, "GET /admin/audit", null)
+                return TokenAdministrator.send(CLUSTER.nodes.node(TOKEN_AUTH_NODE), ADMIN, "GET /admin/audit", null)
                         .json()
                         .findParents("status")
                         .stream()
@@ -443,10 +459,10 @@ final class EtcdApiIT {
                     () -> confined.txn(txnOf(op(putOf(prefix, "v"))).addFailure(op(rangeOf("other")))),
                     () -> confined.compact(revision));
             denied.forEach(rpc -> assertError(Code.PERMISSION_DENIED, "permission denied", rpc));
-            long foreignLease = certified.grant(60);
+            long foreignLease = certificateClient.grant(60);
             assertCode(Code.NOT_FOUND, () -> confined.revoke(foreignLease));
             assertCode(Code.NOT_FOUND, () -> confined.put(putOf(prefix, "v").setLease(foreignLease)));
-            certified.put(putOf("other", "v").setLease(foreignLease));
+            certificateClient.put(putOf("other", "v").setLease(foreignLease));
             assertThat(confined.timeToLive(foreignLease, false).getTTL()).isPositive();
             assertCode(Code.PERMISSION_DENIED, () -> confined.timeToLive(foreignLease, true));
 
@@ -484,25 +500,26 @@ final class EtcdApiIT {
             String leader = "{'leader':{'key':<shared/a/1>}}";
 
             for (String path : List.of("kv/txn", "watch", "lock/lock")) {
-                assertThat(unknown.describe(path, "{invalid")).isEqualTo("400 3 etcdserver: user name is empty");
+                assertThat(unknown.callAsText(path, "{invalid")).isEqualTo("400 3 etcdserver: user name is empty");
             }
             assertThat(List.of(
-                            confined.describe("lock/lock", "{'name':<shared/a>}"),
-                            confined.describe("lock/unlock", "{'key':<shared/a/1>}"),
-                            confined.describe("election/campaign", "{'name':<shared/a>}"),
-                            confined.describe("election/proclaim", leader),
-                            confined.describe("election/resign", leader),
-                            confined.describe("election/leader", "{'name':<other>}"),
-                            confined.describe("election/observe", "{'name':<other>}"),
-                            confined.describe("kv/txn", "{'failure':[{'request_txn':{'compare':[{'key':<other>}]}}]}"),
-                            confined.describe(
+                            confined.callAsText("lock/lock", "{'name':<shared/a>}"),
+                            confined.callAsText("lock/unlock", "{'key':<shared/a/1>}"),
+                            confined.callAsText("election/campaign", "{'name':<shared/a>}"),
+                            confined.callAsText("election/proclaim", leader),
+                            confined.callAsText("election/resign", leader),
+                            confined.callAsText("election/leader", "{'name':<other>}"),
+                            confined.callAsText("election/observe", "{'name':<other>}"),
+                            confined.callAsText(
+                                    "kv/txn", "{'failure':[{'request_txn':{'compare':[{'key':<other>}]}}]}"),
+                            confined.callAsText(
                                     "kv/txn",
                                     "{'failure':[{'request_txn':{'failure':[{'request_put':{'key':<shared/a>}}]}}]}")))
                     .containsOnly("403 7 etcdserver: permission denied");
-            assertThat(confined.describe(
+            assertThat(confined.callAsText(
                             "kv/txn",
                             "{'success':[{'request_txn':{'success':[{'request_put':{'key':<%s>,'lease':%d}}]}}]}"
-                                    .formatted(prefix, certified.grant(60))))
+                                    .formatted(prefix, certificateClient.grant(60))))
                     .startsWith("404 5 ");
             try (var watch = confined.open("watch", "{'create_request':{'key':<%s>}}".formatted(prefix))) {
                 watch.next();
@@ -526,10 +543,10 @@ final class EtcdApiIT {
 
             assertCode(
                     Code.UNAUTHENTICATED,
-                    () -> CLUSTER.connect(FOR_CERTIFICATES, CLUSTER.clientCa.client("secret-only"))
+                    () -> CLUSTER.connect(CERT_AUTH_NODE, CLUSTER.clientCa.client("secret-only"))
                             .put(prefix, "v"));
             for (IssuedCertificate untrusted : Arrays.asList(null, CLUSTER.nodeCa.client("writer"))) {
-                assertThatThrownBy(() -> CLUSTER.connect(FOR_CERTIFICATES, untrusted)
+                assertThatThrownBy(() -> CLUSTER.connect(CERT_AUTH_NODE, untrusted)
                                 .withToken(ADMIN)
                                 .put(prefix, "v"))
                         .isInstanceOf(StatusRuntimeException.class);
@@ -563,7 +580,7 @@ final class EtcdApiIT {
 
         @Test
         void shouldKeepEachApiOnItsOwnPort() throws IOException {
-            String url = "https://" + CLUSTER.address(FOR_TOKENS);
+            String url = "https://" + CLUSTER.address(TOKEN_AUTH_NODE);
 
             assertThat(Http.send("GET", url + "/version", null).text()).contains("etcdserver");
             assertThat(Http.send("GET", url + "/health", null).json()).hasToString("{\"health\":\"true\"}");
@@ -571,7 +588,8 @@ final class EtcdApiIT {
                             .status())
                     .isEqualTo(404);
             assertCode(Code.UNIMPLEMENTED, () -> sendInvalidMessage(client(), "admin/undrain"));
-            assertThat(TokenAdministrator.send(CLUSTER.nodes.node(FOR_TOKENS), ADMIN, "POST /etcdserverpb.KV/Txn", "")
+            assertThat(TokenAdministrator.send(
+                                    CLUSTER.nodes.node(TOKEN_AUTH_NODE), ADMIN, "POST /etcdserverpb.KV/Txn", "")
                             .status())
                     .isEqualTo(404);
         }
@@ -638,7 +656,7 @@ final class EtcdApiIT {
 
         @Test
         void shouldFinishSentWritesAndEndWatches() {
-            TestNode leader = CLUSTER.makeLeader(FOR_TOKENS);
+            TestNode leader = CLUSTER.makeLeader(TOKEN_AUTH_NODE);
             String key = newPrefix();
             IntStream.range(0, 8).forEach(i -> DaemonThreads.start("writer", () -> writeUntilFailure(key)));
             Await.that("the clients are writing", client().timeout(), () -> acknowledged.get() > 100);
@@ -649,7 +667,7 @@ final class EtcdApiIT {
             }
 
             assertThat(failures).isEmpty();
-            assertThat(certified.range(rangeOf(key)).getKvs(0).getVersion()).isEqualTo(acknowledged.get());
+            assertThat(certificateClient.range(rangeOf(key)).getKvs(0).getVersion()).isEqualTo(acknowledged.get());
             assertThat(leader.logText()).doesNotContain("did not stop cleanly");
         }
 

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Uses the gateway of one unsecured node, for the promises that need a raw socket or a new cluster. */
+/**
+ * Tests the etcd JSON gateway of one unsecured node, in the cases that need a raw socket or a new cluster. In requests,
+ * {@code <text>} is sent in Base64.
+ */
 final class EtcdGatewayIT {
     private static final TestCluster CLUSTER = new TestCluster();
     private static final int PORT = FreePorts.next();
@@ -112,7 +115,7 @@ final class EtcdGatewayIT {
     }
 
     @Test
-    void shouldWithdrawAWaiterThatClosesItsConnection() throws IOException {
+    void shouldDeleteTheKeyOfALockWaiterThatDisconnects() throws IOException {
         String candidates = "{'key':<busy/>,'range_end':<busy0>,'count_only':true}";
         gateway.call("lock/lock", "{'name':<busy>}");
         String request = GatewayClient.expand("{'name':<busy>,'lease':"
@@ -122,31 +125,31 @@ final class EtcdGatewayIT {
         Await.that(
                 "the call waits",
                 Duration.ofSeconds(30),
-                () -> gateway.describe("kv/range", candidates).equals("200 {'count':'2'}"));
+                () -> gateway.callAsText("kv/range", candidates).equals("200 {'count':'2'}"));
         waiter.close();
 
         Await.that(
                 "its key is deleted",
                 Duration.ofSeconds(30),
-                () -> gateway.describe("kv/range", candidates).equals("200 {'count':'1'}"));
+                () -> gateway.callAsText("kv/range", candidates).equals("200 {'count':'1'}"));
     }
 
     @Test
-    void shouldRaiseTheFormatsOnlyAtTheFirstNestedWriteAndKeepThem() throws IOException {
+    void shouldRaiseTheFormatVersionsPermanentlyAtTheFirstNestedWrite() throws IOException {
         String nested = "{'success':[{'request_txn':{'success':[{'%s':{'key':<a>}}]}}]}";
-        assertThat(gateway.describe("lock/lock", "{'name':<lock>}")).startsWith("200 ");
-        assertThat(gateway.describe("kv/txn", nested.formatted("request_range")))
+        assertThat(gateway.callAsText("lock/lock", "{'name':<lock>}")).startsWith("200 ");
+        assertThat(gateway.callAsText("kv/txn", nested.formatted("request_range")))
                 .startsWith("200 ");
-        assertThat(formats()).isEqualTo("4 4");
+        assertThat(commandAndSnapshotFormats()).isEqualTo("4 4");
 
-        assertThat(gateway.describe("kv/txn", nested.formatted("request_put"))).startsWith("200 ");
-        assertThat(formats()).isEqualTo("5 5");
+        assertThat(gateway.callAsText("kv/txn", nested.formatted("request_put"))).startsWith("200 ");
+        assertThat(commandAndSnapshotFormats()).isEqualTo("5 5");
 
         assertThat(Http.send("POST", node.url("/admin/snapshot"), null).status())
                 .isEqualTo(200);
         node.kill9().start();
         awaitReady();
-        assertThat(formats()).isEqualTo("5 5");
+        assertThat(commandAndSnapshotFormats()).isEqualTo("5 5");
     }
 
     private static Socket send(String path, String body) throws IOException {
@@ -180,7 +183,7 @@ final class EtcdGatewayIT {
                 () -> Http.send("GET", node.url("/ready"), null).status() == 200);
     }
 
-    private static String formats() throws IOException {
+    private static String commandAndSnapshotFormats() throws IOException {
         JsonNode formats = Http.send("GET", node.url("/version"), null).json().required("formats");
         return formats.get("command") + " " + formats.get("snapshot");
     }

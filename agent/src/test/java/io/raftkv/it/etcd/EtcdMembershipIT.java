@@ -58,7 +58,7 @@ final class EtcdMembershipIT {
     }
 
     @Test
-    void shouldStayOpenWithoutAQuorumButNotServeOldStateAfterARestart() {
+    void shouldKeepThePortOpenAfterQuorumLossButClosedAfterARestartUntilQuorumReturns() {
         TestNode survivor = cluster.node("node1");
         try (EtcdClient client = connect(survivor)) {
             client.put("k", "old");

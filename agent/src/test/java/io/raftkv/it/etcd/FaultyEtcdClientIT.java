@@ -169,6 +169,7 @@ final class FaultyEtcdClientIT {
     void shouldRejectMalformedMessagesAndKeepTheConnection() throws Exception {
         try (RawHttp2Connection connection = new RawHttp2Connection(PORT)) {
             for (String rpc : new String[] {"KV/Txn", "Watch/Watch", "Lease/LeaseKeepAlive"}) {
+                // The messages are truncated, invalid or oversized. Status 3 is INVALID_ARGUMENT.
                 for (String hex : new String[] {"0000", "0000000009ff", "0000000001ff", "007fffffff00", "00ffffffff"}) {
                     connection.send(
                             FrameType.DATA,
@@ -185,7 +186,7 @@ final class FaultyEtcdClientIT {
     }
 
     @Test
-    void shouldRespondToTheJsonGatewaysClientsWithAnHttpError() throws Exception {
+    void shouldRejectAnEmptyJsonGatewayRequestWithHttp400() throws Exception {
         try (RawHttp2Connection connection = new RawHttp2Connection(PORT)) {
             connection.post("localhost", "/v3/kv/put", "application/json", Flags.END_HEADERS | Flags.END_STREAM);
 

@@ -68,8 +68,8 @@ record GatewayClient(HttpClient http, String url, String token) {
         }
     }
 
-    /** Returns the status and the body, without headers, with revisions and lease IDs replaced by N, and in the form of requests. */
-    String describe(String path, String json) throws IOException {
+    /** Sends a request, and returns {@code 200 BODY} with a normalized body, or {@code STATUS GRPC_CODE MESSAGE}. */
+    String callAsText(String path, String json) throws IOException {
         try (Lines response = open(path, json)) {
             JsonNode body = Json.mapper().readTree(response.body().readAllBytes());
             if (response.status() != 200) {
@@ -80,6 +80,7 @@ record GatewayClient(HttpClient http, String url, String token) {
         }
     }
 
+    /** Converts a body to the notation of requests, omits its headers, and replaces revisions and lease IDs by N. */
     static String normalize(JsonNode body) {
         // The order of fields has no meaning, and RaftKV streams the keys last.
         for (String field : List.of("more", "count")) {

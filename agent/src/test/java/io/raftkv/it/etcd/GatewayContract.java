@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The JSON gateway's behavior that RaftKV shares with etcd. */
+/**
+ * The JSON gateway's behavior that RaftKV shares with etcd. In requests and responses, {@code <text>} is the text in
+ * Base64, and N is any revision or lease ID. An error appears as its HTTP status, gRPC code and message.
+ */
 interface GatewayContract extends EtcdFixture {
     /** Each request is followed by the start of its response. {@code @} is the test's prefix, and {@code LEASE} its lease. */
     String EXCHANGES = """
@@ -82,7 +85,7 @@ interface GatewayContract extends EtcdFixture {
 
         for (int i = 0; i + 1 < lines.length; i += 2) {
             String[] request = lines[i].split(" ", 2);
-            assertThat(gateway.describe(request[0], request[1])).as(lines[i]).startsWith(lines[i + 1].strip());
+            assertThat(gateway.callAsText(request[0], request[1])).as(lines[i]).startsWith(lines[i + 1].strip());
         }
     }
 

@@ -18,9 +18,9 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** The behavior of the lock and election services that RaftKV shares with etcd. */
+/** The lock and election behavior that RaftKV shares with etcd. In JSON, {@code <text>} is sent in Base64. */
 interface LockContract extends EtcdFixture {
-    default EtcdStream<LockRequest, LockResponse> waitingLock(String name, long lease) {
+    default EtcdStream<LockRequest, LockResponse> startLockCall(String name, long lease) {
         var call = new EtcdStream<>(
                 client().channel().newCall(LockGrpc.getLockMethod(), CallOptions.DEFAULT), client().timeout());
         call.send(LockRequest.newBuilder().setName(utf8(name)).setLease(lease).build());
@@ -43,9 +43,9 @@ interface LockContract extends EtcdFixture {
         long next = client().grant(600);
         otherClient().put(putOf(name + "/" + Long.toHexString(holder), "").setLease(holder));
 
-        try (var second = waitingLock(name, next)) {
+        try (var second = startLockCall(name, next)) {
             awaitCandidates(name, 2);
-            try (var third = waitingLock(name, last)) {
+            try (var third = startLockCall(name, last)) {
                 awaitCandidates(name, 3);
                 long beforeRevocation = client().put(newPrefix(), "");
                 client().revoke(holder);
@@ -66,14 +66,14 @@ interface LockContract extends EtcdFixture {
     }
 
     @Test
-    default void shouldWithdrawAWaiterThatCancelsAndFailOneWhoseLeaseHasEnded() throws IOException {
+    default void shouldDequeueACanceledWaiterAndFailAWaiterWhoseLeaseIsRevoked() throws IOException {
         String name = newPrefix() + "lock";
         JsonNode held = gateway().call("lock/lock", "{'name':<%s>}".formatted(name));
-        var canceled = waitingLock(name, client().grant(600));
+        var canceled = startLockCall(name, client().grant(600));
         awaitCandidates(name, 2);
         long lease = client().grant(600);
 
-        try (var expired = waitingLock(name, lease)) {
+        try (var expired = startLockCall(name, lease)) {
             awaitCandidates(name, 3);
             client().revoke(lease);
             canceled.close();
@@ -112,7 +112,7 @@ interface LockContract extends EtcdFixture {
                 .isEqualTo(gateway()
                         .call("election/leader", "{'name':<%s>}".formatted(name))
                         .at("/kv/key"));
-        assertThat(gateway().describe("election/proclaim", proclaim.formatted("e")))
+        assertThat(gateway().callAsText("election/proclaim", proclaim.formatted("e")))
                 .isEqualTo("500 2 election: not leader");
     }
 }

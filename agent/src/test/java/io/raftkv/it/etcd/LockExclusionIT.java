@@ -89,21 +89,21 @@ final class LockExclusionIT {
             Client waiter = new Client(api, lock, running.get(i));
             waiters.add(waiter);
             for (TestNode node : List.of(running.get(i), paused)) {
-                waiter.call(node);
-                serveRequests(node, 3);
+                waiter.startAcquire(node);
+                sendUnrelatedWrites(node, 3);
             }
         }
         assertThat(waiters).as("%s: the clients behind the first holder", api).noneMatch(waiter -> waiter.granted);
 
         paused.pause();
-        waiters.get(random.nextInt(2)).call(paused);
+        waiters.get(random.nextInt(2)).startAcquire(paused);
         first.release();
         Client holder = awaitHolder(waiters, running, random);
         waiters.remove(holder);
         paused.resume();
         for (TestNode node : cluster.nodes()) {
-            waiters.get(0).call(node);
-            serveRequests(node, ROUND_TRIPS);
+            waiters.get(0).startAcquire(node);
+            sendUnrelatedWrites(node, ROUND_TRIPS);
         }
         assertThat(waiters.get(0).granted)
                 .as("%s: a second holder after a pause of %s", api, paused.id())
@@ -121,7 +121,7 @@ final class LockExclusionIT {
                     return client;
                 }
                 if (nodes.stream().noneMatch(client::isWaitingOn)) {
-                    client.call(nodes.get(random.nextInt(nodes.size())));
+                    client.startAcquire(nodes.get(random.nextInt(nodes.size())));
                 }
             }
             return null;
@@ -130,7 +130,7 @@ final class LockExclusionIT {
         return holder;
     }
 
-    private void serveRequests(TestNode node, int count) {
+    private void sendUnrelatedWrites(TestNode node, int count) {
         for (int i = 0; i < count; i++) {
             request("PUT", node.url("/keys/unrelated"), "");
         }
@@ -185,7 +185,7 @@ final class LockExclusionIT {
                     .asText();
         }
 
-        void call(TestNode node) {
+        void startAcquire(TestNode node) {
             calls.computeIfAbsent(node, first -> new ArrayList<>()).add(threads.submit(() -> {
                 if (acquire(node)) {
                     granted = true;

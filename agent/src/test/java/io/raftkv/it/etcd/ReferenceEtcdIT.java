@@ -54,7 +54,7 @@ final class ReferenceEtcdIT implements RpcContract {
         return client;
     }
 
-    /** Without TLS, etcd takes every HTTP/2 connection for gRPC. */
+    /** Always uses HTTP/1.1, because etcd without TLS treats every HTTP/2 connection as gRPC. */
     @Override
     public GatewayClient gateway(HttpClient.Version version) {
         return new GatewayClient(

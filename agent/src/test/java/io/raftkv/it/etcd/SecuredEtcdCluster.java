@@ -37,16 +37,16 @@ import javax.net.ssl.TrustManager;
 final class SecuredEtcdCluster {
     static final String ADMIN = Tokens.until("admin", Instant.now().getEpochSecond() + 3600);
     static final String CLUSTER_TOKEN = "the-token-of-the-members";
-    static final String WITHOUT_PORT = "node1";
-    static final String FOR_TOKENS = "node2";
-    static final String FOR_CERTIFICATES = "node3";
+    static final String NODE_WITHOUT_ETCD_PORT = "node1";
+    static final String TOKEN_AUTH_NODE = "node2";
+    static final String CERT_AUTH_NODE = "node3";
 
     final TestCluster nodes = new TestCluster();
     final TokenAdministrator tokens = new TokenAdministrator(nodes, ADMIN);
     final TestAuthority nodeCa = TestAuthority.named("nodes");
     final TestAuthority clientCa = TestAuthority.named("etcd clients");
     private final Map<String, String> addresses =
-            Map.of(FOR_TOKENS, "127.0.0.1:" + FreePorts.next(), FOR_CERTIFICATES, "127.0.0.1:" + FreePorts.next());
+            Map.of(TOKEN_AUTH_NODE, "127.0.0.1:" + FreePorts.next(), CERT_AUTH_NODE, "127.0.0.1:" + FreePorts.next());
     private final List<EtcdClient> clients = new ArrayList<>();
 
     private SSLContext trust;
@@ -68,7 +68,7 @@ final class SecuredEtcdCluster {
                 .set("tls.certificate", certificate)
                 .set("tls.key", certificate)
                 .set("etcd.addr", addresses.get(node.id()))
-                .set("etcd.client_ca", node.id().equals(FOR_CERTIFICATES) ? etcdCa : null)
+                .set("etcd.client_ca", node.id().equals(CERT_AUTH_NODE) ? etcdCa : null)
                 .setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET)
                 .setEnvironment("RAFTKV_AUTH__CLUSTER_TOKEN", CLUSTER_TOKEN));
         nodes.voters(3);
@@ -95,7 +95,7 @@ final class SecuredEtcdCluster {
     GatewayClient gateway(HttpClient.Version version, String token) {
         return new GatewayClient(
                 HttpClient.newBuilder().version(version).sslContext(trust).build(),
-                "https://" + address(FOR_TOKENS),
+                "https://" + address(TOKEN_AUTH_NODE),
                 token);
     }
 
@@ -120,7 +120,7 @@ final class SecuredEtcdCluster {
         tokens.change(
                 "POST /admin/tokens",
                 new CreateTokenRequest(name, TokenSecretFormat.certificateHash(name), List.of(grants), null));
-        return connect(FOR_CERTIFICATES, clientCa.client(name));
+        return connect(CERT_AUTH_NODE, clientCa.client(name));
     }
 
     TestNode makeLeader(String id) {

@@ -93,7 +93,7 @@ interface WatchRpcContract extends EtcdFixture {
     }
 
     @Test
-    default void shouldStartAtCompactionButNotBelow() {
+    default void shouldWatchFromTheCompactRevisionButNotFromAnEarlierOne() {
         String key = newPrefix();
         client().put(key, "1");
         long floor = client().put(key, "2");

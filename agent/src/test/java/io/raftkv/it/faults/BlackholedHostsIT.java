@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * After a power cut a majority comes back, and the hosts of the others do not: nobody refuses a connection there,
- * nobody answers at all. A candidate dials all voters one after the other while its time runs.
+ * Restarts a majority while the other hosts silently drop all packets. A candidate dials the voters in sequence, so
+ * waiting for those hosts would use up its election timeout.
  */
 @Tag("weekly-processes")
 class BlackholedHostsIT {
-    /** A few elections; candidates that wait for dark hosts need 20 to 80 s. */
+    /** Allows for a few elections. Candidates that wait for the blackholed hosts need 20 to 80 s. */
     private static final Duration LEADER_WITHIN = Duration.ofSeconds(15);
 
     @RegisterExtension
@@ -29,18 +29,18 @@ class BlackholedHostsIT {
         try (NodeNetwork network = FaultCluster.network(5)) {
             FaultCluster.start(cluster, network);
             cluster.nodes().forEach(TestNode::kill9);
-            List<String> dialled = DialOrder.of(
+            List<String> dialOrder = DialOrder.of(
                     cluster.nodes().stream().map(TestNode::raftAddress).toList());
-            List<TestNode> gone = cluster.nodes().stream()
-                    .filter(node -> dialled.indexOf(node.raftAddress()) < 2)
+            List<TestNode> blackholed = cluster.nodes().stream()
+                    .filter(node -> dialOrder.indexOf(node.raftAddress()) < 2)
                     .toList();
-            List<TestNode> back = cluster.nodes().stream()
-                    .filter(node -> !gone.contains(node))
+            List<TestNode> restarted = cluster.nodes().stream()
+                    .filter(node -> !blackholed.contains(node))
                     .toList();
-            gone.forEach(dark -> back.forEach(node -> network.cutBothWays(dark.id(), node.id())));
+            blackholed.forEach(host -> restarted.forEach(node -> network.cutBothWays(host.id(), node.id())));
             network.apply();
 
-            back.forEach(TestNode::start);
+            restarted.forEach(TestNode::start);
             long started = System.nanoTime();
 
             assertThat(cluster.awaitLeader().put("after", "the power cut").status())

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Voters in a network of their own, any of which may be killed, wiped and taken in again. */
+/** Starts voters in network namespaces, configured so that any of them can be wiped and rejoin. */
 final class FaultCluster {
     private static final Duration SAME_WITHIN = Duration.ofSeconds(60);
 
@@ -50,7 +50,7 @@ final class FaultCluster {
 
     private static void configure(TestNode node) {
         node.set("limits.request_timeout", "5s")
-                // Small enough that logs are cut and snapshots are installed during the test.
+                // Small enough that the WAL is compacted and snapshots are installed during the test.
                 .set("storage.snapshot_every", "2000")
                 .set("storage.snapshot_min_interval", "5s")
                 .set("wal.segment_size", "256KiB");

@@ -38,7 +38,10 @@ class LinearizabilityIT {
                         () -> VerifiedClients.startOnAllApis(cluster.nodes(), ETCD_PORT, seed)));
     }
 
-    /** The leader is killed once while there are two voters, and once while there are four. */
+    /**
+     * A swap exchanges the roles of a voter and a spare nonvoter. The leader is killed once while there are two voters,
+     * and once while there are four.
+     */
     @Test
     void shouldStayLinearizableThroughASwapInEachDirection() {
         runSwaps("a swap in each direction", 2);

@@ -7,10 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * A cluster stays linearizable and able to decide while its members change under kills and partitions, and each change
- * is carried out in the end, or was never begun.
- */
+/** Checks that a cluster stays linearizable and keeps its quorum while members change under kills and partitions. */
 @Tag("weekly-processes")
 @Tag("seeded")
 class MembershipChurnIT {

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Clients that ask nodes of a minority for reads and writes all the time, and must not be given any. */
+/** Clients that continuously send reads and writes to a minority partition. No request may succeed. */
 final class MinorityClients implements AutoCloseable {
     private static final List<String> METHODS = List.of("GET", "GET", "PUT", "DELETE");
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(8);
@@ -28,10 +28,10 @@ final class MinorityClients implements AutoCloseable {
         this.key = key;
     }
 
-    static MinorityClients start(List<TestNode> nodes, String key, int threadsOfAMethod) {
+    static MinorityClients start(List<TestNode> nodes, String key, int threadsPerMethod) {
         MinorityClients minorityClients = new MinorityClients(key);
         for (TestNode node : nodes) {
-            for (int i = 0; i < METHODS.size() * threadsOfAMethod; i++) {
+            for (int i = 0; i < METHODS.size() * threadsPerMethod; i++) {
                 String method = METHODS.get(i % METHODS.size());
                 Thread thread = new Thread(() -> minorityClients.run(node, method), "asks-" + node.id() + "-" + i);
                 thread.setDaemon(true);
@@ -47,7 +47,7 @@ final class MinorityClients implements AutoCloseable {
     }
 
     /** Whether that many requests were refused, or one was not. */
-    boolean have(int refusals) {
+    boolean isDoneAt(int refusals) {
         return refused() > refusals || served != null;
     }
 
@@ -77,7 +77,7 @@ final class MinorityClients implements AutoCloseable {
                         .as("%s at %s: %s", method, node.id(), response)
                         .isIn(ErrorCode.NO_LEADER.name(), ErrorCode.OUTCOME_UNKNOWN.name(), ErrorCode.TIMEOUT.name());
             } catch (IOException unanswered) {
-                // No answer is no result either.
+                // A missing response counts as a rejection.
             } catch (AssertionError e) {
                 served = e;
             }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A part of the cluster that is no majority neither acknowledges nor reads, from the first moment on. */
+/** Checks that a minority partition serves no write or linearizable read, even before its leader steps down. */
 class MinorityIT {
     private static final Duration NEW_LEADER_WITHIN = Duration.ofSeconds(60);
     /** Enough for some to come before and some after an isolated leader has stepped down. */
@@ -28,7 +28,7 @@ class MinorityIT {
     void shouldNotServeFromAnIsolatedLeader() throws IOException {
         try (NodeNetwork network = FaultCluster.network(3)) {
             FaultCluster.start(cluster, network);
-            shouldNotServe(network, List.of(cluster.awaitLeader()));
+            partitionAndVerify(network, List.of(cluster.awaitLeader()));
             cluster.startOver();
         }
     }
@@ -38,12 +38,12 @@ class MinorityIT {
     void shouldNotServeFromLeadersMinorityPartitionOfFiveNodes() throws IOException {
         try (NodeNetwork network = FaultCluster.network(5)) {
             FaultCluster.start(cluster, network);
-            shouldNotServe(network, List.of(cluster.awaitLeader(), cluster.awaitFollower()));
+            partitionAndVerify(network, List.of(cluster.awaitLeader(), cluster.awaitFollower()));
             cluster.startOver();
         }
     }
 
-    private void shouldNotServe(NodeNetwork network, List<TestNode> minority) throws IOException {
+    private void partitionAndVerify(NodeNetwork network, List<TestNode> minority) throws IOException {
         List<TestNode> majority = new ArrayList<>(cluster.nodes());
         majority.removeAll(minority);
         assertThat(majority.get(0).put("key", "before").status()).isEqualTo(201);
@@ -57,7 +57,7 @@ class MinorityIT {
                     "the majority acknowledges",
                     NEW_LEADER_WITHIN,
                     () -> elsewhere.put("key", "after").status() == 201);
-            Await.that("the minority was asked long enough", ASKED_FOR_MAX, () -> minorityClients.have(REFUSALS));
+            Await.that("the minority was asked long enough", ASKED_FOR_MAX, () -> minorityClients.isDoneAt(REFUSALS));
             for (TestNode node : minority) {
                 assertThat(node.get("/keys/key?consistency=stale").text()).isEqualTo("before");
             }

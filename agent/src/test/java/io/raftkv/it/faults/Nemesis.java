@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Does one fault after the other, drawn from a seed: every kind comes once before any comes again. Operators go on with
- * their work meanwhile. After each fault everything is put right, and every node has to answer again.
+ * Injects a seeded sequence of faults, with every kind once before any kind repeats, while an {@link Operator} runs
+ * procedures. After each fault, it heals the cluster and waits until every node serves requests.
  */
 final class Nemesis {
     private static final int HOLD_MILLIS_MIN = 750;
@@ -25,7 +25,7 @@ final class Nemesis {
     private static final int PAUSE_MILLIS_MIN = 100;
     private static final int PAUSE_MILLIS_MAX = 3000;
 
-    /** An election timeout of 1 s and its random part: when the leader wakes up it is one no more, and may not know. */
+    /** Covers the randomized election timeout of 1 s, so that a paused leader has a successor when it resumes. */
     private static final int SUCCESSOR_LEADS_MILLIS = 2000;
 
     private static final int LOSS_PERCENT_MIN = 10;
@@ -34,10 +34,10 @@ final class Nemesis {
     private final TestCluster cluster;
     private final NodeNetwork network;
     /**
-     * The last node, which has a longer election timeout: as a leader that is cut off it goes on when the others have a
-     * successor, as one does whose clock is slow.
+     * The last node has a longer election timeout. As an isolated leader, it still leads after the others have elected
+     * a successor, like a node with a slow clock.
      */
-    private final String patient;
+    private final String longTimeoutNode;
 
     private final Operator operator;
     private final Random random;
@@ -47,13 +47,11 @@ final class Nemesis {
     private final long started = System.nanoTime();
     private Duration slowestHeal = Duration.ZERO;
 
-    /**
-     * @param skipped faults of the seed that are left out first, because another test does them
-     */
+    /** @param skipped the number of faults to skip at the start of the sequence, because another test covers them */
     Nemesis(TestCluster cluster, NodeNetwork network, long seed, int skipped) {
         this.cluster = cluster;
         this.network = network;
-        this.patient = network.ids().get(network.ids().size() - 1);
+        this.longTimeoutNode = network.ids().get(network.ids().size() - 1);
         this.random = new Random(seed);
         this.operator = new Operator(cluster, random);
         for (int i = 0; i < skipped; i++) {
@@ -67,17 +65,17 @@ final class Nemesis {
         return this;
     }
 
-    /** @return what was done */
+    /** Injects the faults, and returns a summary for the test report. */
     String run(int faults) {
         for (int i = 1; i <= faults; i++) {
             Fault fault = draw();
-            say("fault " + i + ": " + fault);
+            log("fault " + i + ": " + fault);
             inflict(fault);
             done.merge(fault, 1, Integer::sum);
             Duration heal =
                     heal(fault.endsProcesses() ? Operator.STARTED_AND_ANSWERS_WITHIN : Operator.RESPONSE_TIMEOUT);
             slowestHeal = heal.compareTo(slowestHeal) > 0 ? heal : slowestHeal;
-            say("every node answers again after " + heal.toMillis() + " ms");
+            log("every node answers again after " + heal.toMillis() + " ms");
         }
         return "faults " + done + ", procedures " + operator.procedures() + ", slowest heal " + slowestHeal.toMillis()
                 + " ms";
@@ -120,21 +118,21 @@ final class Nemesis {
                 kill(List.of(leader));
             }
             case ISOLATE_LEADER -> {
-                operator.letLead(cluster.node(patient));
-                isolate(patient);
+                operator.letLead(cluster.node(longTimeoutNode));
+                isolate(longTimeoutNode);
                 operator.work();
                 wait(SUCCESSOR_LEADS_MILLIS + random.nextInt(HOLD_MILLIS_MAX - SUCCESSOR_LEADS_MILLIS + 1));
             }
             case REPLACE_MEMBER -> operator.replace(any());
             default -> {
-                divide(fault);
+                injectNetworkFault(fault);
                 operator.work();
                 hold();
             }
         }
     }
 
-    private void divide(Fault fault) {
+    private void injectNetworkFault(Fault fault) {
         List<String> ids = shuffledIds();
         String first = ids.get(0);
         switch (fault) {
@@ -150,7 +148,7 @@ final class Nemesis {
             default -> throw new IllegalArgumentException(fault.toString());
         }
         network.apply();
-        say(fault + " first=" + first + " order=" + ids);
+        log(fault + " first=" + first + " order=" + ids);
     }
 
     private void isolate(String id) {
@@ -164,7 +162,7 @@ final class Nemesis {
 
     private void kill(List<TestNode> nodes) {
         nodes.forEach(TestNode::kill9);
-        say("killed " + ids(nodes));
+        log("killed " + ids(nodes));
         if (nodes.size() < cluster.nodes().size()) {
             operator.work();
             hold();
@@ -186,7 +184,7 @@ final class Nemesis {
         node.pause();
         try {
             int millis = millisMin + random.nextInt(PAUSE_MILLIS_MAX - millisMin + 1);
-            say("paused " + node.id() + " for " + millis + " ms");
+            log("paused " + node.id() + " for " + millis + " ms");
             wait(millis);
         } finally {
             node.resume();
@@ -212,7 +210,7 @@ final class Nemesis {
         wait(HOLD_MILLIS_MIN + random.nextInt(HOLD_MILLIS_MAX - HOLD_MILLIS_MIN + 1));
     }
 
-    /** The length of a fault is part of it; nothing is awaited here. */
+    /** Sleeps for the duration of a fault. */
     private static void wait(int millis) {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         while (System.nanoTime() < end) {
@@ -242,7 +240,7 @@ final class Nemesis {
         return nodes.stream().map(TestNode::id).toList();
     }
 
-    private void say(String description) {
+    private void log(String description) {
         System.out.printf(Locale.ROOT, "  [%6.1f s] %s%n", (System.nanoTime() - started) / 1e9, description);
     }
 }

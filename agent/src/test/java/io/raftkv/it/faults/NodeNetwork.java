@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A network of this test alone: a namespace for each node, a bridge in one more, and this process beside them.
- * Addresses are of 198.18.0.0/15, which RFC 2544 sets aside for tests. Packets from one node to another can be dropped,
- * all or some; those between this process and a node never are. Not for several threads.
+ * A private network with one namespace per node, which a bridge connects to each other and to this process. It uses
+ * 198.18.0.0/15, which RFC 2544 reserves for tests. Packets between nodes can be dropped, but packets between this
+ * process and a node never are. This class is not thread-safe.
  */
 public final class NodeNetwork implements Hosts, AutoCloseable {
     private static final AtomicInteger COUNT = new AtomicInteger();
@@ -29,7 +29,7 @@ public final class NodeNetwork implements Hosts, AutoCloseable {
     private final List<String> namespaces = new ArrayList<>();
     private final Map<String, String> addresses = new TreeMap<>();
 
-    /** For each receiver: how many of a hundred packets of each sender are dropped. */
+    /** The percentage of dropped packets, by receiver and sender. */
     private final Map<String, Map<String, Integer>> dropped = new HashMap<>();
 
     private NodeNetwork(String prefix, String subnet, String clientLink) {
@@ -64,7 +64,7 @@ public final class NodeNetwork implements Hosts, AutoCloseable {
         return List.copyOf(addresses.keySet());
     }
 
-    /** Nothing of what {@code from} sends reaches {@code to} any more, once {@link #apply} was called. */
+    /** Drops all packets from one node to another, after the next {@link #apply}. */
     NodeNetwork cut(String from, String to) {
         return lose(from, to, 100);
     }
@@ -78,7 +78,7 @@ public final class NodeNetwork implements Hosts, AutoCloseable {
         return this;
     }
 
-    /** Puts what was said since the last time into effect. */
+    /** Installs the current packet filter rules. */
     void apply() {
         for (String id : ids()) {
             StringBuilder rules = new StringBuilder("flush ruleset\n");

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The proof that {@link LinearizabilityIT} can fail: the same clients, whose reads are answered by each node from what
- * it has and are recorded as if they were linearizable, make a history that is rejected.
+ * Shows that {@link LinearizabilityIT} can fail. The same clients send stale reads but record them as linearizable, and
+ * the checker must reject that history.
  */
 @Tag("weekly-processes")
 class StaleReadIT {
@@ -45,7 +45,7 @@ class StaleReadIT {
                         .filter(node -> node != leader)
                         .findFirst()
                         .orElseThrow();
-                // Only when the others have a leader is anything written that the one cut off does not know.
+                // The isolated node's data becomes stale only after the others have elected a leader.
                 Await.that(
                         "the others acknowledge",
                         WITHIN,

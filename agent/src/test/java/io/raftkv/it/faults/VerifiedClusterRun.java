@@ -19,18 +19,18 @@ final class VerifiedClusterRun {
     private VerifiedClusterRun() {}
 
     /** Injects faults into a cluster while its clients run. */
-    interface Trouble {
+    interface Scenario {
         /** Must leave every node as a healthy member. Returns a summary for the test report. */
         String run(NodeNetwork network) throws IOException;
     }
 
     /** @param operations the minimum number of operations to record */
-    static void run(TestCluster cluster, int nodes, long seed, int operations, Trouble faults) throws IOException {
+    static void run(TestCluster cluster, int nodes, long seed, int operations, Scenario faults) throws IOException {
         run(cluster, nodes, seed, operations, VerifiedClients.BUSY, faults);
     }
 
     /** @param pauseMillisMax the longest pause between a client's operations */
-    static void run(TestCluster cluster, int nodes, long seed, int operations, int pauseMillisMax, Trouble faults)
+    static void run(TestCluster cluster, int nodes, long seed, int operations, int pauseMillisMax, Scenario faults)
             throws IOException {
         // Larger clusters cover the formats that are written without the Consul API.
         run(
@@ -49,7 +49,7 @@ final class VerifiedClusterRun {
             int nodes,
             long seed,
             int operations,
-            Trouble faults,
+            Scenario faults,
             Supplier<VerifiedClients> startClients)
             throws IOException {
         try (NodeNetwork network = FaultCluster.network(nodes)) {

@@ -11,9 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The file system under a real agent loses everything that was not forced, while clients write, segments roll,
- * snapshots are made and it starts: it comes up again, and every acknowledged write is there with its revision. Each
- * run is one power cut of a node that has lived through the ones before.
+ * Repeatedly discards a standalone agent's unsynced data during writes, segment rollovers, snapshots and startup. The
+ * agent must restart each time, and have every acknowledged write with its revision.
  */
 @Tag("weekly-processes")
 @Tag("seeded")

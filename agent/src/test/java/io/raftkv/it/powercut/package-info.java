@@ -1,2 +1,2 @@
-/** Power cuts under real agents, on file systems that lose what was not forced; needs root for mounts. */
+/** Simulates power cuts under real agents, on file systems that lose unsynced data. Mounting requires root. */
 package io.raftkv.it.powercut;
