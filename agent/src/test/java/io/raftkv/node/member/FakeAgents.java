@@ -6,10 +6,15 @@ import io.raftkv.raft.PeerAddress;
 import java.util.Optional;
 
 /** Returns the same probe results for every address. */
-public record FakeAgents(Optional<PeerHello> hello, boolean raftPortOpen) implements PeerProbe {
+public record FakeAgents(Optional<VersionResponse> version, Optional<PeerHello> hello, boolean raftPortOpen)
+        implements PeerProbe {
+    public FakeAgents(Optional<PeerHello> hello, boolean raftPortOpen) {
+        this(Optional.empty(), hello, raftPortOpen);
+    }
+
     @Override
     public Optional<VersionResponse> fetchVersion(String url) {
-        return Optional.empty();
+        return version;
     }
 
     @Override

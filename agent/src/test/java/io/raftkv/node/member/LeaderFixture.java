@@ -12,6 +12,7 @@ import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.cluster.PeerStorageStatus;
 import io.raftkv.api.cluster.Placement;
 import io.raftkv.api.cluster.PlacementRecords;
+import io.raftkv.api.cluster.PlacementStep;
 import io.raftkv.api.cluster.PromoteRequest;
 import io.raftkv.api.cluster.PromoteResponse;
 import io.raftkv.api.cluster.RemoveRequest;
@@ -31,13 +32,17 @@ import io.raftkv.command.StateHeader;
 import io.raftkv.node.bootstrap.AgentFormats;
 import io.raftkv.node.cluster.ClusterRecordCache;
 import io.raftkv.node.cluster.HelloFixture;
+import io.raftkv.node.cluster.LeaderExecutor;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.MemberRecords;
 import io.raftkv.node.cluster.MembershipWriter;
+import io.raftkv.node.cluster.OperationLeaseCache;
+import io.raftkv.node.cluster.OperationLeaseService;
 import io.raftkv.node.cluster.PlacementStore;
+import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.fencing.MatchIndexCache;
 import io.raftkv.node.fencing.PeerHelloCache;
 import io.raftkv.node.write.CommandSubmitter;
@@ -67,13 +72,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** The leader node1 with the voters node2 and node3 and the spare node4, on an engine that commits every change at once. */
 final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
     static final Duration PERIOD = PlacementRecords.SWAP_AFTER_DEFAULT;
     static final long LAST_INDEX = 1_000;
-    private static final Duration WINDOW = Duration.ofMillis(1);
+    static final Duration WINDOW = Duration.ofMillis(1);
 
     final Set<String> voters = new TreeSet<>(Set.of("node1", "node2", "node3"));
     final Set<String> nonvoters = new TreeSet<>();
@@ -82,15 +88,33 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
     final Set<String> silent = new HashSet<>();
 
     final Set<String> stalled = new HashSet<>();
+    /** The storage status of the members that report something other than ample disk space. */
+    final Map<String, PeerStorageStatus> storage = new HashMap<>();
+    /** The members that do not respond to a member's hellos. */
+    final Map<String, List<String>> brokenLinks = new HashMap<>();
+    /** Overrides the leader's replication progress for a member. */
+    final Map<String, PeerProgress> replication = new HashMap<>();
     /** The number of entries that a member has not yet synced to disk. */
     final Map<String, Long> lag = new HashMap<>();
 
     final List<VoterSwap> reported = new ArrayList<>();
+    final List<PlacementStep> canceled = new ArrayList<>();
     final List<String> transfers = new ArrayList<>();
+    /** The members that were reported as having gained leadership because of their zone. */
+    final List<String> returnedTo = new ArrayList<>();
+
+    final OperationLeaseCache leaseRecord = new OperationLeaseCache();
     final PlacementStore store = new PlacementStore(new ClusterRecordCache(), new MemberRecordCache());
 
     boolean leaseActive;
-    boolean isLeader = true;
+    /** The leader that node1 knows, or {@code null}. */
+    String leader = "node1";
+
+    boolean transfersSucceed;
+    /** Makes changes to the Raft configuration fail, while writes still succeed. */
+    boolean configurationIsBusy;
+
+    Runnable beforeAdding = () -> {};
     PeerProbe probe = new FakeAgents(Optional.empty(), false);
     Map<String, Integer> writtenFormats = Map.of();
     /** The number of committed changes to the records or the configuration. */
@@ -108,10 +132,14 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
 
     private final Map<Bytes, Long> revisions = new HashMap<>();
     private long revision;
+    private long lastIndex = LAST_INDEX;
     private long nanos;
     private final PeerHelloCache hellos = new PeerHelloCache(() -> nanos);
     private volatile long term = 1;
     private volatile boolean deposed;
+    private LeaderTracker tracker;
+    private ClusterView view;
+    private LeadershipTransferProcedure transfer;
     private PlacementTask task;
     private MembershipReconciler reconciler;
     private MembershipWriter changes;
@@ -122,6 +150,11 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
         voters.forEach(id -> setMember(id, MemberIntent.VOTER, AgentFormats.READABLE));
         addSpare("node4");
         electLeader();
+    }
+
+    void addVotingMember(String id) {
+        voters.add(id);
+        setMember(id, MemberIntent.VOTER, AgentFormats.READABLE);
     }
 
     void addSpare(String id) {
@@ -149,9 +182,9 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
         term++;
         deposed = false;
         MemberRecordCache directory = store.directory();
-        LeaderTracker tracker = new LeaderTracker(this, directory);
-        ClusterView view = new ClusterView(HelloFixture.SELF, this, directory, hellos, new MatchIndexCache(), WINDOW);
-        LeadershipTransferProcedure transfer = new LeadershipTransferProcedure(this, view, tracker, WINDOW, WINDOW);
+        tracker = new LeaderTracker(this, directory);
+        view = new ClusterView(HelloFixture.SELF, this, directory, hellos, new MatchIndexCache(), WINDOW);
+        transfer = new LeadershipTransferProcedure(this, view, tracker, WINDOW, PERIOD);
         changes = new MembershipWriter(
                 this, new CommandSubmitter(proposer, tracker::writeFailure, PERIOD), tracker, () -> true, PERIOD);
         task = new PlacementTask(
@@ -166,6 +199,16 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
                     @Override
                     public void voterSwapped(VoterSwap swap) {
                         reported.add(swap);
+                    }
+
+                    @Override
+                    public void swapCanceled(PlacementStep step) {
+                        canceled.add(step);
+                    }
+
+                    @Override
+                    public void leadershipReturned(String member, String zone) {
+                        returnedTo.add(member);
                     }
                 },
                 () -> nanos);
@@ -182,9 +225,30 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
     }
 
     JoinResponse join(JoinRequest request, boolean fromMember) {
+        return joinProcedure().join(request, fromMember);
+    }
+
+    private JoinProcedure joinProcedure() {
         return new JoinProcedure(
-                        HelloFixture.SELF, true, store.directory(), changes, probe, () -> writtenFormats, () -> {})
-                .join(request, fromMember);
+                HelloFixture.SELF, true, store.directory(), changes, probe, () -> writtenFormats, beforeAdding);
+    }
+
+    /** Returns a service that handles every request except hellos. */
+    ClusterService service(ServingGate gate, LeaderExecutor executor, OperationLeaseService leases) {
+        return new MembershipService(
+                view, gate, tracker, executor, joinProcedure(), removal, promotion, transfer, null, null, leases, task);
+    }
+
+    ClusterView view() {
+        return view;
+    }
+
+    LeaderTracker tracker() {
+        return tracker;
+    }
+
+    MembershipWriter changes() {
+        return changes;
     }
 
     PromoteResponse promote(String id) {
@@ -224,7 +288,7 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
         assertThat(changeCount).as("committed changes").isEqualTo(before);
     }
 
-    private void exchangeHellos() {
+    void exchangeHellos() {
         records().members().forEach((id, member) -> {
             if (!down.contains(id) && !silent.contains(id)) {
                 hellos.update(hello(member.value().node()));
@@ -233,7 +297,7 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
     }
 
     private PeerHello hello(NodeDescription node) {
-        PeerStorageStatus storage =
+        PeerStorageStatus ample =
                 new PeerStorageStatus(1, 0, false, stalled.contains(node.nodeId()), false, null, false);
         return new PeerHello(
                 node,
@@ -248,11 +312,11 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
                 false,
                 null,
                 null,
-                storage,
+                storage.getOrDefault(node.nodeId(), ample),
                 null,
                 null,
                 null,
-                null);
+                brokenLinks.get(node.nodeId()));
     }
 
     /** Runs the leader's tasks several times, both before and after the time has passed. */
@@ -283,6 +347,7 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
         revisions.put(mutation.key(), value == null ? 0 : revision);
         store.directory().onApplied(mutation.key(), value);
         store.records().onApplied(mutation.key(), value);
+        leaseRecord.onApplied(mutation.key(), value);
     }
 
     @Override
@@ -304,14 +369,21 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<Long> readIndex() {
+        return deposed
+                ? CompletableFuture.failedFuture(new TimeoutException())
+                : CompletableFuture.completedFuture(lastIndex);
+    }
+
+    @Override
     public CompletableFuture<Void> addNonvoter(PeerAddress peer) {
-        return change(() -> nonvoters.add(peer.host()));
+        return reconfigure(() -> nonvoters.add(peer.host()));
     }
 
     /** Takes two changes, and fails for a node that is down, as the real engine does. */
     @Override
     public CompletableFuture<Void> addVoter(PeerAddress peer) {
-        return change(() -> nonvoters.remove(peer.host()))
+        return reconfigure(() -> nonvoters.remove(peer.host()))
                 .thenCompose(done -> down.contains(peer.host())
                         ? CompletableFuture.failedFuture(new MembershipChangeException("not caught up"))
                         : change(() -> voters.add(peer.host())));
@@ -319,13 +391,26 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
 
     @Override
     public CompletableFuture<Void> remove(PeerAddress peer) {
-        return change(() -> Stream.of(voters, nonvoters).forEach(members -> members.remove(peer.host())));
+        return reconfigure(() -> Stream.of(voters, nonvoters).forEach(members -> members.remove(peer.host())));
     }
 
     @Override
     public CompletableFuture<Void> transferLeadership(PeerAddress to) {
         transfers.add(to.host());
-        return CompletableFuture.failedFuture(new MembershipChangeException("only recorded"));
+        if (!transfersSucceed) {
+            return CompletableFuture.failedFuture(new MembershipChangeException("only recorded"));
+        }
+        leader = to.host();
+        term++;
+        lastIndex++;
+        depose();
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private CompletableFuture<Void> reconfigure(Runnable effect) {
+        return configurationIsBusy
+                ? CompletableFuture.failedFuture(new MembershipChangeException("another change is in progress"))
+                : change(effect);
     }
 
     private CompletableFuture<Void> change(Runnable effect) {
@@ -341,16 +426,16 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
     @Override
     public EngineStatus status() {
         Membership membership = new Membership(addresses(voters), addresses(nonvoters));
-        EngineRole role = isLeader ? EngineRole.LEADER : EngineRole.FOLLOWER;
-        Optional<PeerAddress> leader = Optional.of(HelloFixture.SELF.address()).filter(self -> isLeader);
-        return new EngineStatus(role, leader, term, LAST_INDEX, LAST_INDEX, LAST_INDEX, membership);
+        EngineRole role = "node1".equals(leader) ? EngineRole.LEADER : EngineRole.FOLLOWER;
+        Optional<PeerAddress> known = Optional.ofNullable(leader).map(id -> new PeerAddress(id, 7000));
+        return new EngineStatus(role, known, term, lastIndex, lastIndex, lastIndex, membership);
     }
 
     @Override
     public Map<PeerAddress, PeerProgress> progress() {
         Map<PeerAddress, PeerProgress> progress = new HashMap<>();
         Stream.concat(addresses(voters).stream(), addresses(nonvoters).stream())
-                .filter(peer -> !peer.equals(HelloFixture.SELF.address()))
+                .filter(peer -> isLeader() && !peer.equals(HelloFixture.SELF.address()))
                 .forEach(peer -> progress.put(
                         peer,
                         new PeerProgress(
@@ -358,6 +443,7 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
                                 LAST_INDEX - lag.getOrDefault(peer.host(), 0L),
                                 down.contains(peer.host()) ? 60_000 : 0,
                                 false)));
+        replication.forEach((id, override) -> progress.replace(new PeerAddress(id, 7000), override));
         return progress;
     }
 

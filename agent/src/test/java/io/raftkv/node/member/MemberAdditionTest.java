@@ -1,19 +1,28 @@
 package io.raftkv.node.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.cluster.PromoteResponse;
 import io.raftkv.api.node.NodeDescription;
+import io.raftkv.api.node.VersionResponse;
 import io.raftkv.node.bootstrap.AgentFormats;
 import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.cluster.MemberIntent;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -165,7 +174,7 @@ final class MemberAdditionTest {
 
     @Test
     void shouldRejectRequestsOnAFollower() {
-        cluster.isLeader = false;
+        cluster.leader = null;
 
         cluster.assertRejects(ErrorCode.NO_LEADER, () -> cluster.join(fromOperator("node5", URL), false));
         cluster.assertRejects(ErrorCode.NO_LEADER, () -> cluster.promote("node4"));
@@ -199,6 +208,94 @@ final class MemberAdditionTest {
 
         assertThat(cluster.member("node1").node()).isEqualTo(HelloFixture.SELF.description());
         assertThat(cluster.changeCount).isOne();
+    }
+
+    @Test
+    void shouldPrepareReplicationBeforeAddingAMember() {
+        List<Set<String>> nonvotersWhenPrepared = new ArrayList<>();
+        cluster.beforeAdding = () -> nonvotersWhenPrepared.add(Set.copyOf(cluster.nonvoters));
+
+        cluster.join(fromOperator("node5", URL), false);
+        cluster.join(fromOperator("node5", URL), false);
+
+        assertThat(nonvotersWhenPrepared).containsExactly(Set.of("node4"));
+    }
+
+    /** The default port may belong to another agent on the same host, whose cluster is irrelevant. */
+    @ParameterizedTest
+    @CsvSource({"node5, '', false", "node5, 00000000-0000-0000-0000-00000000c1a5, false", "neighbor, other, true"})
+    void shouldWarnAnOperatorOnlyIfTheNodeItselfDoesNotRespond(String responder, String clusterId, boolean warns) {
+        cluster.probe = agent(responder, clusterId);
+
+        JoinResponse response = cluster.join(fromOperator("node5", null), false);
+
+        assertThat(response.warning() != null).isEqualTo(warns);
+    }
+
+    @Test
+    void shouldRejectAnOperatorsJoinOfANodeThatRunsInAnotherCluster() {
+        cluster.probe = agent("node5", "other");
+
+        assertConflict(fromOperator("node5", URL));
+    }
+
+    @Test
+    void shouldAdmitANodeWithTheDataOfThisClusterWithoutAWarning() {
+        String clusterId = HelloFixture.SELF.clusterId().toString();
+        JoinRequest request = new JoinRequest("node5", "node5:7000", URL, true, "disk", "1", "test", null, clusterId);
+
+        assertThat(cluster.join(request, true).warning()).isNull();
+    }
+
+    /** A rebuild would remove the member, which is healthy if it still responds with its recorded data directory. */
+    @ParameterizedTest
+    @CsvSource({"disk, false", "emptied, true"})
+    void shouldAdviseARebuildOnlyIfTheMembersDataDirectoryIsGone(String responding, boolean rebuild) {
+        cluster.join(fromAgent("node5", "node5:7000", "disk", 1), true);
+        PeerHello hello = HelloFixture.from("node5").instance(responding).hello();
+        cluster.probe = new FakeAgents(Optional.of(hello), true);
+
+        ApiException rejection = catchThrowableOfType(
+                ApiException.class, () -> cluster.join(fromAgent("node5", "node5:7000", "emptied", 1), true));
+
+        assertThat(rejection.details().containsKey(HealthProblem.NEEDS_REBUILD)).isEqualTo(rebuild);
+    }
+
+    @Test
+    void shouldKeepRecordedUrlsThatAnOperatorsRepeatedJoinOmits() {
+        cluster.join(fromOperator("node5", URL), false);
+        cluster.join(fromOperator("node5", null), false);
+        assertThat(cluster.member("node5").displayUrl()).isEqualTo(URL);
+
+        String etcd = "http://node5:2379";
+        cluster.join(
+                new JoinRequest("node5", "node5:7000", URL, true, "disk", "1", "test", null, null, null, etcd), true);
+        cluster.join(fromOperator("node5", null), false);
+
+        assertThat(cluster.member("node5").node().etcd()).isEqualTo(etcd);
+    }
+
+    @Test
+    void shouldReportAndRetryChangesThatTheEngineRejects() {
+        cluster.configurationIsBusy = true;
+        assertOutcomeUnknown(() -> cluster.join(fromOperator("node5", URL), false));
+        assertOutcomeUnknown(cluster.reconciler()::reconcile);
+        assertOutcomeUnknown(() -> cluster.promote("node4"));
+
+        cluster.configurationIsBusy = false;
+        cluster.reconciler().reconcile();
+
+        assertThat(cluster.voters).contains("node4");
+        assertThat(cluster.nonvoters).containsExactly("node5");
+    }
+
+    private static void assertOutcomeUnknown(Runnable request) {
+        assertThatThrownBy(request::run).hasFieldOrPropertyWithValue("code", ErrorCode.OUTCOME_UNKNOWN);
+    }
+
+    private static FakeAgents agent(String id, String clusterId) {
+        VersionResponse version = new VersionResponse("test", null, null, null, id, clusterId, 1, Map.of(), null);
+        return new FakeAgents(Optional.of(version), Optional.empty(), false);
     }
 
     private void assertConflict(JoinRequest request) {

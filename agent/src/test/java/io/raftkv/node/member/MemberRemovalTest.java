@@ -10,6 +10,7 @@ import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.node.bootstrap.AgentFormats;
 import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.cluster.MemberIntent;
+import io.raftkv.node.cluster.MemberRecord;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -92,6 +93,7 @@ final class MemberRemovalTest {
         cluster.assertRejects(
                 ErrorCode.CONFLICT,
                 () -> cluster.remove("node3", UUID.randomUUID().toString()));
+        cluster.assertRejects(ErrorCode.CONFLICT, () -> cluster.remove("node4", "another cluster"));
         cluster.remove("node3", CLUSTER_ID);
 
         assertThat(cluster.voters).containsExactly("node1", "node2");
@@ -109,6 +111,34 @@ final class MemberRemovalTest {
         cluster.assertRejects(ErrorCode.CONFLICT, () -> cluster.remove("node1", null));
 
         assertThat(cluster.transfers).hasSize(1);
+    }
+
+    @Test
+    void shouldHaveItsOwnRemovalForwardedToItsSuccessor() {
+        cluster.transfersSucceed = true;
+
+        cluster.assertRejects(ErrorCode.NO_LEADER, () -> cluster.remove("node1", null));
+
+        assertThat(cluster.leader).isIn("node2", "node3");
+    }
+
+    @Test
+    void shouldNotCancelItsOwnRemovalWhenItUpdatesItsRecord() {
+        cluster.setMember("node1", MemberIntent.LEAVING, AgentFormats.READABLE);
+
+        assertThatThrownBy(cluster.reconciler()::reconcile).isInstanceOf(ApiException.class);
+
+        assertThat(cluster.member("node1"))
+                .isEqualTo(new MemberRecord(HelloFixture.SELF.description(), MemberIntent.LEAVING));
+    }
+
+    @Test
+    void shouldKeepAMembersRecordUntilItHasLeftTheConfiguration() {
+        cluster.configurationIsBusy = true;
+
+        assertThatThrownBy(() -> cluster.remove("node3", null)).isInstanceOf(ApiException.class);
+
+        assertThat(cluster.records().members()).containsKey("node3");
     }
 
     @Test
@@ -158,7 +188,7 @@ final class MemberRemovalTest {
     void shouldRejectAnUnknownMemberAndARequestToAFollower() {
         cluster.assertRejects(ErrorCode.NODE_NOT_FOUND, () -> cluster.remove("node9", null));
         cluster.assertRejects(ErrorCode.BAD_REQUEST, () -> cluster.remove(" ", null));
-        cluster.isLeader = false;
+        cluster.leader = null;
         cluster.assertRejects(ErrorCode.NO_LEADER, () -> cluster.remove("node4", null));
     }
 }

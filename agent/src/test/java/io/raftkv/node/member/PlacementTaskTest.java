@@ -4,13 +4,16 @@ import static io.raftkv.node.member.LeaderFixture.PERIOD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.api.SupportedFormats;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.NodeView;
+import io.raftkv.api.cluster.PeerStorageStatus;
 import io.raftkv.api.cluster.PlacementAction;
 import io.raftkv.api.cluster.PlacementReason;
 import io.raftkv.api.cluster.PlacementRecords;
+import io.raftkv.api.cluster.PlacementStep;
 import io.raftkv.api.cluster.PromoteRequest;
 import io.raftkv.api.cluster.SwapCause;
 import io.raftkv.api.cluster.VoterSwap;
@@ -27,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class PlacementTaskTest {
@@ -168,6 +172,7 @@ final class PlacementTaskTest {
         cluster.pass(PERIOD);
 
         assertThat(cluster.voters).containsExactly("node1", "node2", "node6");
+        assertThat(cluster.reported).extracting(VoterSwap::spare).containsExactly("node6");
     }
 
     @Test
@@ -187,7 +192,7 @@ final class PlacementTaskTest {
     @Test
     void shouldReturnLeadershipOnlyToAStableVoterWhileNoOperatorIsActive() {
         Map.of("node1", "a", "node2", "b", "node4", "b").forEach(cluster::setZone);
-        cluster.apply(PlacementStore.put(PlacementRecords.LEADER_ZONE, new PlacementRecords.Zone("b", null)));
+        preferZone("b");
         cluster.task().beforeManualTransfer();
         cluster.electLeader();
         cluster.pass(PERIOD);
@@ -316,7 +321,7 @@ final class PlacementTaskTest {
     @Test
     void shouldKeepLeadershipWhileASwapIsCountingDown() {
         Map.of("node1", "a", "node2", "b").forEach(cluster::setZone);
-        cluster.apply(PlacementStore.put(PlacementRecords.LEADER_ZONE, new PlacementRecords.Zone("b", null)));
+        preferZone("b");
         cluster.pass(ALMOST);
         cluster.down.add("node3");
         cluster.pass(ALMOST);
@@ -340,6 +345,204 @@ final class PlacementTaskTest {
         cluster.pass(Duration.ZERO);
 
         assertThat(cluster.placement().swap().returned()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, node2", "101, node3"})
+    void shouldReturnLeadershipToAVoterThatHasCaughtUp(long lagOfNode2, String successor) {
+        Map.of("node1", "a", "node2", "b", "node3", "b").forEach(cluster::setZone);
+        preferZone("b");
+        cluster.lag.put("node2", lagOfNode2);
+        cluster.transfersSucceed = true;
+
+        cluster.pass(PERIOD);
+
+        assertThat(cluster.leader).isEqualTo(successor);
+        assertThat(cluster.returnedTo).containsExactly(successor);
+        assertThat(cluster.placement().next()).isNull();
+    }
+
+    @Test
+    void shouldReportWhyTheLeaderStaysOutsideThePreferredZone() {
+        preferZone("b");
+        assertNext(PlacementAction.MOVE_LEADER, PlacementReason.NO_READY_VOTER);
+
+        cluster.setZone("node2", "b");
+        cluster.lag.put("node2", 101L);
+        assertNext(PlacementAction.MOVE_LEADER, PlacementReason.NO_READY_VOTER, "node2");
+
+        cluster.lag.clear();
+        cluster.brokenLinks.put("node2", List.of("node3"));
+        assertNext(PlacementAction.MOVE_LEADER, PlacementReason.BROKEN_LINK, "node3");
+
+        cluster.task().beforeManualTransfer();
+        cluster.electLeader();
+        assertNext(PlacementAction.MOVE_LEADER, PlacementReason.MANUAL_TRANSFER);
+
+        cluster.leader = "node3";
+        assertThat(cluster.placement().next()).as("only the leader knows").isNull();
+    }
+
+    @Test
+    void shouldReportABlockedSwapRatherThanABlockedTransfer() {
+        crowdZoneC();
+        preferZone("b");
+        cluster.down.add("node4");
+        assertNext(PlacementAction.RESTORE_SPREAD, PlacementReason.NO_READY_SPARE, "node4");
+
+        cluster.down.clear();
+        cluster.brokenLinks.put("node4", List.of("node2", "node3"));
+        assertNext(PlacementAction.RESTORE_SPREAD, PlacementReason.BROKEN_LINK, "node2", "node3");
+    }
+
+    @Test
+    void shouldRestoreTheSpreadWithTheVoteOfAPoorlyConnectedFollower() {
+        List.of("node5", "node6").forEach(cluster::addVotingMember);
+        Map.of("node1", "a", "node2", "a", "node3", "a", "node4", "c", "node5", "b", "node6", "b")
+                .forEach(cluster::setZone);
+        cluster.brokenLinks.put("node3", List.of("node5"));
+
+        cluster.pass(PERIOD);
+
+        assertThat(cluster.nonvoters).containsExactly("node3");
+    }
+
+    @Test
+    void shouldRestoreTheSpreadWithoutAnElection() {
+        Map.of("node1", "a", "node2", "a", "node3", "b", "node4", "c").forEach(cluster::setZone);
+
+        cluster.pass(PERIOD);
+
+        assertThat(cluster.nonvoters).containsExactly("node2");
+        assertThat(cluster.transfers).isEmpty();
+    }
+
+    @Test
+    void shouldCountMissingHellosAsAFailureButNotABriefLossOfContact() {
+        cluster.setZone("node1", "a");
+        cluster.down.add("node2");
+        cluster.pass(FIRST_CONTACT.minusMillis(1));
+        cluster.down.clear();
+        cluster.silent.add("node3");
+        cluster.pass(PERIOD);
+        cluster.pass(FIRST_CONTACT);
+
+        assertThat(cluster.store.failures()).containsOnlyKeys("node3");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"node9, node2, NODE_NOT_FOUND", "node4, node4, CONFLICT", "node3, node2, CONFLICT"})
+    void shouldRejectARequestedSwapUnlessItNamesASpareAndAVoter(String spare, String voter, ErrorCode code) {
+        cluster.assertRejects(code, () -> requestSwap(spare, voter));
+    }
+
+    @Test
+    void shouldRunOnlyOneRequestedSwapAtATime() {
+        requestSwap("node4", "node3");
+        cluster.assertRejects(ErrorCode.CONFLICT, () -> requestSwap("node4", "node2"));
+
+        cluster.pass(Duration.ZERO);
+
+        assertSwapped("node3", "node4");
+    }
+
+    /** The successor is a ready voter, preferably with working links, and then preferably in the preferred zone. */
+    @ParameterizedTest
+    @CsvSource({"node3, 0, false, node3", "node3, 101, false, node2", "node3, 0, true, node4", "node1, 0, false, node2"})
+    void shouldTransferLeadershipBeforeGivingUpItsOwnVote(
+            String preferred, long lagOfNode3, boolean linkIsBroken, String successor) {
+        cluster.setZone(preferred, "b");
+        preferZone("b");
+        cluster.lag.put("node3", lagOfNode3);
+        cluster.brokenLinks.put("node3", linkIsBroken ? List.of("node2") : List.of());
+        cluster.transfersSucceed = true;
+
+        requestSwap("node4", "node1");
+        cluster.pass(Duration.ZERO);
+
+        assertThat(cluster.leader).isEqualTo(successor);
+        assertThat(cluster.voters).containsExactly("node1", "node2", "node3", "node4");
+        assertThat(cluster.returnedTo).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node3", "node4"})
+    void shouldCancelASwapIfEitherMemberIsBeingRemoved(String leaving) {
+        requestSwap("node4", "node3");
+        cluster.setMember(leaving, MemberIntent.LEAVING, AgentFormats.READABLE);
+
+        cluster.task().run();
+
+        assertCanceled(PlacementReason.MEMBERSHIP_CHANGE);
+    }
+
+    @Test
+    void shouldCancelASwapWhoseSpareRunsLowOnDiskSpaceBeforeItVotes() {
+        requestSwap("node4", "node3");
+        cluster.storage.put("node4", new PeerStorageStatus(99, 100, false, false, false, null, false));
+
+        cluster.pass(Duration.ZERO);
+        assertThat(cluster.voters).doesNotContain("node4");
+        cluster.pass(FIRST_CONTACT);
+
+        assertCanceled(PlacementReason.NO_READY_SPARE);
+    }
+
+    @Test
+    void shouldDecideNothingAfterLosingLeadership() {
+        cluster.down.add("node3");
+        cluster.depose();
+
+        cluster.pass(PERIOD);
+
+        assertThat(cluster.placement().next()).isNull();
+    }
+
+    @Test
+    void shouldNotTakeOutAVoterIfTheOthersHaveNoQuorum() {
+        requestSwap("node4", "node3");
+        cluster.down.addAll(List.of("node2", "node3"));
+
+        cluster.pass(FIRST_CONTACT);
+
+        assertThat(cluster.voters).containsExactly("node1", "node2", "node3");
+    }
+
+    @Test
+    void shouldNotAdvanceASwapWhileTheEngineRejectsItsSteps() {
+        requestSwap("node4", "node3");
+        for (int step = 0; step < 2; step++) {
+            cluster.configurationIsBusy = true;
+            cluster.assertRejects(ErrorCode.OUTCOME_UNKNOWN, cluster.task());
+            cluster.configurationIsBusy = false;
+            cluster.task().run();
+        }
+
+        cluster.pass(Duration.ZERO);
+
+        assertSwapped("node3", "node4");
+    }
+
+    private void requestSwap(String spare, String voter) {
+        cluster.exchangeHellos();
+        cluster.task().swapNow(new PromoteRequest(spare, voter));
+    }
+
+    private void preferZone(String zone) {
+        cluster.apply(PlacementStore.put(PlacementRecords.LEADER_ZONE, new PlacementRecords.Zone(zone, null)));
+    }
+
+    private void assertNext(PlacementAction action, PlacementReason reason, String... members) {
+        cluster.pass(PERIOD);
+        assertThat(cluster.placement().next())
+                .extracting(PlacementStep::action, PlacementStep::reason, PlacementStep::members)
+                .containsExactly(action, reason, List.of(members));
+    }
+
+    private void assertCanceled(PlacementReason reason) {
+        assertThat(cluster.canceled).extracting(PlacementStep::reason).containsExactly(reason);
+        assertThat(cluster.voters).containsExactly("node1", "node2", "node3");
+        assertThat(cluster.placement().swap()).isNull();
     }
 
     private void crowdZoneC() {

@@ -40,7 +40,8 @@ final class QuorumGuardTest {
                         .contains(
                                 "without n1 the cluster would lose quorum: 2 of the 3 remaining voters must respond to the leader, and only 1 does")
                         .contains("n2 last responded 65 s ago")
-                        .contains("n3 has never responded to this leader"));
+                        .contains("n3 has never responded to this leader")
+                        .doesNotContain("n0"));
     }
 
     private static List<VoterLiveness> voters(int size, int alive) {
