@@ -96,11 +96,26 @@ final class VoterDiskMonitorTest {
         assertThat(leaderAfterLook()).isNotEqualTo("node1");
 
         engine.leader = NODE1;
-        assertThat(leaderAfterLook()).isEqualTo("node1");
-        nanos.addAndGet(Duration.ofMinutes(10).toNanos());
+        assertThat(leaderWithAmpleSpaceAfter(Duration.ofMinutes(9))).isEqualTo("node1");
+        assertThat(leaderWithAmpleSpaceAfter(Duration.ofMinutes(1))).isNotEqualTo("node1");
+    }
+
+    @Test
+    void shouldRetrySoonAfterFindingNoSuccessor() {
+        says("node2", ENOUGH);
+        says("node3", ENOUGH);
+        mine = FULL;
+        voters.check();
+
+        assertThat(leaderWithAmpleSpaceAfter(Duration.ofSeconds(9))).isEqualTo("node1");
+        assertThat(leaderWithAmpleSpaceAfter(Duration.ofSeconds(1))).isNotEqualTo("node1");
+    }
+
+    private String leaderWithAmpleSpaceAfter(Duration time) {
+        nanos.addAndGet(time.toNanos());
         says("node2", PLENTY);
         says("node3", PLENTY);
-        assertThat(leaderAfterLook()).isNotEqualTo("node1");
+        return leaderAfterLook();
     }
 
     @Test
@@ -110,6 +125,7 @@ final class VoterDiskMonitorTest {
         says("node3", ENOUGH);
         assertThat(leaderAfterLook()).as("they would be full soon").isEqualTo("node1");
 
+        nanos.addAndGet(Duration.ofMinutes(1).toNanos());
         says("node2", PLENTY);
         says("node3", FULL);
         assertThat(leaderAfterLook()).as("a majority has no room").isEqualTo("node1");
