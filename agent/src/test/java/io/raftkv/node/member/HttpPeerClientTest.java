@@ -3,30 +3,52 @@ package io.raftkv.node.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.raftkv.api.Json;
+import io.raftkv.api.cluster.InitStatus;
 import io.raftkv.api.cluster.JoinRequest;
+import io.raftkv.api.cluster.JoinResponse;
+import io.raftkv.api.cluster.PeerHello;
+import io.raftkv.api.event.EventRecords;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
 import io.raftkv.config.ConfigSources;
 import io.raftkv.node.bootstrap.JoinOutcome;
+import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.cluster.PeerConnectionPolicy;
 import io.raftkv.raft.Await;
+import io.raftkv.tls.TestAuthority;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.eclipse.jetty.client.HttpClient;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which answers end a join, and which are asked again. */
+/** Checks the requests to another agent, and which responses end a join. */
 final class HttpPeerClientTest {
     private static final JoinRequest REQUEST =
             new JoinRequest("node4", "node4:7000", null, true, null, null, null, null, null);
 
+    private static final PeerHello HELLO = HelloFixture.from("node2").hello();
+    private static final EventRecords EVENTS = new EventRecords(List.of());
+
     private final HttpClient client = new HttpClient();
+    /** The method, path and credentials of each request. */
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+
+    private final Set<InetSocketAddress> connections = ConcurrentHashMap.newKeySet();
     private HttpServer member;
     private AgentConfig config;
     private int status;
@@ -36,13 +58,17 @@ final class HttpPeerClientTest {
     void start() throws Exception {
         config = ConfigLoader.load(new ConfigSources(Map.of(), Map.of(), Optional.empty()))
                 .config();
+        client.getHttpClientTransport().setConnectionPoolFactory(PeerConnectionPool::new);
         client.start();
         member = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        member.createContext("/cluster/join", exchange -> {
+        member.createContext("/", exchange -> {
+            requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " "
+                    + exchange.getRequestHeaders().getOrDefault("Authorization", List.of()));
+            connections.add(exchange.getRemoteAddress());
             byte[] content = body.getBytes(StandardCharsets.UTF_8);
             exchange.getRequestBody().readAllBytes();
             exchange.getResponseHeaders().add("WWW-Authenticate", "Bearer");
-            exchange.sendResponseHeaders(status, content.length);
+            exchange.sendResponseHeaders(status, content.length == 0 ? -1 : content.length);
             exchange.getResponseBody().write(content);
             exchange.close();
         });
@@ -77,9 +103,96 @@ final class HttpPeerClientTest {
                 .isEqualTo(new JoinOutcome.Refused(response + ": this is not a response from a RaftKV agent", false));
     }
 
-    private java.util.concurrent.CompletableFuture<JoinOutcome> join() {
-        String url = "http://127.0.0.1:" + member.getAddress().getPort();
-        return new HttpPeerClient(client, Optional.empty(), new PeerConnectionPolicy(config, () -> true))
-                .join(url, REQUEST);
+    /** An operator may supply any URL for the version and the initialization status. */
+    @Test
+    void shouldReadEachResponseAndSendTheTokenOnlyToMembers() {
+        respond(HELLO);
+        assertThat(Await.result(peers().hello(url(), HELLO))).isEqualTo(HELLO);
+        JoinResponse joined = new JoinResponse("c", 1, "node4", "Nonvoter", false);
+        respond(joined);
+        assertThat(Await.result(join())).isEqualTo(new JoinOutcome.Accepted(joined));
+        respond(Map.of("version", "2.0"));
+        assertThat(Await.result(peers().version(url())).version()).isEqualTo("2.0");
+        InitStatus waiting = new InitStatus("node2", null, List.of(), null, 0, true);
+        respond(waiting);
+        assertThat(Await.result(peers().initStatus(url()))).contains(waiting);
+        status = 204;
+        body = "";
+        Await.result(peers().submitEvents(url(), EVENTS));
+
+        assertThat(requests)
+                .containsExactly(
+                        "POST /cluster/hello [Bearer secret]",
+                        "POST /cluster/join [Bearer secret]",
+                        "GET /version []",
+                        "GET /cluster/init []",
+                        "POST /cluster/events [Bearer secret]");
+    }
+
+    @Test
+    void shouldNotExposeTheTokenInPlaintextWhileTheClusterIsBeingSecured(@TempDir Path directory) throws Exception {
+        TestAuthority authority = TestAuthority.named("peers");
+        String own = TestAuthority.put(directory.resolve("node.pem"), authority.member().pem())
+                .toString();
+        Map<String, String> flags = Map.of(
+                "tls.enabled", "true",
+                "tls.certificate", own,
+                "tls.key", own,
+                "tls.plain", "used",
+                "auth.enabled", "true",
+                "auth.jwt_secret", "0123456789abcdef0123456789abcdef",
+                "auth.anonymous", "admin");
+        config = ConfigLoader.load(new ConfigSources(flags, Map.of(), Optional.empty()))
+                .config();
+        respond(HELLO);
+
+        Await.result(peers().hello(url(), HELLO));
+
+        assertThat(requests).containsExactly("POST /cluster/hello []");
+    }
+
+    @Test
+    void shouldNeverMistakeAnErrorForAResult() {
+        status = 503;
+        body = "{\"error\":\"later\"}";
+        assertThat(List.<CompletableFuture<?>>of(
+                        peers().hello(url(), HELLO),
+                        peers().version(url()),
+                        peers().initStatus(url()),
+                        peers().submitEvents(url(), EVENTS)))
+                .allSatisfy(request -> assertThat(Await.failure(request)).hasMessageContaining("503"));
+
+        status = 404;
+        assertThat(Await.result(peers().initStatus(url())))
+                .as("a member does not serve this path")
+                .isEmpty();
+    }
+
+    @Test
+    void shouldReuseConnectionsWhileTheMembersAddressIsUnchanged() {
+        respond(HELLO);
+
+        for (int i = 0; i < 10; i++) {
+            Await.result(peers().hello(url(), HELLO));
+        }
+
+        assertThat(connections).hasSizeLessThan(10);
+    }
+
+    private void respond(Object response) {
+        status = 200;
+        body = new String(Json.bytes(response), StandardCharsets.UTF_8);
+    }
+
+    private CompletableFuture<JoinOutcome> join() {
+        return peers().join(url(), REQUEST);
+    }
+
+    private HttpPeerClient peers() {
+        return new HttpPeerClient(client, Optional.of("secret"), new PeerConnectionPolicy(config, () -> true));
+    }
+
+    private String url() {
+        return "http://127.0.0.1:" + member.getAddress().getPort();
     }
 }
