@@ -2583,7 +2583,7 @@ components:
 
     MemberStatus:
       type: string
-      enum: [up, down, promoting, joining, unknown]
+      enum: [up, down, promoting, joining, leaving, unknown]
 
     TokenName:
       type: string

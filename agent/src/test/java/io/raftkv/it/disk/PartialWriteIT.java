@@ -34,8 +34,11 @@ class PartialWriteIT {
 
     @Test
     void shouldCompleteShortWrites() throws IOException {
-        probe.failAlways(Fault.SHORT, "*/data/*");
+        probe.failOnce(Fault.SHORT, "*/data/*");
         try (Writer writer = Writer.start(cluster, 2)) {
+            writer.awaitMore(10);
+            assertThat(probe.isPending()).as("the fault matches none of the agent's writes").isFalse();
+            probe.failAlways(Fault.SHORT, "*/data/*");
             writer.awaitMore(200);
             assertThat(node.post("/admin/snapshot", "").status()).isEqualTo(200);
             writer.awaitMore(50);
@@ -45,7 +48,6 @@ class PartialWriteIT {
             cluster.awaitReady(node);
             writer.verify(node);
         }
-        assertThat(probe.isPending()).isTrue();
     }
 
     @Test

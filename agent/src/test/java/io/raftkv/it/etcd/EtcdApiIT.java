@@ -666,8 +666,10 @@ final class EtcdApiIT {
                 assertThatThrownBy(watch::next).hasMessageContainingAll("UNAVAILABLE", "stopping");
             }
 
+            // A writer may not have counted its last response yet.
+            long applied = certificateClient.range(rangeOf(key)).getKvs(0).getVersion();
+            Await.that("every applied write is acknowledged", TestCluster.LEADER_WITHIN, () -> acknowledged.get() == applied);
             assertThat(failures).isEmpty();
-            assertThat(certificateClient.range(rangeOf(key)).getKvs(0).getVersion()).isEqualTo(acknowledged.get());
             assertThat(leader.logText()).doesNotContain("did not stop cleanly");
         }
 

@@ -6,7 +6,7 @@ package io.raftkv.api.cluster;
  * @param suffrage {@code Voter} or {@code Nonvoter}
  * @param http the base URL for clients
  * @param role {@code leader}, {@code follower} or {@code learner}, as far as the responding node knows
- * @param status {@code up}, {@code down}, {@code promoting}, {@code joining} or {@code unknown}
+ * @param status {@code up}, {@code down}, {@code promoting}, {@code joining}, {@code leaving} or {@code unknown}
  * @param matchIndex the highest log index on the member's disk; known only to the leader
  * @param lag the number of entries behind the leader; known only to the leader
  * @param etcd the URL of the etcd API; {@code null} if the node has no such port
