@@ -99,7 +99,7 @@ final class ArchitectureTest {
         slices().matching("io.raftkv.(**)").should().beFreeOfCycles().check(CLASSES);
     }
 
-    /** Nobody could resume or roll back an operation of a kind that is not in the registry. */
+    /** An operation cannot be resumed or rolled back unless {@link CommandTree} registers its kind. */
     @Test
     void shouldRegisterEveryOperationKind() {
         List<JavaClass> registered = CLASSES.get(CommandTree.class).getConstructorCallsFromSelf().stream()

@@ -107,7 +107,7 @@ final class CtlProcessIT {
     }
 
     @Test
-    void shouldKeepValueAndTokenOutOfItsCommandLine() throws Exception {
+    void shouldKeepTokensOutOfItsCommandLineAndReadAValueFromStdin() throws Exception {
         cluster.node(1).degrade("for ever");
         Files.writeString(home.resolve("token"), "secret-token");
         Process process = start("export RAFTKVCTL_TOKEN=secret-too; printf secret-value | " + LAUNCHER

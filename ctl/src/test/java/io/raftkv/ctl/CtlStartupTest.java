@@ -53,7 +53,10 @@ final class CtlStartupTest {
         assertThat(output).endsWith("C.UTF-8 C\n");
     }
 
-    /** Help texts exist only in the annotations, so an empty description shows that the annotations were not read. */
+    /**
+     * For a fast start, commands are parsed with a model that the build generates. That model has no help texts, so an
+     * empty description shows that the annotations were not read.
+     */
     @Test
     void shouldRunACommandWithoutReadingItsAnnotations() {
         CommandLine line = CommandTree.forExecution(List.of("-q", "kv", "get", "key"), Map.of(), Console.system());
@@ -63,7 +66,7 @@ final class CtlStartupTest {
     }
 
     @Test
-    void shouldRejectCommandThatModelTableCannotRepresent() {
+    void shouldRejectAnOptionThatTheGeneratedModelCannotRepresent() {
         assertThatThrownBy(() -> CommandModelGenerator.of(CommandSpec.forAnnotatedObject(new Unusual())))
                 .hasMessageContaining("--fast negatable true");
     }

@@ -19,20 +19,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
-/** Holds what is written for operators to what the program understands. */
+/** Checks that the commands in the documentation and in messages exist, and that the documented ones parse. */
 final class DocumentedCommandsTest {
     private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
     private static final String PROGRAM = "raftkvctl ";
-    /** Slow to build, and Picocli resets its values for each command line. */
-    private static final CommandLine WHOLE = CommandTree.buildAll(Map.of(), Console.system());
-    /** Within one string literal. */
+    /** The full command tree is shared because it is slow to build. Picocli resets it for each command line. */
+    private static final CommandLine ALL_COMMANDS = CommandTree.buildAll(Map.of(), Console.system());
+    /** Matches a raftkvctl command within one Java string literal. */
     private static final Pattern NAMED_IN_A_MESSAGE = Pattern.compile("\"[^\"\\n]*raftkvctl ([a-z]+)[^\"\\n]*\"");
 
-    /** A line of a page that an operator would copy. */
-    record WrittenCommand(String page, int line, String text) {
+    /** A command in a shell block of a Markdown page. */
+    record DocumentedCommand(String page, int line, String text) {
         List<String> arguments() {
-            String forTheProgram = text.replaceAll("\\s[#>].*", ""); // not for the shell
-            return List.of(forTheProgram.substring(PROGRAM.length()).trim().split("\\s+"));
+            String withoutShellSyntax = text.replaceAll("\\s[#>].*", ""); // Removes a comment or redirection.
+            return List.of(withoutShellSyntax.substring(PROGRAM.length()).trim().split("\\s+"));
         }
 
         @Override
@@ -42,21 +42,21 @@ final class DocumentedCommandsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("writtenCommands")
-    void shouldParseEveryDocumentedCommand(WrittenCommand command) {
+    @MethodSource("documentedCommands")
+    void shouldParseEveryDocumentedCommand(DocumentedCommand command) {
 
-        CommandLine.ParseResult result = WHOLE.parseArgs(command.arguments().toArray(String[]::new));
+        CommandLine.ParseResult result = ALL_COMMANDS.parseArgs(command.arguments().toArray(String[]::new));
 
         while (result.hasSubcommand()) {
             result = result.subcommand();
         }
         assertThat(result.commandSpec().userObject())
-                .as("%s does something", command)
+                .as("%s is a command, not a group", command)
                 .isInstanceOf(LeafCommand.class);
         CommandLine prepared = CommandTree.forExecution(command.arguments(), Map.of(), Console.system());
         assertThat(values(prepared.parseArgs(command.arguments().toArray(String[]::new))))
-                .as("%s means the same to the model that the build has prepared", command)
-                .isEqualTo(values(WHOLE.getParseResult()));
+                .as("%s is parsed identically by the generated command model", command)
+                .isEqualTo(values(ALL_COMMANDS.getParseResult()));
     }
 
     private static List<String> values(CommandLine.ParseResult parsed) {
@@ -73,10 +73,10 @@ final class DocumentedCommandsTest {
                 .toList();
     }
 
-    /** A remedy that names a command which does not exist is worst of all. */
+    /** Error messages suggest commands, so a renamed command must be renamed there too. */
     @Test
     void shouldMentionOnlyExistingCommandsInMessages() throws IOException {
-        Set<String> commands = WHOLE.getSubcommands().keySet();
+        Set<String> commands = ALL_COMMANDS.getSubcommands().keySet();
         List<String> unknown = new ArrayList<>();
         int named = 0;
         for (String module : List.of("agent/core", "agent", "ctl")) {
@@ -100,14 +100,14 @@ final class DocumentedCommandsTest {
         }
     }
 
-    static List<WrittenCommand> writtenCommands() throws IOException {
+    static List<DocumentedCommand> documentedCommands() throws IOException {
         List<Path> pages = new ArrayList<>(List.of(PROJECT.resolve("README.md")));
         for (String directory : List.of("runbooks", "agent/docs")) {
             try (Stream<Path> files = Files.walk(PROJECT.resolve(directory))) {
                 files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
             }
         }
-        List<WrittenCommand> commands = new ArrayList<>();
+        List<DocumentedCommand> commands = new ArrayList<>();
         for (Path page : pages) {
             collect(page, commands);
         }
@@ -115,7 +115,7 @@ final class DocumentedCommandsTest {
         return commands;
     }
 
-    private static void collect(Path page, List<WrittenCommand> commands) throws IOException {
+    private static void collect(Path page, List<DocumentedCommand> commands) throws IOException {
         List<String> lines = Files.readAllLines(page);
         boolean inShellBlock = false;
         for (int i = 0; i < lines.size(); i++) {
@@ -123,7 +123,7 @@ final class DocumentedCommandsTest {
             if (line.startsWith("```")) {
                 inShellBlock = line.matches("```(bash|sh|console)");
             } else if (inShellBlock && line.startsWith(PROGRAM)) {
-                commands.add(new WrittenCommand(PROJECT.relativize(page).toString(), i + 1, line));
+                commands.add(new DocumentedCommand(PROJECT.relativize(page).toString(), i + 1, line));
             }
         }
     }

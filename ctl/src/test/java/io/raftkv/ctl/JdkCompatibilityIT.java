@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
 /**
- * Whichever Java a machine has, and whoever made its archives of loaded classes: what comes out of the programs is theirs
- * alone. Others read it, raftkvctl itself among them, and cron mails what is left.
+ * Runs raftkvctl and the agent on the installed JDKs, with valid, stale and corrupt class data sharing (CDS) archives.
+ * The JVM must add no messages to their output, because programs parse it and cron mails it.
  */
 @Tag("release-processes")
 final class JdkCompatibilityIT {
@@ -43,7 +43,7 @@ final class JdkCompatibilityIT {
 
     @BeforeEach
     void copyPrograms() throws IOException {
-        // Links, but for the launchers, which look for their files beside themselves.
+        // The launchers are copied instead of linked, because they find their files relative to their own path.
         for (Path dist : List.of(CTL, AGENT)) {
             Path copy = copyOf(dist);
             Files.createDirectories(copy.resolve("lib"));
@@ -98,7 +98,7 @@ final class JdkCompatibilityIT {
         assertThat(TextFileReader.read(log).lines()).allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT.*"));
     }
 
-    /** With the newest Java, which has an ahead-of-time cache from version 25 on. */
+    /** Uses the newest JDK, because Java 25 and later use an ahead-of-time cache instead of a CDS archive. */
     @Test
     void shouldUseCdsArchiveOnlyWhenCompatible() throws Exception {
         java = InstalledJdks.all().stream()
@@ -132,22 +132,22 @@ final class JdkCompatibilityIT {
         requireOnlyTheVersion();
     }
 
-    /** The rehearsal must reach a hand-over in a closed cluster. */
+    /** The build's training run must load the classes for a leadership transfer and for TLS. */
     @Test
     void shouldBuildClassArchiveForAgentStartup() throws Exception {
         java = InstalledJdks.all().stream()
                 .max(Comparator.comparing(InstalledJdks::version))
                 .orElseThrow();
         assertThat(AGENT.resolve("lib/raftkv-agent.classes"))
-                .as("what the build has recorded")
+                .as("the class list that the build recorded")
                 .content()
                 .contains("RpcRequests$TimeoutNowResponse", "io/netty/handler/ssl/SslHandler");
 
         Files.delete(copyOf(AGENT).resolve("lib/raftkv-agent.classes"));
 
-        assertThat(loadedAfterPreparing("node")).contains("io.raftkv.main.Main source: shared objects file");
+        assertThat(buildArchiveAndLogClassLoading("node")).contains("io.raftkv.main.Main source: shared objects file");
         if (InstalledJdks.version(java) >= 25) {
-            assertThat(loadedAfterPreparing("best"))
+            assertThat(buildArchiveAndLogClassLoading("best"))
                     .as("a cache is loaded as a whole")
                     .contains("RpcRequests$TimeoutNowResponse source: shared objects file");
         }
@@ -159,7 +159,8 @@ final class JdkCompatibilityIT {
         assertThat(ctl("kv", "get", "key")).startsWith("value");
     }
 
-    private String loadedAfterPreparing(String extent) throws Exception {
+    /** Builds the agent's archive in the given mode of {@code class-archive}, and returns the class loading log. */
+    private String buildArchiveAndLogClassLoading(String mode) throws Exception {
         String script = AGENT.resolve("../../src/main/packaging/class-archive").toString();
         run(
                 Path.of("/usr/bin/env"),
@@ -167,7 +168,7 @@ final class JdkCompatibilityIT {
                 "bash",
                 script,
                 "agent",
-                extent);
+                mode);
         options = "-Xlog:class+load";
         return run(copyOf(AGENT).resolve("bin/raftkv-agent"), "--version");
     }
@@ -186,7 +187,7 @@ final class JdkCompatibilityIT {
         return run(copyOf(CTL).resolve("bin/raftkvctl"), arguments);
     }
 
-    /** @return what it wrote to its standard output */
+    /** Returns the program's standard output, and fails if it exits with an error or prints a warning. */
     private String run(Path program, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(List.of(arguments));
@@ -199,7 +200,7 @@ final class JdkCompatibilityIT {
         builder.environment().put("JAVA_OPTS", options);
         builder.environment()
                 .put("RAFTKV_AGENT", copyOf(AGENT).resolve("bin/raftkv-agent").toString());
-        // Tests that kill drills leave their files in /var/tmp, and the next drill says that it removed them.
+        // Other tests leave files in /var/tmp, and a drill would report that it removed them.
         builder.environment().put("TMPDIR", home.toString());
         builder.environment().put("XDG_CONFIG_HOME", home.resolve("config").toString());
         builder.environment().put("XDG_STATE_HOME", home.resolve("state").toString());

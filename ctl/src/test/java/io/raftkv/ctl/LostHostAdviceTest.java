@@ -55,8 +55,9 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * Loses each member's host during each step of every registered kind of operation, and checks the advice for the administrator who
- * began the operation and for a second administrator. Each kind's way out is also run as commands, against fake agents and hosts.
+ * Simulates the loss of each member's host during each step of every kind of operation. For the administrator who began
+ * it and for a second one, {@code doctor} must never advise resuming an operation that still needs the lost host. For
+ * each kind, the advice to abandon the operation is also run against fake agents and hosts.
  */
 @Tag("slow")
 final class LostHostAdviceTest {
@@ -93,7 +94,7 @@ final class LostHostAdviceTest {
     }
 
     private void check(String kind, JsonNode samples) throws IOException {
-        Set<Boolean> followedBy = new HashSet<>();
+        Set<Boolean> adviceRunBy = new HashSet<>();
         for (String lost : MEMBERS) {
             try (Site site = new Site(lost);
                     Invocation invocation = site.invocation()) {
@@ -121,15 +122,15 @@ final class LostHostAdviceTest {
                             } else {
                                 assertThat(advice.kind()).as(situation).isIn(ActionKind.ABANDON, ActionKind.ABORT);
                             }
-                            if (advice.kind() == ActionKind.ABANDON && step > 1 && followedBy.add(first)) {
-                                site.follow(operation, first, advice.command());
+                            if (advice.kind() == ActionKind.ABANDON && step > 1 && adviceRunBy.add(first)) {
+                                site.runAdvice(operation, first, advice.command());
                             }
                         }
                     }
                 }
             }
         }
-        assertThat(followedBy)
+        assertThat(adviceRunBy)
                 .as("the administrators who have run the commands")
                 .hasSize(2);
     }
@@ -229,7 +230,7 @@ final class LostHostAdviceTest {
         }
 
         /** Checks that every source of advice leads to the command, and that the command clears the way for the replacement. */
-        void follow(Operation operation, boolean first, String command) throws IOException {
+        void runAdvice(Operation operation, boolean first, String command) throws IOException {
             cluster.records()
                     .put("operation/" + operation.id(), OperationRecord.of(operation, cluster.clusterId() + "/1"));
             if (first) {
@@ -245,7 +246,7 @@ final class LostHostAdviceTest {
             assertThat(abandonment.status()).as(abandonment.err()).isZero();
             assertThat(run("raftkvctl doctor").out()).contains("raftkvctl replace " + lost + " NEW_ID HOST");
             assertThat(run(replace).err())
-                    .as("the planning, which fake agents cannot pass")
+                    .as("replace is no longer blocked, and fails only because fake agents have no config file")
                     .contains("cannot be copied to a new node");
         }
 

@@ -33,7 +33,7 @@ final class ManPageGeneratorTest {
                 .contains("raftkvctl\\-restore(1)");
     }
 
-    /** A line of text that begins with a dot would be taken for a request, and vanish. */
+    /** Roff would interpret a line of text that begins with a dot as a request, and would not print it. */
     @Test
     void shouldContainOnlyIntendedRoffRequests() throws IOException {
         ManPageGenerator.write(directory);

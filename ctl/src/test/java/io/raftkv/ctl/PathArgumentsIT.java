@@ -53,7 +53,10 @@ final class PathArgumentsIT {
     /** @param commandLine has {@code @} for the path under test, and {@code ~} for the test's directory */
     private record Row(String argument, Use use, String input, String commandLine) {}
 
-    /** The columns are the argument, its use, the file to read, and a command line. Shared options have no command. */
+    /**
+     * The columns are the argument (without a command if it is shared), its use, the file to read, and a command line.
+     * For an output, "public" in the third column means that the file is not created with mode 0600.
+     */
     private static final List<Row> ROWS = """
             --config | READ | contexts | kv list --config @
             --token-file | READ | token | status --token-file @

@@ -30,14 +30,17 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Runs every setup command twice, on a playground with one node or on a fake cluster with three. */
+/**
+ * Checks that every setup command is idempotent and reports whether it {@code changed} anything. Each runs twice, on a
+ * local cluster with one real node (a playground) or on a fake cluster with three.
+ */
 final class RepeatedCommandsIT {
     /**
      * The columns are the expectation and the command line. The rows run in order.
      *
      * <ul>
      *   <li>{@code twice}: the first run changes something, and the second does not. Without its {@code --if-} option, the second run fails.
-     *   <li>{@code exists}: the state already exists. The lab tests the first run, which needs hosts.
+     *   <li>{@code exists}: the state already exists. The first run needs real hosts, so it is tested elsewhere.
      *   <li>{@code prepare}: the command runs once.
      *   <li>An exit code: the command fails with that code, and changes nothing.
      * </ul>

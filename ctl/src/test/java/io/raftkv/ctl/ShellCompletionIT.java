@@ -103,11 +103,12 @@ final class ShellCompletionIT {
     }
 
     @Test
-    void shouldStartTheProgramOnlyOncePerPosition() throws Exception {
+    void shouldReuseCachedCandidatesForTheSameWordPosition() throws Exception {
         Process terminal = start(Shell.BASH);
         try (Writer keyboard = terminal.outputWriter(StandardCharsets.UTF_8)) {
             type(keyboard, Shell.BASH.setup + "; record ready");
             complete(keyboard, "doc");
+            // Bash can no longer find raftkvctl, and resetting SECONDS keeps the cache from expiring.
             type(keyboard, "PATH=/none; SECONDS=0; record changed");
 
             assertThat(complete(keyboard, "sta")).isEqualTo("status");

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs commands with a context that has only endpoints, as in containers. */
+/** Without SSH access, as in containers, commands that need a host must point to the container runbook. */
 final class WithoutSshTest {
     private static final String RUNBOOK = "raftkvctl runbook show containers";
 
@@ -82,6 +82,7 @@ final class WithoutSshTest {
         assertThat(run("node logs node9").err()).contains("context sync").doesNotContain(RUNBOOK);
     }
 
+    /** Both tokens expire in an hour, but a token with a TTL of at most an hour is meant for a single task. */
     @ParameterizedTest
     @CsvSource({"3600, false", "86400, true"})
     void shouldWarnOnlyAboutExpiryOfLongLivedToken(long ttlSeconds, boolean warns) {

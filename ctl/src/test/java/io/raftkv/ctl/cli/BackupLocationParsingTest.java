@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Places as people type them: what is no path must not become a directory of that name on this machine. */
+/** Tests mistyped backup locations. A remote address must never be taken for the name of a local directory. */
 final class BackupLocationParsingTest {
     @TempDir
     private Path home;
@@ -34,11 +34,11 @@ final class BackupLocationParsingTest {
         "\\\\server\\backups, mount the share",
         "ops@host:/srv/x, sftp://ops@host/srv/x"
     })
-    void shouldSuggestValidAddressSyntax(String typed, String works) {
+    void shouldSuggestValidAddressSyntax(String typed, String suggestion) {
         assertThatThrownBy(() -> RepositoryOption.address(typed))
                 .asInstanceOf(InstanceOfAssertFactories.type(CtlException.class))
                 .satisfies(refused -> assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE))
-                .satisfies(refused -> assertThat(refused.remedy().orElse("")).contains(works));
+                .satisfies(refused -> assertThat(refused.remedy().orElse("")).contains(suggestion));
     }
 
     @Test

@@ -13,7 +13,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Changes a protected cluster through other contexts, variables and addresses. */
+/**
+ * A write to a protected context's cluster requires {@code --confirm} with the context's name. These tests reach that
+ * cluster through other contexts, variables and addresses. A context learns its cluster's ID on first use, which is the
+ * purpose of the {@code kv list} calls.
+ */
 final class ClusterProtectionTest {
 
     private static final String STAGING_ID = "5a000000-0000-4000-8000-000000000002";

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A user's trail of version 1 is read, and written, byte for byte as it was when it was released. */
+/** Checks that version 1 of raftkvctl's local audit log is still read and written byte for byte. */
 final class CommandEntryGoldenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/testdata/audit-v1/audit.log");
 

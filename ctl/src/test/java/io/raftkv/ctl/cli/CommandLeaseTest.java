@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every command that changes a cluster holds the lease while it does, and gives it back. */
+/** Checks that commands that change a cluster hold the operation lease, a cluster-wide lock, and then release it. */
 final class CommandLeaseTest {
     @TempDir
     private Path home;
@@ -53,7 +53,7 @@ final class CommandLeaseTest {
 
         assertThat(run.code()).isEqualTo(ExitCode.LOCKED);
         assertThat(run.err()).contains("alice@ops1 pid 4711 holds lease 1 for 'upgrade run'");
-        assertThat(changes()).isEmpty();
+        assertThat(changeRequests()).isEmpty();
     }
 
     @ParameterizedTest
@@ -67,7 +67,7 @@ final class CommandLeaseTest {
     void shouldReleaseLeaseAfterChange(String line) {
         assertThat(run(line).code()).isEqualTo(ExitCode.OK);
 
-        assertThat(changes()).hasSize(1);
+        assertThat(changeRequests()).hasSize(1);
         assertThat(cluster.lease().isHeld()).isFalse();
     }
 
@@ -88,7 +88,7 @@ final class CommandLeaseTest {
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
         assertThat(run.err()).contains("PLAN", "nothing was done", "node2 is now a nonvoter");
         assertThat(run.out()).isEmpty();
-        assertThat(changes()).isEmpty();
+        assertThat(changeRequests()).isEmpty();
         assertThat(cluster.node(3).isDraining()).isFalse();
         assertThat(cluster.lease().isHeld()).isFalse();
     }
@@ -105,7 +105,7 @@ final class CommandLeaseTest {
         assertThat(run("remove node3 --yes").code()).isEqualTo(ExitCode.OK);
     }
 
-    private List<String> changes() {
+    private List<String> changeRequests() {
         return java.util.stream.IntStream.rangeClosed(1, 3)
                 .boxed()
                 .flatMap(number -> cluster.node(number).requests().stream())

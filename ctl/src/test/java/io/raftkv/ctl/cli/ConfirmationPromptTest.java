@@ -25,7 +25,7 @@ final class ConfirmationPromptTest {
         }
     }
 
-    /** Some names to confirm are the ids of clusters, which other programs print in capitals. */
+    /** The name to confirm can be a cluster ID, which other programs may print in uppercase. */
     @Test
     void shouldIgnoreCaseOnlyForClusterIds() throws Exception {
         assertThat(put(CLUSTER, CLUSTER.toUpperCase(Locale.ROOT))).isEqualTo(ExitCode.OK);

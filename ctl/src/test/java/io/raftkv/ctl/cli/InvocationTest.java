@@ -15,6 +15,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * An invocation is the state of one raftkvctl run. Its first call of {@code context()} selects the context, and a
+ * successor is an invocation that continues the run in another context.
+ */
 final class InvocationTest {
     private static final Context PROD = Context.of("prod", List.of("http://prod.invalid:8080"));
     private static final Context STAGING = Context.of("staging", List.of("http://staging.invalid:8080"));

@@ -39,10 +39,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An operation of several steps holds the lease while it changes its cluster, and stops when it has lost it. */
+/**
+ * Checks that a multi-step operation holds the operation lease, a cluster-wide lock, while it changes the cluster, and
+ * stops if it loses the lease. Each completed step adds its name to {@code marks}.
+ */
 @Tag("slow")
 final class OperationLeaseGuardTest {
     private static final String ID = "9f2c";
+    private static final LeasePolicy OPTIONAL_IF_CLUSTER_IS_DOWN = new LeasePolicy(step -> true, true, true);
 
     @TempDir
     private Path home;
@@ -50,8 +54,8 @@ final class OperationLeaseGuardTest {
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final TreeSet<String> marks = new TreeSet<>();
     private final List<Runnable> actions = new ArrayList<>();
-    private Runnable ready = () -> {};
-    private LeasePolicy cover = LeasePolicy.ALL_STEPS;
+    private Runnable precondition = () -> {};
+    private LeasePolicy leasePolicy = LeasePolicy.ALL_STEPS;
     private FakeCluster cluster;
     private Invocation invocation;
     private OperationRunner operationRunner;
@@ -59,7 +63,7 @@ final class OperationLeaseGuardTest {
     @BeforeEach
     void start() throws IOException {
         cluster = FakeCluster.of(3);
-        process();
+        startNewProcess();
     }
 
     @AfterEach
@@ -68,8 +72,8 @@ final class OperationLeaseGuardTest {
         cluster.close();
     }
 
-    /** Another raftkvctl, of the same user. */
-    private void process() {
+    /** Simulates a new raftkvctl process of the same user. */
+    private void startNewProcess() {
         PrintStream err = new PrintStream(output, true, StandardCharsets.UTF_8);
         Console console = new Console(new ByteArrayInputStream(new byte[0]), err, err, false, false, false);
         invocation = new Invocation(
@@ -83,10 +87,10 @@ final class OperationLeaseGuardTest {
     @Test
     void shouldHoldLeaseUnderOperationIdForAllStepsAndReleaseIt() throws IOException {
         List<String> holding = new ArrayList<>();
-        step(() -> holding.add(cluster.lease().holder().operation()));
-        step(() -> invocation.client().transfer(Optional.of("node2")));
+        addStep(() -> holding.add(cluster.lease().holder().operation()));
+        addStep(() -> invocation.client().transfer(Optional.of("node2")));
 
-        carryOut();
+        execute();
 
         assertThat(holding).containsExactly("Change everything (operation 9f2c)");
         assertThat(cluster.lease().isHeld()).isFalse();
@@ -98,9 +102,9 @@ final class OperationLeaseGuardTest {
         invocation.clusterProbe().collect();
         invocation.onPlanned(new ChangeOptions());
         cluster.node(2).nonvoter();
-        step(() -> {});
+        addStep(() -> {});
 
-        assertThatThrownBy(this::carryOut).isInstanceOf(PlanChangedException.class);
+        assertThatThrownBy(this::execute).isInstanceOf(PlanChangedException.class);
 
         assertThat(operationRunner.store().list()).isEmpty();
         assertThat(marks).isEmpty();
@@ -110,9 +114,9 @@ final class OperationLeaseGuardTest {
     @Test
     void shouldNotStartWhileAnotherOperationHoldsLease() throws IOException {
         cluster.lease().heldBy("alice@ops1 pid 4711", "upgrade run");
-        step(() -> {});
+        addStep(() -> {});
 
-        assertThatThrownBy(this::carryOut)
+        assertThatThrownBy(this::execute)
                 .hasMessageContaining("alice@ops1 pid 4711 holds lease 1 for 'upgrade run'")
                 .extracting(e -> ((CtlException) e).exitCode())
                 .isEqualTo(ExitCode.LOCKED);
@@ -123,10 +127,10 @@ final class OperationLeaseGuardTest {
 
     @Test
     void shouldStopResumablyBetweenStepsWhenLeaseIsLost() throws IOException {
-        step(() -> cluster.lease().heldBy("bob@ops2 pid 3", "remove node3"));
-        step(() -> {});
+        addStep(() -> cluster.lease().heldBy("bob@ops2 pid 3", "remove node3"));
+        addStep(() -> {});
 
-        assertThatThrownBy(this::carryOut)
+        assertThatThrownBy(this::execute)
                 .hasMessageContaining("operation 9f2c lost its lease and stopped before 'step 2'")
                 .extracting(e -> ((CtlException) e).remedy().orElseThrow())
                 .asString()
@@ -142,17 +146,17 @@ final class OperationLeaseGuardTest {
 
     @Test
     void shouldResumeImmediatelyWithLeaseOfKilledProcess() throws IOException {
-        step(() -> {});
-        step(() -> {
+        addStep(() -> {});
+        addStep(() -> {
             throw new Killed();
         });
-        assertThatThrownBy(this::carryOut).isInstanceOf(Killed.class);
+        assertThatThrownBy(this::execute).isInstanceOf(Killed.class);
         cluster.lease()
                 .heldBy(
                         "alice@ops1 pid 1 journal " + operationRunner.store().owner(),
                         "Change everything (operation 9f2c)");
         actions.set(1, () -> {});
-        process();
+        startNewProcess();
 
         resume();
 
@@ -160,19 +164,19 @@ final class OperationLeaseGuardTest {
         assertThat(cluster.lease().isHeld()).isFalse();
     }
 
-    /** Killed before its first step had any effect: nothing is to be taken back but the lease. */
+    /** The process is killed before its first step has any effect, so the abort only has to release the lease. */
     @Test
     void shouldReleaseLeaseOfKilledProcessOnAbort() throws IOException {
-        step(() -> {});
-        ready = () -> {
+        addStep(() -> {});
+        precondition = () -> {
             throw new Killed();
         };
-        assertThatThrownBy(this::carryOut).isInstanceOf(Killed.class);
+        assertThatThrownBy(this::execute).isInstanceOf(Killed.class);
         cluster.lease()
                 .heldBy(
                         "alice@ops1 pid 1 journal " + operationRunner.store().owner(),
                         "Change everything (operation 9f2c)");
-        process();
+        startNewProcess();
 
         try (LockedOperation open = operationRunner.store().open(ID, message -> {})) {
             operationRunner.abort(new Kind(), open);
@@ -181,12 +185,12 @@ final class OperationLeaseGuardTest {
         assertThat(state()).isEqualTo(OperationState.ABORTED);
         assertThat(cluster.lease().isHeld()).isFalse();
 
-        // The abort itself was killed when it was over but for the lease.
+        // Simulates an abort that was killed just before it released the lease.
         cluster.lease()
                 .heldBy(
                         "alice@ops1 pid 2 journal " + operationRunner.store().owner(),
                         "Change everything (operation 9f2c)");
-        process();
+        startNewProcess();
         try (LockedOperation open = operationRunner.store().open(ID, message -> {})) {
             operationRunner.abort(new Kind(), open);
         }
@@ -195,15 +199,15 @@ final class OperationLeaseGuardTest {
 
     @Test
     void shouldNotTakeTheLeaseOfAnotherOperationOfTheSameUser() throws IOException {
-        step(() -> {
+        addStep(() -> {
             throw new Killed();
         });
-        assertThatThrownBy(this::carryOut).isInstanceOf(Killed.class);
+        assertThatThrownBy(this::execute).isInstanceOf(Killed.class);
         cluster.lease()
                 .heldBy(
                         "alice@ops1 pid 1 journal " + operationRunner.store().owner(),
                         "Change everything (operation aaaa)");
-        process();
+        startNewProcess();
 
         assertThatThrownBy(this::resume).hasMessageContaining("operation aaaa");
         assertThat(marks).isEmpty();
@@ -211,25 +215,25 @@ final class OperationLeaseGuardTest {
 
     @Test
     void shouldWarnAndRunWithoutLeaseWhenClusterIsDown() throws IOException {
-        cover = new LeasePolicy(step -> true, true, true);
+        leasePolicy = OPTIONAL_IF_CLUSTER_IS_DOWN;
         cluster.close();
-        step(() -> {});
-        step(() -> {});
+        addStep(() -> {});
+        addStep(() -> {});
 
-        carryOut();
+        execute();
 
         assertThat(output.toString(StandardCharsets.UTF_8)).containsOnlyOnce("continuing without a lease: ");
         assertThat(marks).hasSize(2);
     }
 
-    /** Its nodes are stopped or started in the middle: without a majority nobody could renew the lease. */
+    /** Some operations stop the nodes, and the lease cannot be renewed without a quorum. */
     @Test
     void shouldContinueWithoutLeaseWhenClusterStops() throws IOException {
-        cover = new LeasePolicy(step -> true, true, true);
-        step(cluster::close);
-        step(() -> {});
+        leasePolicy = OPTIONAL_IF_CLUSTER_IS_DOWN;
+        addStep(cluster::close);
+        addStep(() -> {});
 
-        carryOut();
+        execute();
 
         assertThat(output.toString(StandardCharsets.UTF_8)).containsOnlyOnce("continuing without a lease: ");
         assertThat(marks).hasSize(2);
@@ -238,34 +242,34 @@ final class OperationLeaseGuardTest {
     @Test
     void shouldNotStartWithoutLeaseWhenRunningClusterIsRequired() {
         cluster.close();
-        step(() -> {});
+        addStep(() -> {});
 
-        assertThatThrownBy(this::carryOut).isInstanceOf(CtlException.class);
+        assertThatThrownBy(this::execute).isInstanceOf(CtlException.class);
         assertThat(marks).isEmpty();
     }
 
     @Test
-    void shouldHoldLeaseOnlyWhileGrantingClusterExists() throws IOException {
-        cover = new LeasePolicy(step -> step != 2, true, false);
+    void shouldStopIfAnotherProcessTakesTheLeaseDuringAStepThatRunsWithoutIt() throws IOException {
+        leasePolicy = new LeasePolicy(step -> step != 2, true, false);
         List<Long> numbers = new ArrayList<>();
-        step(() -> numbers.add(cluster.lease().number()));
-        step(() -> cluster.lease().heldBy("bob@ops2 pid 3", "of the epoch before"));
-        step(() -> {});
+        addStep(() -> numbers.add(cluster.lease().number()));
+        addStep(() -> cluster.lease().heldBy("bob@ops2 pid 3", "of the epoch before"));
+        addStep(() -> {});
 
-        assertThatThrownBy(this::carryOut).hasMessageContaining("bob@ops2");
+        assertThatThrownBy(this::execute).hasMessageContaining("bob@ops2");
         assertThat(marks).containsExactly("step 1", "step 2");
     }
 
-    /** The process ends: its lease stays. */
+    /** Simulates a killed process, which does not release its lease. */
     private static final class Killed extends Error {
         private static final long serialVersionUID = 1L;
     }
 
-    private void step(Runnable action) {
+    private void addStep(Runnable action) {
         actions.add(action);
     }
 
-    private Operation carryOut() throws IOException {
+    private Operation execute() throws IOException {
         return operationRunner.execute(new Kind(), procedure(), ID);
     }
 
@@ -315,7 +319,7 @@ final class OperationLeaseGuardTest {
 
         @Override
         public void requireReady() {
-            ready.run();
+            precondition.run();
         }
 
         @Override
@@ -339,7 +343,7 @@ final class OperationLeaseGuardTest {
 
         @Override
         public LeasePolicy lease(JsonNode parameters) {
-            return cover;
+            return leasePolicy;
         }
 
         @Override

@@ -20,7 +20,7 @@ final class OperationProgressPrinterTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-    private void tell(boolean terminal, Verbosity verbosity, Consumer<OperationProgressPrinter> story) {
+    private void withPrinter(boolean terminal, Verbosity verbosity, Consumer<OperationProgressPrinter> events) {
         Console console = new Console(
                 new ByteArrayInputStream(new byte[0]),
                 new PrintStream(out, true, StandardCharsets.UTF_8),
@@ -30,7 +30,7 @@ final class OperationProgressPrinterTest {
                 terminal);
         try (OperationProgressPrinter progress =
                 new OperationProgressPrinter(new Output(console, OutputFormat.TABLE, verbosity, false))) {
-            story.accept(progress);
+            events.accept(progress);
         }
     }
 
@@ -38,7 +38,7 @@ final class OperationProgressPrinterTest {
         return err.toString(StandardCharsets.UTF_8);
     }
 
-    private static void story(OperationProgressPrinter progress) {
+    private static void reportEveryOutcome(OperationProgressPrinter progress) {
         progress.started(1, "stop node2");
         progress.done(1, "stop node2");
         progress.alreadyDone(2, "move data");
@@ -52,7 +52,7 @@ final class OperationProgressPrinterTest {
 
     @Test
     void shouldPrintOnePlainLinePerStepWithoutTerminal() {
-        tell(false, Verbosity.NORMAL, OperationProgressPrinterTest::story);
+        withPrinter(false, Verbosity.NORMAL, OperationProgressPrinterTest::reportEveryOutcome);
 
         assertThat(output()).isEqualTo("""
                         ✓ stop node2
@@ -62,18 +62,18 @@ final class OperationProgressPrinterTest {
                         ✓ rolled back: move data  (kept in /var/lib/old)
                         ✗ not rolled back: stop node2  (it was down)
                         """);
-        assertThat(out.size()).as("stdout is the result's").isZero();
+        assertThat(out.size()).as("stdout is reserved for the result").isZero();
     }
 
     @Test
     void shouldBeSilentWhenQuiet() {
-        tell(true, Verbosity.QUIET, OperationProgressPrinterTest::story);
+        withPrinter(true, Verbosity.QUIET, OperationProgressPrinterTest::reportEveryOutcome);
         assertThat(output()).isEmpty();
     }
 
     @Test
     void shouldAnimateAndClearProgressLineOnTerminal() {
-        tell(true, Verbosity.NORMAL, progress -> {
+        withPrinter(true, Verbosity.NORMAL, progress -> {
             progress.started(1, "stop node2").note("waiting for systemd");
             Await.until(() -> output().contains("stop node2  ") && output().contains("waiting for systemd"));
             progress.done(1, "stop node2");
@@ -82,13 +82,13 @@ final class OperationProgressPrinterTest {
         assertThat(output()).contains("\r").doesNotContain("\033").endsWith("\r✓ stop node2\n");
         String last = output().substring(0, output().lastIndexOf("\r✓"));
         assertThat(last.substring(last.lastIndexOf('\r') + 1))
-                .as("what stood there")
+                .as("the previous progress line")
                 .isBlank();
     }
 
     @Test
     void shouldShowByteProgressAndResetItWhenStepRestarts() {
-        tell(true, Verbosity.NORMAL, progress -> {
+        withPrinter(true, Verbosity.NORMAL, progress -> {
             ProgressListener listener = progress.started(1, "copy");
             listener.bytes(0, 1000);
             Await.until(() -> {
@@ -108,10 +108,10 @@ final class OperationProgressPrinterTest {
         assertThat(output()).doesNotContain("90%").doesNotContain("too late").endsWith("✓ copy\n");
     }
 
-    /** A proof may have to read a large data directory on a host. */
+    /** The check can be slow, because it may read a large data directory on a host. */
     @Test
     void shouldAnimateWhileCheckingStepStatus() {
-        tell(true, Verbosity.NORMAL, progress -> {
+        withPrinter(true, Verbosity.NORMAL, progress -> {
             progress.checking(1, "stop node2");
             Await.until(() -> output().contains("stop node2  ")
                     && output().contains("checking the step's status and preconditions"));
@@ -121,10 +121,10 @@ final class OperationProgressPrinterTest {
         assertThat(output()).endsWith("\r✓ stop node2  (already done)\n");
     }
 
-    /** Unpacking and hashing take minutes, and a full bar says that nothing happens. */
+    /** Unpacking and hashing take minutes after the last byte, and a static bar would look like a hang. */
     @Test
     void shouldKeepAnimatingAfterLastByte() {
-        tell(true, Verbosity.NORMAL, progress -> {
+        withPrinter(true, Verbosity.NORMAL, progress -> {
             ProgressListener listener = progress.started(1, "copy");
             listener.bytes(1000, 1000);
             listener.note("hashing every key");

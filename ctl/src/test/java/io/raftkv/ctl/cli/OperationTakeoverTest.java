@@ -41,12 +41,19 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests how an operation's record passes between two administrators, whatever its steps do. */
+/**
+ * Tests how a second administrator takes over an operation through its record in the cluster. Each test starts with an
+ * operation of the steps a, b and c, whose first workstation was lost after b took effect but before that was recorded.
+ * Only kinds of operation that have an {@link Adoption} can be taken over.
+ */
 final class OperationTakeoverTest {
+    private static final boolean ABORT = true;
+    private static final boolean RESUME = false;
+
     private final List<String> actions = new ArrayList<>();
     private final Set<String> effects = new HashSet<>();
     private Optional<Adoption> adoption = Optional.of(operation -> Map.of());
-    private String failing = "";
+    private String failingStep = "";
     private TwoAdministrators team;
 
     @BeforeEach
@@ -96,7 +103,7 @@ final class OperationTakeoverTest {
         assertThat(team.output()).contains("PLAN  Resume " + ID, "1. c");
         effects.clear(); // A later change has made every postcondition false again.
 
-        team.continueAsFirst(false);
+        team.continueAsFirst(RESUME);
         team.assertFinished(3);
 
         assertThat(actions).containsExactly("do c");
@@ -137,11 +144,11 @@ final class OperationTakeoverTest {
 
     @Test
     void shouldRollBackTheStepsOfBothMachines() {
-        failing = "c";
+        failingStep = "c";
         assertThatThrownBy(team::resumeAsSecond).hasMessageContaining("hunter2");
         assertThat(Json.text(team.agents.records().all())).contains("password=").doesNotContain("hunter2");
 
-        team.continueAsFirst(true);
+        team.continueAsFirst(ABORT);
 
         assertThat(actions).containsExactly("undo c", "undo b", "undo a");
     }
@@ -157,7 +164,7 @@ final class OperationTakeoverTest {
     }
 
     @Test
-    void shouldRefuseANewOperationUntilAnotherKindIsAbandoned() {
+    void shouldRefuseANewOperationUntilOneThatCannotBeTakenOverIsAbandoned() {
         adoption = Optional.empty();
         assertThatThrownBy(() -> team.run(SECOND, Map.of(), "aaaa"))
                 .isInstanceOfSatisfying(
@@ -175,7 +182,7 @@ final class OperationTakeoverTest {
     @Test
     void shouldPublishAMissedOutcomeWithTheNextOperation() {
         Object unfinished = team.agents.records().all().get("operation/" + ID).value();
-        team.continueAsFirst(true);
+        team.continueAsFirst(ABORT);
         team.agents.records().put("operation/" + ID, unfinished);
 
         team.run(FIRST, Map.of(), "aaaa");
@@ -197,7 +204,7 @@ final class OperationTakeoverTest {
         IntStream.rangeClosed(1, 3).forEach(node -> team.agents.node(node).epoch(2));
 
         assertThat(ctl("op", "list").out()).doesNotContain(ID);
-        assertThatThrownBy(() -> team.continueAsFirst(true)).hasMessageContaining("has been restored or recovered");
+        assertThatThrownBy(() -> team.continueAsFirst(ABORT)).hasMessageContaining("has been restored or recovered");
         assertThat(actions).isEmpty();
     }
 
@@ -215,7 +222,7 @@ final class OperationTakeoverTest {
         team.run(SECOND, Map.of(), "bbbb0000");
 
         assertThat(team.agents.records().all()).hasSize(ClusterOperationRecords.RECORDS_MAX);
-        assertThatThrownBy(() -> team.continueAsFirst(true)).hasMessageContaining("out of date");
+        assertThatThrownBy(() -> team.continueAsFirst(ABORT)).hasMessageContaining("out of date");
         assertThat(actions).containsExactly("do c");
     }
 
@@ -260,7 +267,7 @@ final class OperationTakeoverTest {
 
         @Override
         public void execute(ProgressListener listener) {
-            if (name.equals(failing)) {
+            if (name.equals(failingStep)) {
                 throw new CtlException(ExitCode.FAILURE, "rejected: password=hunter2");
             }
             effects.add(name);

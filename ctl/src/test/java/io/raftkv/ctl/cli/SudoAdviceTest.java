@@ -9,6 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the advice for a user whose contexts and repositories are hidden because sudo has reset {@code HOME}. */
 final class SudoAdviceTest {
     @TempDir
     private Path alice;

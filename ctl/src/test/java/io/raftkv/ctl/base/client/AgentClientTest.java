@@ -26,6 +26,7 @@ final class AgentClientTest {
                         Duration.ofSeconds(30),
                         cluster.node(1).url(),
                         cluster.node(2).url())) {
+            // The order is set on a copy of the client, and must also apply to the original.
             client.withHeader("X-Test", "copy")
                     .deprioritize(Set.of(cluster.node(1).url()));
             assertThat(client.health().nodeId()).isEqualTo("node2");
@@ -54,7 +55,7 @@ final class AgentClientTest {
         try (FakeCluster cluster = FakeCluster.of(1);
                 SlowLink link = new SlowLink(cluster.node(1).url(), Duration.ofMillis(600));
                 AgentClient client = client(timeout, link.url())) {
-            client.health();
+            client.health(); // Measures the link's latency.
 
             assertThat(client.withTimeout(Duration.ofMillis(100)).health().nodeId())
                     .isEqualTo("node1");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Local compression of an incremental backup that the agent sends uncompressed. */
+/** Tests that raftkvctl compresses an incremental backup that the agent sends uncompressed to save CPU time. */
 final class BackupStreamTest {
     private static final byte[] CONTENT = new byte[1 << 20];
 
@@ -56,7 +56,7 @@ final class BackupStreamTest {
     }
 
     @Test
-    void shouldCopyUnchangedFromAnAgentThatRejectsTheParameter() throws IOException {
+    void shouldCopyUnchangedFromAnAgentThatRejectsTheRequestForNoCompression() throws IOException {
         cluster.node(1).failNext(ErrorCode.BAD_REQUEST);
 
         assertThat(copy()).isEqualTo(sent);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The sentences are those of version 1.1.0, word for word. */
+/** Older agents report problems as text without a code. These messages are verbatim from version 1.1.0. */
 final class LegacyMessageParserTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests the takeover of a lease while the responding agent lags behind the leader. */
+/**
+ * Tests the takeover of the operation lease, the cluster-wide lock for administrative operations, while a lagging agent
+ * still reports the lease as free. The owner identifies the state directory that has the operation's journal.
+ */
 final class HeldLeaseTest {
     private static final String OWNER = "3f9a01c2";
     private static final String OPERATION = "Recover (operation 5af4)";

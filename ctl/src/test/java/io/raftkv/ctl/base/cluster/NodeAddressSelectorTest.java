@@ -13,7 +13,7 @@ final class NodeAddressSelectorTest {
     void shouldUseTheAddressThatRespondedWhenTheAdvertisedOneDoesNot(@TempDir Path home) throws Exception {
         try (FakeCluster cluster = FakeCluster.of(2)) {
             cluster.node(2).stop();
-            cluster.node(1).advertise(cluster.node(2).url());
+            cluster.node(1).advertise(cluster.node(2).url()); // Nothing listens at this address.
             CtlRun.Setup ctl = CtlRun.with(home).endpoints(cluster.node(1).url());
 
             ctl.run("snapshot", "create");

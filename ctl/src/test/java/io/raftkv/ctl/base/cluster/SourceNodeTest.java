@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests which node provides the data, and the error if no node can. */
+/** Tests which node is chosen as the source of a snapshot, and the error if no node is suitable. */
 final class SourceNodeTest {
     @TempDir
     private Path home;
@@ -43,7 +43,7 @@ final class SourceNodeTest {
 
     @Test
     void shouldReportRejectedToken() {
-        cluster.node(1).denyFigures();
+        cluster.node(1).denyFigures(); // Rejects /stats as if the token had expired.
 
         CtlRun run = CtlRun.with(home).endpoints(cluster.endpoints()).run("snapshot", "create");
 

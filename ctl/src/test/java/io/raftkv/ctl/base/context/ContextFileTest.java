@@ -12,7 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A context file that people wrote: read as written, and changed only where a command changes it. */
+/** Tests that a hand-written context file is read as written, and that commands change only the affected lines. */
 final class ContextFileTest {
     private static final String TEXT = """
         # our clusters

@@ -10,16 +10,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class TildeExpanderTest {
+    /** An existing directory named {@code ~} takes precedence over the home directory, with a single warning. */
     @Test
-    void shouldWarnWithBothPathsWhenDirectoryIsNamedTilde(@TempDir Path here) throws Exception {
-        String meant = TildeExpander.text("~/backups", here);
-        Path literal = Files.createDirectories(here.resolve("~/backups"));
+    void shouldWarnWithBothPathsWhenDirectoryIsNamedTilde(@TempDir Path workingDirectory) throws Exception {
+        String expanded = TildeExpander.text("~/backups", workingDirectory);
+        Path literal = Files.createDirectories(workingDirectory.resolve("~/backups"));
         List<String> warnings = new ArrayList<>();
 
-        assertThat(TildeExpander.text("~/backups", here)).isEqualTo("~/backups");
+        assertThat(TildeExpander.text("~/backups", workingDirectory)).isEqualTo("~/backups");
         TildeExpander.flushWarnings(warnings::add);
         TildeExpander.flushWarnings(warnings::add);
 
-        assertThat(warnings).singleElement().asString().contains(literal.toString(), meant);
+        assertThat(warnings).singleElement().asString().contains(literal.toString(), expanded);
     }
 }

@@ -10,7 +10,7 @@ final class AgentBinaryReportTest {
     private static final String WARNING = "[0.002s][warning][cds] Cannot handle shared archive file version 0xb.";
     private static final String ERROR = "[0,002s][error  ][cds] Not a valid shared archive file";
 
-    /** The way back to 1.1, after the host has got a newer Java. */
+    /** The JVM prints these warnings when a host rolls back to version 1.1 after a Java upgrade. */
     @Test
     void shouldIgnoreJvmClassArchiveWarnings() {
         String formats = "{\"version\":\"1.1.0\",\"revision\":\"1\",\"formats\":{\"wal\":1},\"oldest\":{\"wal\":1}}";

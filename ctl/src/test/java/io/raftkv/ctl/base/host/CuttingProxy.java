@@ -7,7 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 
-/** Stands between a client and a server on loopback, and cuts the connection after so many bytes of the client. */
+/** A loopback TCP proxy that closes a connection after the client has sent a given number of bytes. */
 final class CuttingProxy implements AutoCloseable {
     private final ServerSocket listener;
     private final int serverPort;
@@ -33,7 +33,7 @@ final class CuttingProxy implements AutoCloseable {
                 start(() -> forward(server, client, Long.MAX_VALUE));
             }
         } catch (IOException closed) {
-            // the test is over
+            // The proxy was closed.
         }
     }
 
@@ -49,7 +49,7 @@ final class CuttingProxy implements AutoCloseable {
                 left -= length;
             }
         } catch (IOException cut) {
-            // by either side
+            // One side closed the connection.
         }
     }
 

@@ -7,21 +7,21 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A host that answers as it is told, and remembers what was asked. */
+/** A command runner that records each command and returns a preset result. */
 final class FakeRunner implements CommandRunner {
     private final List<HostCommand> commands = new ArrayList<>();
     private int exitStatus;
     private String output = "";
     private String errors = "";
 
-    FakeRunner answers(int status, String out, String err) {
+    FakeRunner returns(int status, String out, String err) {
         exitStatus = status;
         output = out;
         errors = err;
         return this;
     }
 
-    HostCommand first() {
+    HostCommand firstCommand() {
         return commands.get(0);
     }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class FreePortFinderTest {
     @Test
-    void shouldChooseDifferentPortsThatCanBeBound() throws Exception {
+    void shouldChooseDistinctBindablePortsOutsideTheEphemeralRange() throws Exception {
         var ports = FreePortFinder.choose(20);
 
         assertThat(ports).hasSize(20).doesNotHaveDuplicates().noneMatch(port -> port >= 32_768 && port <= 60_999);

@@ -27,16 +27,16 @@ final class HostAgentInstallerTest {
     @BeforeEach
     void fakeHost() throws IOException {
         binary = root.resolve("usr/local/bin/kvstore");
-        program("bin/systemctl", "");
-        program("bin/sync", "");
-        program("bin/dpkg-query", "exit 1");
-        program("bin/rpm", "exit 1");
+        writeScript("bin/systemctl", "");
+        writeScript("bin/sync", "");
+        writeScript("bin/dpkg-query", "exit 1");
+        writeScript("bin/rpm", "exit 1");
         Files.createDirectories(root.resolve("usr/bin"));
     }
 
     @Test
     void shouldReplaceSingleFileBinary() throws IOException {
-        program("usr/local/bin/kvstore", "old");
+        writeScript("usr/local/bin/kvstore", "old");
 
         install("file");
 
@@ -45,8 +45,8 @@ final class HostAgentInstallerTest {
 
     @Test
     void shouldKeepSingleFileBinaryWhenCopyFails() throws IOException {
-        program("usr/local/bin/kvstore", "old");
-        program("bin/install", "for target; do :; done; printf n >\"$target\"; " + DISK_FULL);
+        writeScript("usr/local/bin/kvstore", "old");
+        writeScript("bin/install", "for target; do :; done; printf n >\"$target\"; " + DISK_FULL);
 
         assertThatThrownBy(() -> install("file")).hasMessageContaining("a disk on the host is full");
         assertThat(binary).content().endsWith("old");
@@ -54,12 +54,12 @@ final class HostAgentInstallerTest {
 
     @Test
     void shouldFailWhenTreeIsExtractedPartly() throws IOException {
-        program("bin/tar", "mkdir -p '" + root + "/usr/lib/raftkv-agent'; " + DISK_FULL);
+        writeScript("bin/tar", "mkdir -p '" + root + "/usr/lib/raftkv-agent'; " + DISK_FULL);
 
         assertThatThrownBy(() -> install("tree")).hasMessageContaining("a disk on the host is full");
     }
 
-    private void program(String path, String script) throws IOException {
+    private void writeScript(String path, String script) throws IOException {
         Path file = root.resolve(path);
         Files.createDirectories(file.getParent());
         Files.writeString(file, "#!/bin/sh\n" + script);

@@ -66,7 +66,7 @@ final class HostDataMoverTest {
         dataDirectory().move(DataMove.SET_ASIDE);
         assertThat(location.aside().orElseThrow().resolve("old")).hasContent("x");
         dataDirectory().move(DataMove.PROVIDE);
-        Files.createDirectory(data.resolve("raft"));
+        Files.createDirectory(data.resolve("raft")); // Simulates new data from an agent, which KEEP must preserve.
         assertThat(dataDirectory().move(DataMove.KEEP)).contains(location.aborted());
         dataDirectory().move(DataMove.PUT_BACK);
         assertThat(data.resolve("old")).hasContent("x");

@@ -33,7 +33,7 @@ final class HostTest {
             1   | Failed to connect to bus: No such file or directory                               | SERVICE_FAILED     | 1
             """)
     void shouldClassifyServiceStartFailures(int status, String errors, HostProblem problem, int exitCode) {
-        runner.answers(status, "", errors);
+        runner.returns(status, "", errors);
 
         assertThatThrownBy(() -> service.start(HostCommand.NO_LIMIT))
                 .isInstanceOfSatisfying(HostException.class, failure -> {
@@ -45,7 +45,7 @@ final class HostTest {
 
     @Test
     void shouldReturnNonzeroExitStatusWithoutThrowing() {
-        runner.answers(3, "out\n", "sudo: a word in an ordinary message");
+        runner.returns(3, "out\n", "sudo: a word in an ordinary message");
 
         CommandOutcome outcome = host.run(HostCommand.of("grep", "x"));
 
@@ -55,14 +55,14 @@ final class HostTest {
 
     @Test
     void shouldNotReportSudoErrorWhenSudoWasNotUsed() {
-        runner.answers(1, "", "sudo: a password is required");
+        runner.returns(1, "", "sudo: a password is required");
 
         assertThat(host.run(HostCommand.of("sh", "-c", "x")).exitStatus()).isEqualTo(1);
     }
 
     @Test
     void shouldRejectOutputOverLimit() {
-        runner.answers(0, "x".repeat(11), "");
+        runner.returns(0, "x".repeat(11), "");
 
         assertThat(host.read("/a", 11)).hasSize(11);
         assertThatThrownBy(() -> host.read("/a", 10)).hasMessageContaining("more than 10");
@@ -70,11 +70,11 @@ final class HostTest {
 
     @Test
     void shouldReadTheStateOfAUnit() {
-        runner.answers(0, "LoadState=loaded\nActiveState=active\nSubState=running\nMainPID=42\n", "");
+        runner.returns(0, "LoadState=loaded\nActiveState=active\nSubState=running\nMainPID=42\n", "");
         ServiceStatus running = service.status();
-        runner.answers(0, "LoadState=loaded\nActiveState=failed\nSubState=failed\nMainPID=0\n", "");
+        runner.returns(0, "LoadState=loaded\nActiveState=failed\nSubState=failed\nMainPID=0\n", "");
         ServiceStatus failed = service.status();
-        runner.answers(0, "LoadState=not-found\nActiveState=inactive\nSubState=dead\nMainPID=0\n", "");
+        runner.returns(0, "LoadState=not-found\nActiveState=inactive\nSubState=dead\nMainPID=0\n", "");
 
         assertThat(running.state()).isEqualTo(ServiceState.RUNNING);
         assertThat(running.pid()).contains(42L);
@@ -85,26 +85,26 @@ final class HostTest {
                 .isInstanceOfSatisfying(
                         HostException.class,
                         failure -> assertThat(failure.problem()).isEqualTo(HostProblem.SERVICE_UNKNOWN));
-        assertThat(runner.first().asRoot())
+        assertThat(runner.firstCommand().asRoot())
                 .as("reading the service status does not require root")
                 .isFalse();
     }
 
     @Test
     void shouldReadJournalAndRedactSecrets() {
-        runner.answers(0, "-- No entries --\nline one\nRAFTKV_JWT_SECRET=hunter22hunter22\n", "");
+        runner.returns(0, "-- No entries --\nline one\nRAFTKV_JWT_SECRET=hunter22hunter22\n", "");
         List<String> lines = new java.util.ArrayList<>();
 
         service.log(new LogQuery(java.util.Optional.of(java.time.Duration.ofHours(1)), 7, false), lines::add);
 
         assertThat(lines).containsExactly("line one", "RAFTKV_JWT_SECRET=[redacted]");
-        assertThat(runner.first().arguments()).contains("--lines=7", "--since=-3600s", "--unit=raftkv");
-        assertThat(runner.first().asRoot()).isTrue();
+        assertThat(runner.firstCommand().arguments()).contains("--lines=7", "--since=-3600s", "--unit=raftkv");
+        assertThat(runner.firstCommand().asRoot()).isTrue();
     }
 
     @Test
     void shouldNotTreatUnreadableJournalAsEmpty() {
-        runner.answers(0, "-- No entries --\n", "Hint: You are currently not seeing messages from other users.");
+        runner.returns(0, "-- No entries --\n", "Hint: You are currently not seeing messages from other users.");
 
         assertThatThrownBy(() -> service.log(LogQuery.last(1), line -> {}))
                 .isInstanceOfSatisfying(

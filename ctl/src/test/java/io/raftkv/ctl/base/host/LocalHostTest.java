@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The executor on this machine. */
+/** Tests how commands are run and files are copied for a node on this machine, without SSH. */
 final class LocalHostTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -41,7 +41,7 @@ final class LocalHostTest {
         hosts.close();
     }
 
-    /** Else a command for a node far away would stop, start or examine what runs here. */
+    /** Otherwise, a command for a remote node would stop, start or inspect the agent on this machine. */
     @Test
     void shouldNotTreatRemoteNodeAsLocal() {
         for (String here : List.of("http://127.0.0.1:1", "https://[::1]:1", "localhost:1", "localhost")) {
@@ -73,7 +73,7 @@ final class LocalHostTest {
         });
 
         for (String pid : Files.readString(pids).strip().split(" ")) {
-            Path commandLine = Path.of("/proc", pid, "cmdline"); // empty for one that ended and was not collected yet
+            Path commandLine = Path.of("/proc", pid, "cmdline"); // It is empty for a zombie process.
             Await.that(
                     "process " + pid + " to end",
                     TIMEOUT,
@@ -118,7 +118,7 @@ final class LocalHostTest {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(target)))
                 .isEqualTo("rw-r-----");
         assertThat(host.read(target.toString(), 10)).isEqualTo("new".getBytes());
-        assertThat(Files.list(directory)).as("nothing beside it").hasSize(2);
+        assertThat(Files.list(directory)).as("no temporary file remains").hasSize(2);
     }
 
     @Test
@@ -132,17 +132,17 @@ final class LocalHostTest {
 
         assertThat(outcome.exitStatus()).isEqualTo(AtomicFileCopy.INCOMPLETE_STATUS);
         assertThat(target).hasContent("old");
-        assertThat(Files.list(directory)).as("nothing beside it").hasSize(2);
+        assertThat(Files.list(directory)).as("no temporary file remains").hasSize(2);
     }
 
-    /** A drill starts the agent's program so: a key beyond ASCII must not make it condemn a good backup. */
+    /** A test restore starts the agent in this way, and a non-ASCII key must not make a good backup fail. */
     @Test
     void shouldRunCommandsInUtf8WithEnglishMessages() {
         CommandOutcome letters = host.run(HostCommand.of("sh", "-c", "printf '\\303\\274' | wc -m"));
         CommandOutcome language = host.run(HostCommand.of("sh", "-c", "echo \"$LC_ALL $LANGUAGE\""));
 
         assertThat(letters.text().strip()).isEqualTo("1");
-        assertThat(language.text()).as("no language of the user's gets in").isEqualTo("C.UTF-8 C\n");
+        assertThat(language.text()).as("the user's language is not inherited").isEqualTo("C.UTF-8 C\n");
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The judge is a real shell. */
+/** Checks the quoting of arguments against a real shell. */
 final class PosixQuotingTest {
     /** Names that an operator, a script or an attacker could put into an inventory. */
     static final List<String> HOSTILE = List.of(
@@ -63,7 +63,7 @@ final class PosixQuotingTest {
 
         assertThat(shell.waitFor()).isZero();
         assertThat(List.of(printed.split("\0", -1)).subList(0, HOSTILE.size())).isEqualTo(HOSTILE);
-        assertThat(Files.list(directory)).as("nothing was carried out").isEmpty();
+        assertThat(Files.list(directory)).as("no injected command ran").isEmpty();
     }
 
     @Test

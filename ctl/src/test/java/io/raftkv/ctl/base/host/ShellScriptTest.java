@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that the build and the loader deliver the scripts that ShellCheck checked. */
+/** Checks that hosts receive the scripts that ShellCheck checked, with their sourced files inlined. */
 final class ShellScriptTest {
     private static final Path SOURCES = Path.of("src/main");
     private static final Path SCRIPTS = SOURCES.resolve("resources/io/raftkv/ctl/scripts");
@@ -28,7 +28,7 @@ final class ShellScriptTest {
 
     @ParameterizedTest
     @MethodSource("scripts")
-    void shouldChangeNothingButSourceLines(String script) throws IOException {
+    void shouldOnlyInlineSourcedFiles(String script) throws IOException {
         String expected = Files.readString(SCRIPTS.resolve(script));
         for (String shared : scripts()) {
             expected = expected.replace(". ./" + shared + "\n", Files.readString(SCRIPTS.resolve(shared)));
@@ -44,7 +44,7 @@ final class ShellScriptTest {
         assertThat(ShellScript.load(script)).doesNotContainPattern("(?m)(^|[;&|{(]|\\b(then|else|do)) *\\. ");
     }
 
-    /** Many scripts run only in the lab tests, which would reveal a misspelled name much later. */
+    /** Many scripts run only in the slow tests on real hosts, which would reveal a misspelled name much later. */
     @Test
     void shouldHaveExactlyTheReferencedScripts() throws IOException {
         Set<String> referenced = new HashSet<>();

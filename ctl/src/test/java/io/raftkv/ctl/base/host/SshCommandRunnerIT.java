@@ -303,7 +303,7 @@ final class SshCommandRunnerIT {
     }
 
     @Test
-    void shouldWorkWithoutAnyLocale() throws Exception {
+    void shouldRunRemoteCommandsInTheUtf8Locale() throws Exception {
         try (HostConnector hosts = hosts()) {
             String locale = hosts.host(node("node1"))
                     .run(HostCommand.of("sh", "-c", "echo $LC_ALL"))

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where the sockets of shared connections are. */
+/** Tests the choice of SSH's control socket path, which must be shorter than the limit of 108 bytes. */
 final class SshConnectionPoolTest {
     @TempDir
     private Path home;
@@ -20,8 +20,8 @@ final class SshConnectionPoolTest {
         }
     }
 
-    /** ssh puts 40 characters in place of {@code %C}, and appends 17 more while it makes the socket. */
-    private static int longest(String controlPath) {
+    /** ssh expands {@code %C} to 40 characters, and appends 17 more while it creates the socket. */
+    private static int expandedLength(String controlPath) {
         return controlPath.length() - "%C".length() + 40 + 17;
     }
 
@@ -34,7 +34,7 @@ final class SshConnectionPoolTest {
 
             assertThat(session.toString()).hasSameSizeAs("/run/user/1000");
             assertThat(path).startsWith(session + "/");
-            assertThat(longest(path)).isLessThan(108);
+            assertThat(expandedLength(path)).isLessThan(108);
         } finally {
             Files.delete(session);
         }
@@ -50,7 +50,7 @@ final class SshConnectionPoolTest {
                 String path = controlPath(unfit);
 
                 assertThat(path).startsWith("/tmp/raftkvctl-ssh-");
-                assertThat(longest(path)).isLessThan(108);
+                assertThat(expandedLength(path)).isLessThan(108);
             }
         } finally {
             Files.delete(expanded);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Messages as OpenSSH prints them. */
+/** Tests the classification of OpenSSH's error messages, and the exit code that raftkvctl returns for each. */
 final class SshFailureTest {
     private static final String CHANGED = """
             @@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@@

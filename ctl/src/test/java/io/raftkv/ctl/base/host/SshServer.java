@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A real {@code sshd} on loopback with keys and configuration of its own; the user who runs the tests can log in. */
+/** A real {@code sshd} on loopback, with its own keys and configuration, that the current user can log in to. */
 public final class SshServer implements AutoCloseable {
     private static final Path PROGRAM = Path.of("/usr/sbin/sshd");
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -34,13 +34,13 @@ public final class SshServer implements AutoCloseable {
         return start(directory, List.of());
     }
 
-    /** @param more lines of its configuration; the first one that says something about a thing counts */
+    /** @param more additional lines for {@code sshd_config}, which cannot override the settings made here */
     public static SshServer start(Path directory, List<String> more) throws Exception {
         if (!Files.isExecutable(PROGRAM)) {
             throw new AssertionError("there is no " + PROGRAM + ": packaging/prerequisites test installs it");
         }
         if ("root".equals(System.getProperty("user.name"))) {
-            Files.createDirectories(Path.of("/run/sshd")); // root's sshd insists on it; its own service makes it
+            Files.createDirectories(Path.of("/run/sshd")); // sshd requires this directory when it runs as root.
         }
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         keyPair(directory.resolve("host"));
@@ -89,7 +89,7 @@ public final class SshServer implements AutoCloseable {
                 .count();
     }
 
-    /** A configuration of ssh under which {@code node1} is this server. */
+    /** Writes an SSH configuration in which {@code node1} is this server, which accepts only the key named "user". */
     public Path clientConfiguration(String key, String knownHosts, int throughPort) throws IOException {
         Path file = Files.createTempFile(directory, "ssh_config", "");
         return Files.write(
@@ -104,19 +104,19 @@ public final class SshServer implements AutoCloseable {
                         "  IdentityAgent none",
                         "  GlobalKnownHostsFile /dev/null",
                         "  UserKnownHostsFile " + directory.resolve(knownHosts),
-                        "  StrictHostKeyChecking no", // ours is stricter, whatever the user prefers
+                        "  StrictHostKeyChecking no", // raftkvctl must override this setting.
                         "  LogLevel QUIET",
                         "  RemoteCommand echo hijacked"));
     }
 
-    /** @return the name of a file in which the host is known by the key of that name */
+    /** Writes a known_hosts file with the named key, and returns its name. The server's real key is {@code "host"}. */
     public String knownBy(String key) throws IOException {
         String publicKey = Files.readString(directory.resolve(key + ".pub"));
         Files.writeString(directory.resolve("known_by_" + key), "node1 " + publicKey);
         return "known_by_" + key;
     }
 
-    /** Ends what serves the clients that are there now; new ones can come. */
+    /** Kills all current connections. The server still accepts new ones. */
     public void cutConnections() {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
     }

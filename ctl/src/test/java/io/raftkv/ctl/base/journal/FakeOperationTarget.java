@@ -32,11 +32,11 @@ final class FakeOperationTarget {
      * Kills the process at the given change, where 1 is the next change. The kill occurs before or after the change
      * takes effect, with equal probability.
      */
-    void killAtTouch(int change) {
+    void killAtChange(int change) {
         changesUntilKill = change;
     }
 
-    void letLive() {
+    void cancelKill() {
         changesUntilKill = Integer.MAX_VALUE;
     }
 

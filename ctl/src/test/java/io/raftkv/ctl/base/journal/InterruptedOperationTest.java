@@ -18,62 +18,66 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random procedures, whose process is killed, or whose machine loses its power, before, inside and after each step and
- * each write of the journal, over and over: resumed, they end as an uninterrupted run; aborted, as if they had never
- * begun.
+ * Runs random multi-step operations, and repeatedly kills the process or cuts the power around each step and journal
+ * write. A resumed operation must end like an uninterrupted one, and an aborted one must restore the initial state.
  */
 @Tag("seeded")
 final class InterruptedOperationTest {
     private static final Path OPS = Path.of("/ops");
     private static final Path JOURNAL = OPS.resolve("9f2c.journal");
     private static final int INTERRUPTIONS_MAX = 12;
-    private static final int DIE_AT_MAX = 14;
+    private static final int CHANGES_BEFORE_INTERRUPTION_MAX = 14;
 
     @Test
     void shouldMatchUninterruptedRunAfterResume() {
         Campaign.of("operations interrupted and resumed", 2_000, 200_000).forEachSeed(seed -> {
-            Life life = new Life(seed);
-            life.interruptSometimes(false);
-            life.world.letLive();
-            life.carryOut();
-            assertThat(life.world.marks()).isEqualTo(life.expected());
-            assertThat(life.operation().ended()).map(JournalRecord.Ended::as).contains(OperationOutcome.DONE);
-            assertThat(life.world.actions())
-                    .as("every step acted unless its effect was there")
-                    .containsAll(life.namesWithoutEffectBefore());
+            Scenario scenario = new Scenario(seed);
+            scenario.runWithInterruptions(Direction.FORWARD);
+            scenario.target.cancelKill();
+            scenario.execute();
+            assertThat(scenario.target.marks()).isEqualTo(scenario.expectedMarks());
+            assertThat(scenario.operation().ended()).map(JournalRecord.Ended::as).contains(OperationOutcome.DONE);
+            assertThat(scenario.target.actions())
+                    .as("every step ran unless its effect already existed")
+                    .containsAll(scenario.stepsThatMustRun());
         });
     }
 
     @Test
     void shouldRestoreInitialStateAfterAbort() {
         Campaign.of("operations interrupted and aborted", 2_000, 200_000).forEachSeed(seed -> {
-            Life life = new Life(seed);
-            List<String> before = life.world.marks();
-            life.interruptSometimes(false);
-            if (life.isDone()) {
-                return; // was over before anything cut it short
+            Scenario scenario = new Scenario(seed);
+            List<String> before = scenario.target.marks();
+            scenario.runWithInterruptions(Direction.FORWARD);
+            if (scenario.isDone()) {
+                return; // The operation finished before any interruption.
             }
-            life.interruptSometimes(true);
-            life.world.letLive();
-            life.takeBack();
-            assertThat(life.world.marks()).isEqualTo(before);
-            assertThat(life.operation().ended()).map(JournalRecord.Ended::as).contains(OperationOutcome.ABORTED);
+            scenario.runWithInterruptions(Direction.ROLLBACK);
+            scenario.target.cancelKill();
+            scenario.rollBack();
+            assertThat(scenario.target.marks()).isEqualTo(before);
+            assertThat(scenario.operation().ended()).map(JournalRecord.Ended::as).contains(OperationOutcome.ABORTED);
         });
     }
 
-    /** One operation over many processes. */
-    private static final class Life {
+    private enum Direction {
+        FORWARD,
+        ROLLBACK
+    }
+
+    /** One operation, which a series of processes continues from its journal. */
+    private static final class Scenario {
         final Random random;
-        final FakeOperationTarget world;
+        final FakeOperationTarget target;
         final SimulatedDisk disk;
         final Procedure procedure;
         final List<String> before;
         private final List<List<String>> marksOfSteps = new ArrayList<>();
 
-        Life(long seed) throws IOException {
+        Scenario(long seed) throws IOException {
             random = new Random(seed);
-            world = new FakeOperationTarget(random.nextLong(), random.nextInt(4));
-            before = world.marks();
+            target = new FakeOperationTarget(random.nextLong(), random.nextInt(4));
+            before = target.marks();
             disk = new SimulatedDisk(random.nextLong());
             disk.createDirectories(OPS);
             List<Step> steps = new ArrayList<>();
@@ -84,30 +88,30 @@ final class InterruptedOperationTest {
                     marks.add("step" + i + "-" + part);
                 }
                 if (random.nextInt(6) == 0) {
-                    marks = List.of("old" + random.nextInt(20)); // may be there before anything is done
+                    marks = List.of("old" + random.nextInt(20)); // This mark may exist before the operation begins.
                 }
                 marksOfSteps.add(marks);
-                steps.add(world.step("step " + i, marks));
+                steps.add(target.step("step " + i, marks));
             }
             procedure = new Procedure(
                     "test", "Test", "the world", Optional.empty(), Json.mapper().createObjectNode(), steps, List.of());
         }
 
-        /** Processes that die, or come to the end. */
-        void interruptSometimes(boolean back) throws IOException {
+        /** Runs several processes in turn, each of which is interrupted unless it finishes first. */
+        void runWithInterruptions(Direction direction) throws IOException {
             for (int i = random.nextInt(INTERRUPTIONS_MAX); i >= 0; i--) {
-                world.letLive();
+                target.cancelKill();
                 boolean power = random.nextBoolean();
                 if (power) {
-                    disk.cutPowerAt(disk.operations() + 1 + random.nextInt(DIE_AT_MAX));
+                    disk.cutPowerAt(disk.operations() + 1 + random.nextInt(CHANGES_BEFORE_INTERRUPTION_MAX));
                 } else {
-                    world.killAtTouch(1 + random.nextInt(DIE_AT_MAX));
+                    target.killAtChange(1 + random.nextInt(CHANGES_BEFORE_INTERRUPTION_MAX));
                 }
                 try {
-                    if (back) {
-                        takeBack();
+                    if (direction == Direction.ROLLBACK) {
+                        rollBack();
                     } else {
-                        carryOut();
+                        execute();
                     }
                 } catch (FakeOperationTarget.Killed | IOException e) {
                     assertThat(e).isNotInstanceOf(JournalCorruptException.class);
@@ -120,7 +124,7 @@ final class InterruptedOperationTest {
             }
         }
 
-        void carryOut() throws IOException {
+        void execute() throws IOException {
             try (LockedOperation open = open()) {
                 if (open.operation().ended().isEmpty()) {
                     run(open).execute();
@@ -128,7 +132,7 @@ final class InterruptedOperationTest {
             }
         }
 
-        void takeBack() throws IOException {
+        void rollBack() throws IOException {
             try (LockedOperation open = open()) {
                 if (open.operation().ended().isEmpty()) {
                     run(open).rollBack(operator());
@@ -146,7 +150,7 @@ final class InterruptedOperationTest {
             if (!disk.exists(JOURNAL)) {
                 journal = JournalFile.create(disk, JOURNAL, path -> {}, List.of(begun()));
             } else if (JournalFile.read(disk, JOURNAL).isEmpty()) {
-                disk.delete(JOURNAL); // never began
+                disk.delete(JOURNAL); // The first record was lost.
                 journal = JournalFile.create(disk, JOURNAL, path -> {}, List.of(begun()));
             } else {
                 journal = JournalFile.open(disk, JOURNAL);
@@ -185,7 +189,7 @@ final class InterruptedOperationTest {
                     && JournalFile.read(disk, JOURNAL).flatMap(Operation::ended).isPresent();
         }
 
-        List<String> expected() {
+        List<String> expectedMarks() {
             FakeOperationTarget other = new FakeOperationTarget(0, 0);
             before.forEach(other::add);
             marksOfSteps.stream()
@@ -194,7 +198,7 @@ final class InterruptedOperationTest {
             return other.marks();
         }
 
-        List<String> namesWithoutEffectBefore() {
+        List<String> stepsThatMustRun() {
             List<String> names = new ArrayList<>();
             for (int i = 0; i < marksOfSteps.size(); i++) {
                 List<String> marks = marksOfSteps.get(i);

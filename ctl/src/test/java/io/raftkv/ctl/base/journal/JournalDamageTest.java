@@ -11,7 +11,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Every cut of a journal is a shorter journal; every other damage is named, or was never acted upon. */
+/**
+ * A truncated journal is read up to its last complete line. Corruption is reported, except in the last line, which can
+ * be a torn write that raftkvctl never acted on.
+ */
 final class JournalDamageTest {
     private static final Path GOLDEN = Path.of("src/test/resources/testdata/operation-v1/9f2c.journal");
 
@@ -31,7 +34,7 @@ final class JournalDamageTest {
             assertThat(content.records()).as("cut at %d", length).isEqualTo(all.subList(0, lines));
             assertThat(JournalCodec.decode(GOLDEN, Arrays.copyOf(cut, length + 700))
                             .records())
-                    .as("cut at %d, zeros behind", length)
+                    .as("cut at %d, padded with zeros", length)
                     .isEqualTo(all.subList(0, lines));
         }
     }

@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A journal that format 1 wrote stays readable, and is written the same today. Anew: {@code -Dgolden.write=true}. */
+/** Checks that journal format 1 is still read and written byte for byte. Regenerate: {@code -Dgolden.write=true}. */
 final class JournalGoldenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/testdata/operation-v1/9f2c.journal");
 

@@ -18,11 +18,15 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests how the steps of a journaled operation are run, resumed and rolled back. Each fake step adds a mark to the
+ * target, and is complete once its mark exists.
+ */
 final class OperationExecutorTest {
     private static final Path JOURNAL = Path.of("/ops/9f2c.journal");
     private static final OperatorIdentity EVA = new OperatorIdentity("eva", null, "here", null);
 
-    private final FakeOperationTarget world = new FakeOperationTarget(1, 0);
+    private final FakeOperationTarget target = new FakeOperationTarget(1, 0);
     private final SimulatedDisk disk = new SimulatedDisk(1);
 
     @BeforeEach
@@ -30,12 +34,12 @@ final class OperationExecutorTest {
         disk.createDirectories(JOURNAL.getParent());
     }
 
-    /** A step with everything of the fake one, but what a test changes. */
-    private class Changed implements Step {
+    /** A fake step whose methods a test can override. */
+    private class OverridableStep implements Step {
         private final Step step;
 
-        Changed(String name) {
-            step = world.step(name, List.of(name));
+        OverridableStep(String name) {
+            step = target.step(name, List.of(name));
         }
 
         @Override
@@ -61,24 +65,24 @@ final class OperationExecutorTest {
 
     @Test
     void shouldAbortWhenFirstPreconditionFails() throws IOException {
-        LockedOperation open = begin(new Changed("a") {
+        LockedOperation open = begin(new OverridableStep("a") {
             @Override
             public void requireReady() {
                 throw new CtlException(ExitCode.LOCKED, "in use");
             }
         });
 
-        assertThatThrownBy(() -> carryOut(open, () -> false)).hasMessage("in use");
+        assertThatThrownBy(() -> execute(open, () -> false)).hasMessage("in use");
 
         assertThat(open.operation().ended().orElseThrow().as()).isEqualTo(OperationOutcome.ABORTED);
-        assertThat(world.actions()).isEmpty();
+        assertThat(target.actions()).isEmpty();
     }
 
-    /** Killed right after it began: what was done before that, nobody else would take back. */
+    /** Part of the step's effect predates the operation, and only this rollback can undo it. */
     @Test
-    void shouldAlwaysRollBackStepThatStartedEarly() throws IOException {
+    void shouldRollBackStepWithPriorEffectEvenIfItNeverRan() throws IOException {
         List<String> undone = new ArrayList<>();
-        LockedOperation open = begin(new Changed("a") {
+        LockedOperation open = begin(new OverridableStep("a") {
             @Override
             public boolean hasPriorEffect() {
                 return true;
@@ -95,17 +99,17 @@ final class OperationExecutorTest {
                 return UndoResult.UNDONE;
             }
         });
-        assertThatThrownBy(() -> carryOut(open, () -> false)).hasMessage("no answer");
+        assertThatThrownBy(() -> execute(open, () -> false)).hasMessage("no answer");
         assertThat(open.operation().ended()).isEmpty();
 
-        takeBack(open);
+        rollBack(open);
 
         assertThat(undone).containsExactly("a");
     }
 
     @Test
     void shouldTreatFailedActionAsDoneWhenPostconditionHolds() throws IOException {
-        LockedOperation open = begin(new Changed("a") {
+        LockedOperation open = begin(new OverridableStep("a") {
             @Override
             public void execute(ProgressListener listener) throws IOException {
                 super.execute(listener);
@@ -113,17 +117,17 @@ final class OperationExecutorTest {
             }
         });
 
-        assertThat(carryOut(open, () -> false)).isEqualTo(ExecutionOutcome.ENDED);
+        assertThat(execute(open, () -> false)).isEqualTo(ExecutionOutcome.ENDED);
     }
 
     @Test
     void shouldFailStepWhosePostconditionDoesNotHold() throws IOException {
-        LockedOperation open = begin(new Changed("a") {
+        LockedOperation open = begin(new OverridableStep("a") {
             @Override
             public void execute(ProgressListener listener) {}
         });
 
-        assertThatThrownBy(() -> carryOut(open, () -> false)).hasMessageContaining("did not have the expected effect");
+        assertThatThrownBy(() -> execute(open, () -> false)).hasMessageContaining("did not have the expected effect");
 
         assertThat(open.operation().ended()).isEmpty();
         assertThat(open.operation().steps().get(0).progress()).isEqualTo(StepPhase.FAILED);
@@ -131,122 +135,122 @@ final class OperationExecutorTest {
 
     @Test
     void shouldNeitherRepeatNorSkipStepThatCannotBeVerified() throws IOException {
-        Step cannotTell = new Changed("b") {
+        Step unverifiable = new OverridableStep("b") {
             @Override
             public boolean isComplete() throws IOException {
                 throw new IOException("no answer");
             }
         };
-        LockedOperation open = begin(world.step("a", List.of("a")), cannotTell, world.step("c", List.of("c")));
+        LockedOperation open = begin(target.step("a", List.of("a")), unverifiable, target.step("c", List.of("c")));
 
-        OperationExecutor run = run(last, open, () -> false);
+        OperationExecutor run = run(lastProcedure, open, () -> false);
         assertThatThrownBy(run::execute).hasMessage("no answer");
 
-        assertThat(world.actions()).containsExactly("a");
+        assertThat(target.actions()).containsExactly("a");
         assertThat(open.operation().ended()).isEmpty();
         assertThat(run.failedStep()).hasValue(2);
     }
 
     @Test
     void shouldStopBetweenStepsAndResume() throws IOException {
-        LockedOperation open = begin(world.step("a", List.of("a")), world.step("b", List.of("b")));
-        AtomicInteger asked = new AtomicInteger();
+        LockedOperation open = begin(target.step("a", List.of("a")), target.step("b", List.of("b")));
+        AtomicInteger stopChecks = new AtomicInteger();
 
-        assertThat(carryOut(open, () -> asked.incrementAndGet() > 1)).isEqualTo(ExecutionOutcome.STOPPED);
-        assertThat(world.marks()).containsExactly("a");
+        assertThat(execute(open, () -> stopChecks.incrementAndGet() > 1)).isEqualTo(ExecutionOutcome.STOPPED);
+        assertThat(target.marks()).containsExactly("a");
 
-        assertThat(carryOut(open, () -> false)).isEqualTo(ExecutionOutcome.ENDED);
-        assertThat(world.actions()).containsExactly("a", "b");
+        assertThat(execute(open, () -> false)).isEqualTo(ExecutionOutcome.ENDED);
+        assertThat(target.actions()).containsExactly("a", "b");
     }
 
     @Test
     void shouldRepeatStepWhoseEffectWasLost() throws IOException {
-        LockedOperation open = begin(world.step("a", List.of("a")), world.step("b", List.of("b")));
-        AtomicInteger asked = new AtomicInteger();
-        carryOut(open, () -> asked.incrementAndGet() > 1);
-        world.remove("a");
+        LockedOperation open = begin(target.step("a", List.of("a")), target.step("b", List.of("b")));
+        AtomicInteger stopChecks = new AtomicInteger();
+        execute(open, () -> stopChecks.incrementAndGet() > 1);
+        target.remove("a");
 
-        carryOut(open, () -> false);
+        execute(open, () -> false);
 
-        assertThat(world.actions()).containsExactly("a", "a", "b");
+        assertThat(target.actions()).containsExactly("a", "a", "b");
     }
 
     @Test
     void shouldRefuseResumeAfterAbortHasStarted() throws IOException {
-        Step stuck = new Changed("a") {
+        Step stuck = new OverridableStep("a") {
             @Override
             public UndoResult undo(ProgressListener listener) throws IOException {
                 throw new IOException("not now");
             }
         };
-        LockedOperation open = begin(stuck, world.step("b", List.of("b")), world.step("c", List.of("c")));
-        AtomicInteger asked = new AtomicInteger();
-        carryOut(open, () -> asked.incrementAndGet() > 2);
+        LockedOperation open = begin(stuck, target.step("b", List.of("b")), target.step("c", List.of("c")));
+        AtomicInteger stopChecks = new AtomicInteger();
+        execute(open, () -> stopChecks.incrementAndGet() > 2);
 
-        assertThatThrownBy(() -> takeBack(open)).hasMessage("not now");
+        assertThatThrownBy(() -> rollBack(open)).hasMessage("not now");
 
-        assertThat(world.marks()).containsExactly("a");
+        assertThat(target.marks()).containsExactly("a");
         assertThat(open.operation().ended()).isEmpty();
-        assertThatThrownBy(() -> carryOut(open, () -> false))
+        assertThatThrownBy(() -> execute(open, () -> false))
                 .isInstanceOfSatisfying(
                         CtlException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.REFUSED));
     }
 
     @Test
     void shouldRollBackOtherStepsAndReportIrreversibleOnes() throws IOException {
-        Step forGood = new Changed("b") {
+        Step irreversible = new OverridableStep("b") {
             @Override
             public UndoResult undo(ProgressListener listener) {
                 return UndoResult.impossible("a removed node stays removed");
             }
         };
-        LockedOperation open = begin(world.step("a", List.of("a")), forGood, world.step("c", List.of("c")));
-        AtomicInteger asked = new AtomicInteger();
-        carryOut(open, () -> asked.incrementAndGet() > 2);
+        LockedOperation open = begin(target.step("a", List.of("a")), irreversible, target.step("c", List.of("c")));
+        AtomicInteger stopChecks = new AtomicInteger();
+        execute(open, () -> stopChecks.incrementAndGet() > 2);
 
-        takeBack(open);
+        rollBack(open);
 
-        assertThat(world.marks()).containsExactly("b");
+        assertThat(target.marks()).containsExactly("b");
         assertThat(open.operation().notUndone()).extracting(StepState::name).containsExactly("b");
         assertThat(open.operation().ended().orElseThrow().as()).isEqualTo(OperationOutcome.ABORTED);
     }
 
     @Test
     void shouldNotRollBackPreexistingState() throws IOException {
-        world.add("a");
-        LockedOperation open = begin(world.step("a", List.of("a")), world.step("b", List.of("b")));
-        AtomicInteger asked = new AtomicInteger();
-        carryOut(open, () -> asked.incrementAndGet() > 1);
+        target.add("a");
+        LockedOperation open = begin(target.step("a", List.of("a")), target.step("b", List.of("b")));
+        AtomicInteger stopChecks = new AtomicInteger();
+        execute(open, () -> stopChecks.incrementAndGet() > 1);
 
-        takeBack(open);
+        rollBack(open);
 
-        assertThat(world.marks()).containsExactly("a");
+        assertThat(target.marks()).containsExactly("a");
     }
 
     @Test
     void shouldRejectStepsThatDifferFromJournal() throws IOException {
-        LockedOperation open = begin(world.step("a", List.of("a")));
+        LockedOperation open = begin(target.step("a", List.of("a")));
 
-        assertThatThrownBy(() -> run(procedure(world.step("b", List.of("b"))), open, () -> false))
+        assertThatThrownBy(() -> run(procedure(target.step("b", List.of("b"))), open, () -> false))
                 .isInstanceOfSatisfying(
                         CtlException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.REFUSED));
     }
 
     @Test
     void shouldStopWhenJournalCannotBeWritten() throws IOException {
-        LockedOperation open = begin(world.step("a", List.of("a")), world.step("b", List.of("b")));
-        disk.failForceAfter(1);
+        LockedOperation open = begin(target.step("a", List.of("a")), target.step("b", List.of("b")));
+        disk.failForceAfter(1); // The second fsync from now fails.
 
-        assertThatThrownBy(() -> carryOut(open, () -> false)).isInstanceOf(JournalWriteException.class);
-        assertThatThrownBy(() -> carryOut(open, () -> false)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> execute(open, () -> false)).isInstanceOf(JournalWriteException.class);
+        assertThatThrownBy(() -> execute(open, () -> false)).isInstanceOf(IllegalStateException.class);
 
-        assertThat(world.marks()).containsExactly("a");
+        assertThat(target.marks()).containsExactly("a");
     }
 
-    private Procedure last;
+    private Procedure lastProcedure;
 
     private LockedOperation begin(Step... steps) throws IOException {
-        last = procedure(steps);
+        lastProcedure = procedure(steps);
         JournalRecord.Begun begun = new JournalRecord.Begun(
                 1,
                 "9f2c",
@@ -259,7 +263,7 @@ final class OperationExecutorTest {
                 "test",
                 1,
                 null,
-                last.stepNames(),
+                lastProcedure.stepNames(),
                 List.of(),
                 null);
         return new LockedOperation(JOURNAL, JournalFile.create(disk, JOURNAL, path -> {}, List.of(begun)), () -> {});
@@ -270,12 +274,13 @@ final class OperationExecutorTest {
                 "test", "Test", "world", Optional.empty(), Json.mapper().createObjectNode(), List.of(steps), List.of());
     }
 
-    private ExecutionOutcome carryOut(LockedOperation open, BooleanSupplier stop) throws IOException {
-        return run(last, open, stop).execute();
+    /** @param stop is polled before each step, and returns true to simulate Ctrl-C */
+    private ExecutionOutcome execute(LockedOperation open, BooleanSupplier stop) throws IOException {
+        return run(lastProcedure, open, stop).execute();
     }
 
-    private void takeBack(LockedOperation open) throws IOException {
-        run(last, open, () -> false).rollBack(EVA);
+    private void rollBack(LockedOperation open) throws IOException {
+        run(lastProcedure, open, () -> false).rollBack(EVA);
     }
 
     private static OperationExecutor run(Procedure procedure, LockedOperation open, BooleanSupplier stop) {

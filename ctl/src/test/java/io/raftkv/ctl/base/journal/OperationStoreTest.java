@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the directory of operation journals. The store keeps three finished operations, for at most 30 days. */
 final class OperationStoreTest {
     private static final OperatorIdentity EVA = new OperatorIdentity("eva", null, "here", null);
     private static final Instant START = Instant.parse("2026-01-09T12:00:00Z");
@@ -123,27 +124,28 @@ final class OperationStoreTest {
 
     @Test
     void shouldPruneOldFinishedOperationsAndKeepUnfinishedOnes() throws IOException {
-        String unfinished = ended("unfinished", false);
-        List<String> old = List.of(ended("1", true), ended("2", true));
+        String unfinished = createOperation("unfinished", false);
+        List<String> old = List.of(createOperation("1", true), createOperation("2", true));
         now = START.plus(Duration.ofDays(31));
         makeStore();
         List<String> young = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             now = now.plusSeconds(1);
             makeStore();
-            young.add(ended("young " + i, true));
+            young.add(createOperation("young " + i, true));
         }
         now = now.plusSeconds(1);
         makeStore();
-        String last = ended("last", true);
+        String last = createOperation("last", true);
 
         assertThat(store.ids()).doesNotContainAnyElementsOf(old).contains(unfinished, last);
+        // The store prunes when an operation begins, so "last" is kept in addition to three others.
         assertThat(store.ids()).containsAll(young.subList(2, 5)).doesNotContainAnyElementsOf(young.subList(0, 2));
     }
 
     @Test
     void shouldListDamagedJournalAndDeleteUnstartedOne() throws IOException {
-        String damaged = ended("a", true);
+        String damaged = createOperation("a", true);
         Path journal = ops.resolve(damaged + ".journal");
         byte[] bytes = Files.readAllBytes(journal);
         bytes[20] ^= 1;
@@ -183,10 +185,10 @@ final class OperationStoreTest {
                 .isEqualTo(StepPhase.INTENDED);
     }
 
-    private String ended(String subject, boolean end) throws IOException {
+    private String createOperation(String subject, boolean finished) throws IOException {
         LockedOperation open = begin(subject);
         open.close();
-        if (end) {
+        if (finished) {
             end(open.operation().id());
         }
         return open.operation().id();

@@ -9,7 +9,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 
-/** The journal of one operation over many processes, on a disk that forgets what was not forced. */
+/** One operation's journal across process restarts, on a simulated disk that loses unsynced writes in a crash. */
 public final class SimulatedJournal {
     private static final Path OPS = Path.of("/ops");
     private static final Path JOURNAL = OPS.resolve("9f2c.journal");
@@ -25,10 +25,10 @@ public final class SimulatedJournal {
         return new OperatorIdentity("eva", null, "here", null);
     }
 
-    /** Begins the operation, or goes on with it. */
+    /** Begins the operation, or opens it to continue. */
     public LockedOperation open(Procedure procedure) throws IOException {
         if (!hasBegun() && disk.exists(JOURNAL)) {
-            disk.delete(JOURNAL); // never began
+            disk.delete(JOURNAL); // The first record was lost.
         }
         JournalFile journal = hasBegun()
                 ? JournalFile.open(disk, JOURNAL)
@@ -63,7 +63,7 @@ public final class SimulatedJournal {
                 procedure, open, OperationListener.NONE, () -> false, StepGuard.ALWAYS, Clock.systemUTC());
     }
 
-    /** @return empty while it never began */
+    /** Returns the operation, or empty if it has not begun. */
     public Optional<Operation> operation() throws IOException {
         return disk.exists(JOURNAL) ? JournalFile.read(disk, JOURNAL) : Optional.empty();
     }
@@ -72,7 +72,7 @@ public final class SimulatedJournal {
         return operation().flatMap(Operation::ended).map(JournalRecord.Ended::as);
     }
 
-    /** The power fails at so many operations of the disk from now. */
+    /** Cuts the power at the given disk operation, where 1 is the next one. */
     public void cutPowerAfter(int operations) {
         disk.cutPowerAt(disk.operations() + operations);
     }

@@ -1,2 +1,2 @@
-/** Operations under interruption: a fake world that steps change, and a disk that forgets what was not forced. */
+/** Tests interrupted operations, with fake steps and a simulated disk that loses unsynced writes in a crash. */
 package io.raftkv.ctl.base.journal;

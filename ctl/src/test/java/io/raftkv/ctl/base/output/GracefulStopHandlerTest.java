@@ -18,18 +18,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sun.misc.Signal;
 import sun.misc.SignalHandler;
 
-/** With a handler in the place of the one that ends the process, so that the tests outlive the second Ctrl-C. */
+/**
+ * Tests that the first signal requests a stop after the current step, and that the second one exits. A counter replaces
+ * the JVM's own handlers, which would end the test run.
+ */
 final class GracefulStopHandlerTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    private final AtomicInteger ends = new AtomicInteger();
+    private final AtomicInteger exits = new AtomicInteger();
     private final String[] names = {"INT", "TERM", "HUP"};
     private final SignalHandler[] before = new SignalHandler[names.length];
     private Output output;
 
     @BeforeEach
-    void standInForTheEnd() {
+    void replaceSignalHandlers() {
         for (int i = 0; i < names.length; i++) {
-            before[i] = Signal.handle(new Signal(names[i]), signal -> ends.incrementAndGet());
+            before[i] = Signal.handle(new Signal(names[i]), signal -> exits.incrementAndGet());
         }
         PrintStream stream = new PrintStream(err, true, StandardCharsets.UTF_8);
         output = new Output(
@@ -40,7 +43,7 @@ final class GracefulStopHandlerTest {
     }
 
     @AfterEach
-    void putBack() {
+    void restoreSignalHandlers() {
         for (int i = 0; i < names.length; i++) {
             Signal.handle(new Signal(names[i]), before[i]);
         }
@@ -56,16 +59,16 @@ final class GracefulStopHandlerTest {
     void shouldRequestStopOnFirstSignalAndExitOnSecond(String name) {
         Signal signal = new Signal(name);
         Map<Signal, SignalHandler> handlers = new HashMap<>();
-        handlers.put(signal, received -> ends.incrementAndGet());
+        handlers.put(signal, received -> exits.incrementAndGet());
         try (GracefulStopHandler stop = new GracefulStopHandler(output, handlers::put)) {
             assertThat(stop.getAsBoolean()).isFalse();
 
             handlers.get(signal).handle(signal);
             assertThat(stop.getAsBoolean()).isTrue();
-            assertThat(ends).hasValue(0);
+            assertThat(exits).hasValue(0);
 
             handlers.get(signal).handle(signal);
-            assertThat(ends).hasValue(1);
+            assertThat(exits).hasValue(1);
             assertThat(output()).containsOnlyOnce("stopping after this step");
         }
     }
@@ -77,7 +80,7 @@ final class GracefulStopHandlerTest {
 
         Signal.raise(new Signal("TERM"));
 
-        Await.until(() -> ends.get() == 1);
+        Await.until(() -> exits.get() == 1);
         assertThat(stop.getAsBoolean()).isFalse();
         assertThat(output()).isEmpty();
     }

@@ -62,7 +62,7 @@ final class HumanTimeTest {
         "2026-10-25, 2026-10-25T22:59:59.999Z",
         "2h, 2026-12-17T10:00:00Z"
     })
-    void shouldIncludeTheWholeTypedUnitInAnEnd(String text, Instant expected) {
+    void shouldRoundAnEndTimeUpToTheEndOfItsLastGivenUnit(String text, Instant expected) {
         assertThat(HumanTime.parseInclusiveEnd(text, NOW, BERLIN)).isEqualTo(expected);
     }
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests values of the {@code TZ} variable that the C library accepts but Java does not interpret in the same way. */
 final class TimeZoneResolverTest {
     @TempDir
     private Path directory;

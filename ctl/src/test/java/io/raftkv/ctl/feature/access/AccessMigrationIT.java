@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 @Tag("seeded")
 final class AccessMigrationIT {
+    /** The largest random number of journal records between two kills. */
     private static final int STRIDE_MAX = 20;
     private static final int RECORDS_BEFORE_THE_LAST_NODE = 6;
 
@@ -82,6 +83,7 @@ final class AccessMigrationIT {
 
         whileWriting(Context.of("before", plain), () -> {
             CtlRun first = cli.ctl("access", "enable", "--yes");
+            // The migration stops before it requires TLS and tokens, because a client still uses neither.
             assertThat(first.code()).as(first.err()).isEqualTo(ExitCode.PARTIAL);
         });
         cli.succeed("access", "enable", "--anyway", "--yes");
@@ -199,6 +201,7 @@ final class AccessMigrationIT {
         }
     }
 
+    /** Stored tokens need version 2 of the {@code access} format, which prevents a downgrade to older agents. */
     private void assertDowngradeIsAllowedAfterRevokingAllTokens(String url) throws IOException {
         assertThat(Http.send("GET", url + "/version", null).text()).contains("\"access\":2");
 

@@ -19,11 +19,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The rounds, applied to the text of a configuration and read back by the agent's own reader. */
+/**
+ * Applies each phase (one rolling restart) of a migration to a configuration file, and parses it as the agent does. The
+ * stages are OPEN, ABLE (accepts TLS), CHANGING (also uses TLS) and CLOSED (requires TLS and tokens).
+ */
 final class AccessMigrationPhaseTest {
     private static final DesiredTlsSettings FILES =
             new DesiredTlsSettings("/tls/node.pem", "/tls/ca.pem", "member.raftkv");
-    private static final String OPEN = """
+    private static final String UNSECURED_CONFIG = """
             server:
               advertise_http: http://node2:8080   # behind NAT
             raft:
@@ -33,7 +36,7 @@ final class AccessMigrationPhaseTest {
                 - node3:8080
             """;
 
-    /** Each part by itself is off or on. */
+    /** Returns every on/off combination of TLS for clients, TLS for Raft, and authentication. */
     static Stream<SecurityMode> startingPoints() {
         List<SecurityStage> ends = List.of(SecurityStage.OPEN, SecurityStage.CLOSED);
         return ends.stream()
@@ -44,7 +47,7 @@ final class AccessMigrationPhaseTest {
     @ParameterizedTest
     @MethodSource("startingPoints")
     void shouldSecureClusterWithoutWeakeningProtectionOrSkippingAStage(SecurityMode start) {
-        String text = ConfigEdit.apply("f", OPEN, SecurityMode.UNSECURED.editsTo(start, FILES));
+        String text = ConfigEdit.apply("f", UNSECURED_CONFIG, SecurityMode.UNSECURED.editsTo(start, FILES));
         for (AccessMigrationPhase rolloutPhase : AccessMigrationPhase.toEnable(List.of(start, start, start), true)) {
             SecurityMode before = member(text).securityMode();
             text = after(rolloutPhase, text);
@@ -60,12 +63,12 @@ final class AccessMigrationPhaseTest {
 
     @Test
     void shouldSwitchMemberUrlsOnlyWhileAllNodesAcceptBothSchemes() {
-        List<AccessMigrationPhase> rounds = new ArrayList<>(
+        List<AccessMigrationPhase> phases = new ArrayList<>(
                 AccessMigrationPhase.toEnable(List.of(SecurityMode.UNSECURED, SecurityMode.UNSECURED), true));
-        rounds.addAll(AccessMigrationPhase.toDisable(List.of(SecurityMode.SECURED, SecurityMode.SECURED)));
+        phases.addAll(AccessMigrationPhase.toDisable(List.of(SecurityMode.SECURED, SecurityMode.SECURED)));
         List<String> urls = new ArrayList<>();
-        String text = OPEN;
-        for (AccessMigrationPhase rolloutPhase : rounds) {
+        String text = UNSECURED_CONFIG;
+        for (AccessMigrationPhase rolloutPhase : phases) {
             text = after(rolloutPhase, text);
             urls.add(member(text).config().value("raft.join_addr").orElseThrow());
         }
@@ -96,14 +99,14 @@ final class AccessMigrationPhaseTest {
     }
 
     @Test
-    void shouldLeaveThePortsAloneWithoutTls() {
-        String text = OPEN;
+    void shouldEnableOnlyAuthenticationIfTlsIsNotRequested() {
+        String text = UNSECURED_CONFIG;
         for (AccessMigrationPhase rolloutPhase :
                 AccessMigrationPhase.toEnable(List.of(SecurityMode.UNSECURED, SecurityMode.UNSECURED), false)) {
             text = after(rolloutPhase, text);
         }
 
-        assertThat(text).isEqualTo(OPEN + "auth:\n  enabled: true\n");
+        assertThat(text).isEqualTo(UNSECURED_CONFIG + "auth:\n  enabled: true\n");
     }
 
     @Test

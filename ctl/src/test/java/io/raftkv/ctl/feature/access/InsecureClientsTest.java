@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the quiet period: the time for which no client is known to have connected without TLS or a token. */
 final class InsecureClientsTest {
     private static final long HOUR = Duration.ofHours(1).toMillis();
 
@@ -28,20 +29,21 @@ final class InsecureClientsTest {
         assertThat(seen.clients()).extracting(InsecureRequestSummary::route).containsExactly("POST /batch");
     }
 
+    /** raftkvctl's administrative requests in the 30 seconds after a node's restart belong to the migration itself. */
     @Test
     void shouldDistinguishNightlyBackupFromMigrationRequests() {
-        InsecureRequestSummary ofTheRound = request("raftkvctl", "POST /admin/drain", 30 * HOUR - 5000);
+        InsecureRequestSummary fromMigration = request("raftkvctl", "POST /admin/drain", 30 * HOUR - 5000);
         InsecureRequestSummary nightly = request("raftkvctl", "GET /admin/backup", 20 * HOUR);
 
-        assertThat(InsecureClients.of(List.of(node(30 * HOUR, ofTheRound))).clients())
+        assertThat(InsecureClients.of(List.of(node(30 * HOUR, fromMigration))).clients())
                 .isEmpty();
-        assertThat(InsecureClients.of(List.of(node(30 * HOUR, ofTheRound, nightly)))
+        assertThat(InsecureClients.of(List.of(node(30 * HOUR, fromMigration, nightly)))
                         .quietPeriod())
                 .hasHours(20);
     }
 
-    private static AccessResponse node(long watchedMillis, InsecureRequestSummary... seen) {
-        return new AccessResponse("node", List.of(), List.of(seen), watchedMillis);
+    private static AccessResponse node(long uptimeMillis, InsecureRequestSummary... seen) {
+        return new AccessResponse("node", List.of(), List.of(seen), uptimeMillis);
     }
 
     private static InsecureRequestSummary request(String program, String route, long agoMillis) {

@@ -21,13 +21,17 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests which credentials are revoked or rotated when the administrator bob leaves. */
 final class OffboardingPlanTest {
     private static final long NOW = 1000;
 
     private final List<StoredToken> tokens = new ArrayList<>();
     private final List<SecretOrigin> origins = new ArrayList<>();
 
-    /** Adds a token whose hash equals its name. Without issuers, it has no recorded origin. */
+    /**
+     * Adds a token whose hash equals its name. The issuers are the token's issuer, then that issuer's issuer, and so
+     * on. Without issuers, the token has no recorded origin.
+     */
     private StoredToken token(String name, Role role, String... issuers) {
         StoredToken token = new StoredToken(
                 name, "c", List.of(Grant.of(role)), 0, "alice", null, List.of(new SecretHash(name, 0, null)), null);
@@ -50,7 +54,7 @@ final class OffboardingPlanTest {
         return new TokenOrigins(new TokensResponse("node1", "c", 1, 0, tokens, List.of(), origins));
     }
 
-    private OffboardingState begin() {
+    private OffboardingState beginOffboardingBob() {
         OffboardingState state = OffboardingState.begin("c", 1, Set.of(), current());
         state.names().add("bob");
         return state;
@@ -73,14 +77,14 @@ final class OffboardingPlanTest {
         token("shop", Role.WRITE, "alice");
         rotate(token("billing", Role.WRITE, "alice"), "bob@ops");
 
-        assertThat(plan(begin()))
+        assertThat(plan(beginOffboardingBob()))
                 .containsExactly(
                         "REVOKE spare: issued by bob@ops through revoked",
                         "REVOKE Bob@laptop: personal token",
                         "ROTATE backup-main@ops-3f9a0c: schedule token",
                         "ROTATE billing: issued by bob@ops",
                         "ROTATE legacy: unknown origin");
-        assertThat(plan(begin().withAllTokens())).hasSameSizeAs(tokens);
+        assertThat(plan(beginOffboardingBob().withAllTokens())).hasSameSizeAs(tokens);
         assertThat(current().issuedBy("bob@ops", NOW))
                 .extracting(StoredToken::name)
                 .containsExactly("billing", "spare");
@@ -89,7 +93,7 @@ final class OffboardingPlanTest {
     @Test
     void shouldRotateASelectedTokenOnceAndSuspectTheTokensThatItIssues() {
         StoredToken deploy = token("deploy", Role.ADMIN, "alice");
-        OffboardingState state = begin();
+        OffboardingState state = beginOffboardingBob();
         state.decide(deploy, TokenAction.ROTATE);
         assertThat(plan(state)).containsExactly("ROTATE deploy: selected by name");
 
@@ -107,6 +111,7 @@ final class OffboardingPlanTest {
                 + SecretRotationOperation.OLD_SECRET_MARKER);
         List<SecretRotationPhase> last = List.of(SecretRotationPhase.FORGET);
 
+        // The arguments are the number of the newest secret that bob knows, and whether --finish was given.
         assertThat(JwtSecretOffboarding.rounds(overlapping, 2, false))
                 .isEqualTo(Map.of(2, last, 3, List.of(SecretRotationPhase.ACCEPT, SecretRotationPhase.USE)));
         assertThat(JwtSecretOffboarding.rounds(overlapping, 1, true)).isEqualTo(Map.of(2, last));
@@ -116,7 +121,7 @@ final class OffboardingPlanTest {
     @Test
     void shouldKeepTheStateAndAPendingSecretAcrossRuns(@TempDir Path home) throws IOException {
         OffboardingDirectory directory = new OffboardingDirectory(home.resolve("offboarding/bob"));
-        OffboardingState state = begin();
+        OffboardingState state = beginOffboardingBob();
         state.decide(token("app", Role.WRITE), TokenAction.ROTATE);
         directory.save(state);
         String secret = directory.pendingSecret("app");
@@ -147,7 +152,7 @@ final class OffboardingPlanTest {
         token("bob", Role.READ);
         tokens.replaceAll(token -> token.withSecrets(
                 List.of(new SecretHash(TokenSecretFormat.certificateHash(token.name()), 0, null)), null));
-        OffboardingState state = begin();
+        OffboardingState state = beginOffboardingBob();
         assertThat(plan(state))
                 .containsExactly("REPLACE_CERTIFICATE apiserver: unknown origin", "REVOKE bob: personal token");
 

@@ -10,16 +10,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The files on the hosts alone tell how far a change of the secret has come. */
+/**
+ * Tests that the progress of a JWT secret rotation is derived from the hosts' secrets files alone. Each file has the
+ * secret in use and optionally a second accepted one. Generated secrets are numbered, but manual ones are not.
+ */
 final class SecretRotationTest {
-    private static final String BY_HAND = "x".repeat(32);
+    private static final String MANUAL = "x".repeat(32);
     private static final String FIRST = JwtSecretProvisioner.generate(1);
     private static final String SECOND = JwtSecretProvisioner.generate(2);
 
     @Test
     void shouldStartNextRotationOnlyWhenNoNodeHasTwoSecrets() {
-        assertThat(AccessRotateCommand.nextNumber(List.of(file(BY_HAND, "")))).isEqualTo(1);
-        assertThat(AccessRotateCommand.nextNumber(List.of(file(BY_HAND, FIRST), file(BY_HAND, ""))))
+        assertThat(AccessRotateCommand.nextNumber(List.of(file(MANUAL, "")))).isEqualTo(1);
+        assertThat(AccessRotateCommand.nextNumber(List.of(file(MANUAL, FIRST), file(MANUAL, ""))))
                 .isEqualTo(1);
         assertThat(AccessRotateCommand.nextNumber(
                         List.of(file(SECOND, ""), file(SECOND, FIRST) + SecretRotationOperation.OLD_SECRET_MARKER)))
@@ -30,15 +33,16 @@ final class SecretRotationTest {
 
     @Test
     void shouldDistinguishNewSecretFromOldSecret() {
-        assertThat(turnsLeft(file(FIRST, SECOND))).containsExactly(SecretRotationPhase.USE, SecretRotationPhase.FORGET);
-        assertThat(turnsLeft(file(SECOND, FIRST) + SecretRotationOperation.OLD_SECRET_MARKER))
+        assertThat(remainingPhases(file(FIRST, SECOND)))
+                .containsExactly(SecretRotationPhase.USE, SecretRotationPhase.FORGET);
+        assertThat(remainingPhases(file(SECOND, FIRST) + SecretRotationOperation.OLD_SECRET_MARKER))
                 .containsExactly(SecretRotationPhase.FORGET);
     }
 
     @Test
     void shouldRefuseDuringManualRotation() {
         for (String used : List.of("y".repeat(32), FIRST, SECOND)) {
-            assertThatThrownBy(() -> AccessRotateCommand.nextNumber(List.of(file(used, BY_HAND))))
+            assertThatThrownBy(() -> AccessRotateCommand.nextNumber(List.of(file(used, MANUAL))))
                     .hasMessageContaining("manual rotation");
         }
     }
@@ -54,7 +58,7 @@ final class SecretRotationTest {
                 .isEqualTo("# Secrets\n#RAFTKV_JWT_SECRET=\nJAVA_OPTS=-Dx=1\nRAFTKV_JWT_SECRET=new\n");
     }
 
-    private static List<SecretRotationPhase> turnsLeft(String file) {
+    private static List<SecretRotationPhase> remainingPhases(String file) {
         int number = AccessRotateCommand.nextNumber(List.of(file));
         return Stream.of(SecretRotationPhase.values())
                 .filter(secretRotationPhase -> !secretRotationPhase.isAppliedIn(file, number))

@@ -98,7 +98,7 @@ final class TokenCommandTest {
 
     @ParameterizedTest
     @CsvSource({"--expires=1y", "--out=-"})
-    void shouldRejectASecretsOptionsForACertificate(String option) {
+    void shouldRejectOutAndExpiresOptionsForACertificateToken(String option) {
         CtlRun run = run("token", "create", "app", "--role=read", "--certificate", option, "--dry-run");
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);

@@ -146,6 +146,7 @@ final class AuditCommandTest {
                 .audit(
                         entry("node1", now.minusSeconds(10), "r-1", null, 200, null),
                         entry("node1", now.minusSeconds(60), "r-0", null, 200, null));
+        // node2 only forwarded request r-1, so the list must show that request once.
         cluster.node(2).audit(entry("node2", now.minusSeconds(9), "r-1", true, 200, null));
         cluster.node(3).audit(entry("node3", now.minusSeconds(30), "r-2", null, 401, "UNAUTHENTICATED"));
         run("kv", "put", "greeting", "hunter2");

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code backup} and {@code restore} of a single directory. */
+/**
+ * Tests {@code backup} to a file and {@code restore} into one data directory. The source has a snapshot at index 60, a
+ * log up to index 100 in term 42, and 9 keys. Entry N has the timestamp 1000 + N milliseconds.
+ */
 final class BackupCommandTest {
     @TempDir
     private Path home;
@@ -56,7 +59,7 @@ final class BackupCommandTest {
     }
 
     private CtlRun run(String... arguments) {
-        // The data of these tests is made up: no agent's program could rebuild a state from it.
+        // The data is fake, so no agent binary could rebuild a state from it.
         return CtlRun.with(home).environment("RAFTKV_AGENT", "/none").run(arguments);
     }
 
@@ -69,7 +72,7 @@ final class BackupCommandTest {
         }
     }
 
-    private List<String> besideTheData() throws Exception {
+    private List<String> dataAndTemporaryDirectories() throws Exception {
         try (Stream<Path> paths = Files.list(home)) {
             return paths.map(path -> path.getFileName().toString())
                     .filter(name -> name.matches("(node2-data|\\.)(?!local$).*"))
@@ -138,7 +141,7 @@ final class BackupCommandTest {
         assertThat(run.code()).isEqualTo(ExitCode.OK);
         assertThat(run.out()).startsWith("restored to index 100, ").contains("  set aside  " + data + ".backup.");
         assertThat(run.err())
-                .as("said also to who has said yes before")
+                .as("the consequences are printed even with --yes")
                 .containsSubsequence(
                         "warning: the archive is verified, but the restored keys",
                         "RAFTKV_AGENT is set to /none",
@@ -147,7 +150,7 @@ final class BackupCommandTest {
                         "✓ unpack");
         assertThat(data.resolve("snapshots/snapshot-60/000012.sst")).hasContent("state at 60");
         assertThat(data.resolve("raft")).doesNotExist();
-        List<String> names = besideTheData();
+        List<String> names = dataAndTemporaryDirectories();
         assertThat(names).hasSize(2);
         assertThat(home.resolve(names.get(1)).resolve("raft/identity")).hasContent("of the node");
     }
@@ -155,15 +158,15 @@ final class BackupCommandTest {
     @Test
     void shouldRefuseWhileAnAgentUsesTheDirectory() throws Exception {
         run("backup", "create", archive.toString());
-        CtlRun answering = run("restore", "run", archive.toString(), "--data-dir", data.toString(), "--yes");
+        CtlRun whileRunning = run("restore", "run", archive.toString(), "--data-dir", data.toString(), "--yes");
         cluster.close();
         try (FileChannel channel =
                         FileChannel.open(data.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 FileLock ignored = channel.lock()) {
             CtlRun locked = run("restore", "run", archive.toString(), "--data-dir", data.toString(), "--yes");
 
-            assertThat(answering.code()).isEqualTo(ExitCode.LOCKED);
-            assertThat(answering.err()).contains("node2 is running and uses " + data);
+            assertThat(whileRunning.code()).isEqualTo(ExitCode.LOCKED);
+            assertThat(whileRunning.err()).contains("node2 is running and uses " + data);
             assertThat(locked.code()).isEqualTo(ExitCode.LOCKED);
         }
         assertThat(data.resolve("raft/identity")).hasContent("of the node");
@@ -190,7 +193,7 @@ final class BackupCommandTest {
                 .contains("KEPT: the state at index 100")
                 .contains("is still running elsewhere, add --new-cluster-id")
                 .contains("move the current data to " + data + ".backup.");
-        assertThat(besideTheData()).containsExactly("node2-data");
+        assertThat(dataAndTemporaryDirectories()).containsExactly("node2-data");
     }
 
     @Test

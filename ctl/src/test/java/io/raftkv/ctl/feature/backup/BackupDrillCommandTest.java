@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code backup drill} with an agent that is a script: what it makes of every end. {@link BackupDrillIT} has real ones.
+ * Tests how {@code backup drill}, a test restore, handles each outcome of the agent, which is a shell script here. Exit
+ * code 11 means corrupt data. {@link BackupDrillIT} uses real agents.
  */
 final class BackupDrillCommandTest {
     @TempDir
@@ -40,7 +41,7 @@ final class BackupDrillCommandTest {
         String node = "id=node1,http=" + cluster.node(1).url() + ",data_dir=" + data;
         run("context", "add", "test", "--endpoints", cluster.endpoints(), "--node", node);
         run("repo", "init", home.resolve("repo").toString(), "--name", "main");
-        agentThat("exit 1");
+        setAgentScript("exit 1");
         assertThat(run("backup", "create").code()).isEqualTo(ExitCode.OK);
     }
 
@@ -58,18 +59,18 @@ final class BackupDrillCommandTest {
                 .toArray(String[]::new));
     }
 
-    private void agentThat(String does) throws IOException {
-        Files.writeString(agent, "#!/bin/sh\n" + does + "\n");
+    private void setAgentScript(String script) throws IOException {
+        Files.writeString(agent, "#!/bin/sh\n" + script + "\n");
         Files.setPosixFilePermissions(agent, PosixFilePermissions.fromString("rwx------"));
     }
 
-    private String shown() {
+    private String showLatestBackup() {
         return run("backup", "show", "latest").out();
     }
 
     @Test
     void shouldRecordFailedDrill() throws Exception {
-        agentThat("echo 'raftkv-agent: its keys are others' >&2; exit 11");
+        setAgentScript("echo 'raftkv-agent: its keys are others' >&2; exit 11");
 
         CtlRun run = drill("--quiet", "--metrics-dir", home.toString());
 
@@ -77,7 +78,7 @@ final class BackupDrillCommandTest {
         assertThat(run.err().lines()).hasSize(1);
         assertThat(run.err()).contains("its keys are others");
         assertThat(run.out()).isEmpty();
-        assertThat(shown()).contains("FAILED", "restored into an agent: its keys are others");
+        assertThat(showLatestBackup()).contains("FAILED", "restored into an agent: its keys are others");
         assertThat(home.resolve("raftkv_backup_test_main_drill.prom"))
                 .content()
                 .contains("raftkv_backup_last_exit_code{cluster=\"test\",repo=\"main\",kind=\"drill\"} 11\n");
@@ -91,7 +92,7 @@ final class BackupDrillCommandTest {
     /** A full disk under node_exporter must not turn "cannot be restored" into "no space left". */
     @Test
     void shouldKeepDrillExitCodeWhenMetricsCannotBeWritten() throws Exception {
-        agentThat("echo 'raftkv-agent: its keys are others' >&2; exit 11");
+        setAgentScript("echo 'raftkv-agent: its keys are others' >&2; exit 11");
         Path none = home.resolve("none");
 
         CtlRun run = drill("--metrics-dir", none.toString());
@@ -104,17 +105,18 @@ final class BackupDrillCommandTest {
 
     @Test
     void shouldRecordNoResultWhenAgentIsKilled() throws Exception {
-        agentThat("kill -9 $$");
+        setAgentScript("kill -9 $$");
 
         assertThat(drill().code()).isNotIn(ExitCode.OK, ExitCode.DAMAGED);
 
-        assertThat(shown()).contains("drill       never");
+        assertThat(showLatestBackup()).contains("drill       never");
         assertThat(work).isEmptyDirectory();
     }
 
+    /** The manifest of the fixture's snapshot lists 7 keys. */
     @Test
     void shouldDetectKeyCountMismatchWithManifest() throws Exception {
-        agentThat("echo '{\"kind\":\"StateHash\",\"index\":60,\"key_count\":6,\"state_hash\":\"x\",\"new\":1}'");
+        setAgentScript("echo '{\"kind\":\"StateHash\",\"index\":60,\"key_count\":6,\"state_hash\":\"x\",\"new\":1}'");
 
         CtlRun run = drill();
 
@@ -156,7 +158,7 @@ final class BackupDrillCommandTest {
         assertThat(run("backup", "drill", "--work-dir", home + "/none").code()).isEqualTo(ExitCode.NOT_FOUND);
     }
 
-    /** Else the next incremental backup continues it, and cannot be restored either. */
+    /** Otherwise, the next incremental backup would be based on it, and could not be restored either. */
     @Test
     void shouldNotUseBackupThatFailedDrillAsParent() throws Exception {
         String id = run("backup", "list", "-o", "name").outLines().get(0);

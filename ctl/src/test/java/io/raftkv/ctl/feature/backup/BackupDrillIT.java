@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Test restores into real agents, beside a cluster that lives. */
+/** Tests {@code backup drill}, a test restore into a temporary agent, next to a running cluster. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 @Tag("seeded")
 final class BackupDrillIT {
@@ -37,47 +37,47 @@ final class BackupDrillIT {
     private Path home;
 
     private Path work;
-    private KillableCtl program;
+    private KillableCtl ctl;
 
     @BeforeEach
     void backUp() throws Exception {
-        program = new KillableCtl(home, new Random(1));
+        ctl = new KillableCtl(home, new Random(1));
         work = Files.createDirectory(home.resolve("work"));
-        program.succeed("playground", "start", "--nodes", "1");
+        ctl.succeed("playground", "start", "--nodes", "1");
         Path keys = home.resolve("keys.ndjson");
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < KEYS; i++) {
             lines.append("{\"key\":\"key%02d\",\"value\":\"secret-%d\"}\n".formatted(i, i));
         }
         Files.writeString(keys, lines);
-        program.succeed("kv", "import", keys.toString(), "--context", "playground", "--yes");
-        program.succeed("repo", "init", home.resolve("repo").toString(), "--name", "main");
-        program.succeed("backup", "create", "--repo", "main", "--context", "playground");
+        ctl.succeed("kv", "import", keys.toString(), "--context", "playground", "--yes");
+        ctl.succeed("repo", "init", home.resolve("repo").toString(), "--name", "main");
+        ctl.succeed("backup", "create", "--repo", "main", "--context", "playground");
     }
 
     @AfterEach
     void stopPlayground() {
-        program.ctl("playground", "stop");
+        ctl.ctl("playground", "stop");
     }
 
     private CtlRun drill(String... more) {
-        return program.ctl(Stream.concat(
+        return ctl.ctl(Stream.concat(
                         Stream.of("backup", "drill", "--work-dir", work.toString(), "--context", "playground"),
                         Stream.of(more))
                 .toArray(String[]::new));
     }
 
-    private JsonNode entry() throws IOException {
+    private JsonNode newestBackup() throws IOException {
         return Json.mapper()
-                .readTree(program.succeed("backup", "list", "-o", "json").out())
+                .readTree(ctl.succeed("backup", "list", "-o", "json").out())
                 .path("backups")
                 .get(0);
     }
 
     @Test
     void shouldVerifyBackupAndCompareItWithLiveCluster() throws Exception {
-        program.succeed("kv", "put", "key03", "secret-new", "--context", "playground");
-        program.succeed("kv", "delete", "key04", "--context", "playground");
+        ctl.succeed("kv", "put", "key03", "secret-new", "--context", "playground");
+        ctl.succeed("kv", "delete", "key04", "--context", "playground");
 
         CtlRun run = drill("-o", "json", "--metrics-dir", home.toString());
 
@@ -85,26 +85,26 @@ final class BackupDrillIT {
         JsonNode result = Json.mapper().readTree(run.out()).path("result");
         assertThat(result.path("key_count").asInt()).isEqualTo(KEYS);
         assertThat(result.path("state_hash").asText())
-                .isEqualTo(entry().path("state_hash").asText());
+                .isEqualTo(newestBackup().path("state_hash").asText());
         assertThat(result.path("values").path("same").asInt()).isEqualTo(KEYS - 2);
         assertThat(result.path("values").path("changed_since").asInt()).isEqualTo(2);
         assertThat(result.path("times").path("restore_millis").asLong()).isPositive();
         assertThat(run.out() + run.err()).doesNotContain("secret-");
-        assertThat(entry().path("drill").path("good").asBoolean()).isTrue();
+        assertThat(newestBackup().path("drill").path("good").asBoolean()).isTrue();
         assertThat(home.resolve("raftkv_backup_playground_main.prom"))
                 .content()
                 .contains("raftkv_backup_last_drill_timestamp_seconds{");
         assertThat(work).isEmptyDirectory();
-        program.succeed("health", "--context", "playground");
+        ctl.succeed("health", "--context", "playground");
     }
 
     @Test
     @Tag("weekly-processes")
     void shouldRestoreChainWithoutClusterAndHonorQuiet() throws Exception {
-        program.succeed("kv", "put", "later", "secret-later", "--context", "playground");
-        program.succeed("backup", "create", "--incremental", "--repo", "main", "--context", "playground");
-        assertThat(entry().path("parent").asText()).startsWith("b-");
-        program.succeed("playground", "stop", "--keep");
+        ctl.succeed("kv", "put", "later", "secret-later", "--context", "playground");
+        ctl.succeed("backup", "create", "--incremental", "--repo", "main", "--context", "playground");
+        assertThat(newestBackup().path("parent").asText()).startsWith("b-");
+        ctl.succeed("playground", "stop", "--keep");
 
         CtlRun run = drill("--quiet", "--sample", "3");
 
@@ -114,45 +114,43 @@ final class BackupDrillIT {
         assertThat(run.err()).isEmpty();
     }
 
-    /** All digests are right, and the archive verifies: only who restores it and reads every key can tell. */
+    /** The forged archive's checksums are valid, so only a restore that reads every key detects the change. */
     @Test
     @Tag("weekly-processes")
     void shouldDetectValueCorruptedBeforeBackup() throws Exception {
-        program.succeed("kv", "put", "key05", "secret-good", "--context", "playground");
-        program.succeed("playground", "kill", "node1");
+        ctl.succeed("kv", "put", "key05", "secret-good", "--context", "playground");
+        ctl.succeed("playground", "kill", "node1");
         Path data = home.resolve(".local/state/raftkvctl/playgrounds/playground/node1/data");
-        Path honest = home.resolve("honest.tar.gz");
+        Path original = home.resolve("honest.tar.gz");
         Path forged = home.resolve("forged.tar.gz");
-        program.succeed("backup", "create", "--offline", data.toString(), honest.toString());
-        ForgedArchive.write(honest, data, "secret-good", "secret-evil", forged);
+        ctl.succeed("backup", "create", "--offline", data.toString(), original.toString());
+        ForgedArchive.write(original, data, "secret-good", "secret-evil", forged);
 
-        program.succeed("backup", "verify", forged.toString());
+        ctl.succeed("backup", "verify", forged.toString());
         CtlRun run = drill(forged.toString());
 
-        assertThat(drill(honest.toString()).code()).isEqualTo(ExitCode.OK);
+        assertThat(drill(original.toString()).code()).isEqualTo(ExitCode.OK);
         assertThat(run.code()).isEqualTo(ExitCode.DAMAGED);
         assertThat(run.err()).contains("state hash at index ", ": the restore produced ");
         assertThat(work).isEmptyDirectory();
     }
 
-    /**
-     * The next drill clears away what a killed one left; no process outlives its maker; of the backup it says nothing.
-     */
+    /** An interrupted drill must leave no process and record no result. The next drill must delete its files. */
     @Test
     @Tag("weekly-processes")
     void shouldCleanUpAfterKillOrInterruptAtAnyPoint() throws Exception {
         long started = System.nanoTime();
         assertThat(drill().code()).isEqualTo(ExitCode.OK);
-        long wholeNanos = System.nanoTime() - started;
+        long drillNanos = System.nanoTime() - started;
         Campaign.of("drill killed", 3, 100)
                 .forEachSeed(seed ->
-                        killOnce(new Random(seed), Victim.values()[(int) (seed % Victim.values().length)], wholeNanos));
+                        killOnce(new Random(seed), Victim.values()[(int) (seed % Victim.values().length)], drillNanos));
 
         CtlRun last = drill();
 
         assertThat(last.code()).as(last.err()).isEqualTo(ExitCode.OK);
         assertThat(work).isEmptyDirectory();
-        program.succeed("backup", "verify", "--read-data");
+        ctl.succeed("backup", "verify", "--read-data");
     }
 
     private enum Victim {
@@ -161,10 +159,10 @@ final class BackupDrillIT {
         ITS_AGENT
     }
 
-    private void killOnce(Random random, Victim victim, long wholeNanos) throws Exception {
-        List<Path> ofKilledOnes = new LocalDisk().list(work);
-        Process process = program.start("backup", "drill", "--work-dir", work.toString(), "--context", "playground");
-        boolean ended = process.waitFor((long) (random.nextDouble() * wholeNanos), TimeUnit.NANOSECONDS);
+    private void killOnce(Random random, Victim victim, long drillNanos) throws Exception {
+        List<Path> earlierLeftovers = new LocalDisk().list(work);
+        Process process = ctl.start("backup", "drill", "--work-dir", work.toString(), "--context", "playground");
+        boolean ended = process.waitFor((long) (random.nextDouble() * drillNanos), TimeUnit.NANOSECONDS);
         switch (victim) {
             case RAFTKVCTL_BY_CONTROL_C -> KillableCtl.signal("INT", process);
             case ITS_AGENT -> process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -174,16 +172,16 @@ final class BackupDrillIT {
                 .isTrue();
 
         Await.that(
-                "no process of the drill lives on",
+                "all of the drill's processes have exited",
                 GONE_WITHIN,
                 () -> processesOn(work).isEmpty());
         if (victim == Victim.RAFTKVCTL_BY_CONTROL_C && !ended) {
-            // Interrupted at once, it has not even cleared away what the one before it left.
-            assertThat(ofKilledOnes).as(program.output()).containsAll(new LocalDisk().list(work));
+            // After an early Ctrl-C, the files of a previously killed drill may still exist.
+            assertThat(earlierLeftovers).as(ctl.output()).containsAll(new LocalDisk().list(work));
             assertThat(process.exitValue()).isIn(0, 130);
         }
-        assertThat(entry().path("drill").path("good").asBoolean())
-                .as("what was interrupted says nothing of the backup")
+        assertThat(newestBackup().path("drill").path("good").asBoolean())
+                .as("an interrupted drill does not mark the backup as failed")
                 .isTrue();
     }
 

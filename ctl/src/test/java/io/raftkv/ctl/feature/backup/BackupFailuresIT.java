@@ -27,10 +27,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Each trouble of a backup or a restore has its own exit code and one line that names it, and leaves nothing half done.
+ * Checks that each failure of a backup or restore has the right exit code and one error line, and leaves no partial
+ * files. The repository is on a small file system that the tests fill, shrink or remount.
  */
 final class BackupFailuresIT {
-    private static final int ROOM_KIBIBYTES = 8_000;
+    private static final int DISK_KIBIBYTES = 8_000;
 
     @TempDir
     private Path home;
@@ -45,7 +46,7 @@ final class BackupFailuresIT {
     void start() throws Exception {
         cluster = FakeCluster.of(3);
         mounted = home.resolve("mounted");
-        disk = SmallDisk.at(mounted, ROOM_KIBIBYTES);
+        disk = SmallDisk.at(mounted, DISK_KIBIBYTES);
         repo = mounted.resolve("repo");
         Path data = home.resolve("node");
         DataDirectoryFixture.create(data, 60, 400);
@@ -76,37 +77,37 @@ final class BackupFailuresIT {
         assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
     }
 
-    private enum Trouble {
+    private enum Fault {
         NO_LEADER(ExitCode.NO_LEADER, "the cluster has no leader"),
         LEADER_LOST_MEANWHILE(ExitCode.NO_LEADER, "NO_LEADER"),
         TOKEN_EXPIRED(ExitCode.ACCESS_DENIED, "UNAUTHENTICATED"),
         ROLE_TOO_LOW(ExitCode.ACCESS_DENIED, "FORBIDDEN"),
         NODE_FENCED(ExitCode.REFUSED, "SUPERSEDED"),
         UNREACHABLE(ExitCode.REFUSED, "no suitable source node"),
-        CUT_OFF(ExitCode.FAILURE, "the response ended after"),
+        TRUNCATED_RESPONSE(ExitCode.FAILURE, "the response ended after"),
         DISK_FULL(ExitCode.NO_ROOM, "bytes"),
         READ_ONLY(ExitCode.NOT_WRITABLE, "mounted read-only"),
         NOT_MOUNTED(ExitCode.NOT_FOUND, "its disk is not mounted"),
-        SOMEBODY_PRUNES(ExitCode.LOCKED, "backup prune by eva on ops7");
+        LOCKED_BY_PRUNE(ExitCode.LOCKED, "backup prune by eva on ops7");
 
         private final ExitCode code;
-        private final String words;
+        private final String message;
 
-        Trouble(ExitCode code, String words) {
+        Fault(ExitCode code, String message) {
             this.code = code;
-            this.words = words;
+            this.message = message;
         }
     }
 
-    private void make(Trouble trouble) throws Exception {
-        switch (trouble) {
+    private void inject(Fault fault) throws Exception {
+        switch (fault) {
             case NO_LEADER -> cluster.leader("");
             case LEADER_LOST_MEANWHILE -> failBackups(ErrorCode.NO_LEADER);
             case TOKEN_EXPIRED -> failBackups(ErrorCode.UNAUTHENTICATED);
             case ROLE_TOO_LOW -> failBackups(ErrorCode.FORBIDDEN);
             case NODE_FENCED -> failBackups(ErrorCode.SUPERSEDED);
             case UNREACHABLE -> cluster.close();
-            case CUT_OFF -> {
+            case TRUNCATED_RESPONSE -> {
                 byte[] bytes = Files.readAllBytes(archive);
                 for (int number = 1; number <= 3; number++) {
                     cluster.node(number).backup(bytes, bytes.length / 2);
@@ -116,10 +117,10 @@ final class BackupFailuresIT {
             case READ_ONLY -> disk.readOnly();
             case NOT_MOUNTED -> {
                 disk.close();
-                disk = SmallDisk.at(mounted, ROOM_KIBIBYTES);
+                disk = SmallDisk.at(mounted, DISK_KIBIBYTES);
                 Files.createDirectories(repo);
             }
-            case SOMEBODY_PRUNES ->
+            case LOCKED_BY_PRUNE ->
                 Files.writeString(
                         repo.resolve("locks/x.json"),
                         "{\"operation\":\"backup prune\",\"exclusive\":true,"
@@ -136,51 +137,52 @@ final class BackupFailuresIT {
     @ParameterizedTest
     @Tag("weekly-processes")
     @EnumSource
-    void shouldReportFailureAndLeaveNoFiles(Trouble trouble) throws Exception {
-        make(trouble);
+    void shouldReportFailureAndLeaveNoFiles(Fault fault) throws Exception {
+        inject(fault);
         List<String> before = files();
 
         CtlRun create = run("backup", "create", "--repo", "main", "--quiet");
 
-        requireTold(create, trouble.code, trouble.words);
+        assertFailure(create, fault.code, fault.message);
         assertThat(files()).isEqualTo(before);
     }
 
     /**
-     * Full at each of its steps, from the first file that it makes to the last: once the archive is proven, it stays.
+     * Allows one more file in each attempt, so that the creation of each file fails in turn. A verified archive is kept
+     * even if its catalog entry cannot be written.
      */
     @Test
     void shouldLeaveNoPartialArchiveWhenDiskFillsAtAnyPoint() throws Exception {
-        int refused = 0;
+        int freeInodes = 0;
         int kept = 0;
         CtlRun create;
         do {
-            disk.roomFor(refused);
+            disk.roomFor(freeInodes);
             List<String> before = files();
             create = run("backup", "create", "--repo", "main", "--quiet");
             if (create.code() == ExitCode.PARTIAL) {
-                requireTold(create, ExitCode.PARTIAL, "No space left on device; the backup is kept");
-                refused++;
+                assertFailure(create, ExitCode.PARTIAL, "No space left on device; the backup is kept");
+                freeInodes++;
                 kept++;
             } else if (create.code() != ExitCode.OK) {
-                requireTold(create, ExitCode.NO_ROOM, "No space left on device");
-                assertThat(files()).as("with room for %s files", refused).isEqualTo(before);
-                refused++;
+                assertFailure(create, ExitCode.NO_ROOM, "No space left on device");
+                assertThat(files()).as("with room for %s files", freeInodes).isEqualTo(before);
+                freeInodes++;
             }
         } while (create.code() != ExitCode.OK);
 
-        assertThat(refused).isBetween(3, 12);
+        assertThat(freeInodes).isBetween(3, 12);
         assertThat(kept).as("no space for the entry, and for its copy").isEqualTo(2);
         assertThat(run("repo", "check").out()).isEqualTo("2 backups, no problems\n");
     }
 
-    /** When nothing can be written any more, this is the way out. */
+    /** A prune must work on a full disk. It deletes the reserve file {@code spare-room} to write its lock. */
     @Test
     @Tag("weekly-processes")
     void shouldPruneAFullDisk() throws Exception {
         succeed("backup", "create", "--quiet");
         disk.fill();
-        requireTold(run("backup", "create", "--quiet"), ExitCode.NO_ROOM, "No space left on device");
+        assertFailure(run("backup", "create", "--quiet"), ExitCode.NO_ROOM, "No space left on device");
 
         String[] prune = {"backup", "prune", "--keep-last", "1"};
         succeed(with(prune, "--dry-run"));
@@ -199,10 +201,10 @@ final class BackupFailuresIT {
         disk.size(300);
         List<String> before = files();
 
-        requireTold(run(restore), ExitCode.NO_ROOM, "are needed; nothing was changed");
+        assertFailure(run(restore), ExitCode.NO_ROOM, "are needed; nothing was changed");
         assertThat(files()).isEqualTo(before);
         disk.readOnly();
-        requireTold(run(restore), ExitCode.NOT_WRITABLE, data.getParent().toString());
+        assertFailure(run(restore), ExitCode.NOT_WRITABLE, data.getParent().toString());
         assertThat(files()).isEqualTo(before);
     }
 
@@ -216,9 +218,9 @@ final class BackupFailuresIT {
         succeed("repo", "init", home.resolve("elsewhere").toString(), "--encrypt", "--key-file", other.toString());
         String[] create = {"backup", "create", "--quiet", "--repo", encrypted.toString()};
 
-        requireTold(run(create), ExitCode.KEY_NEEDED, "no key was given");
-        requireTold(run(with(create, "--key-file", other.toString())), ExitCode.KEY_NEEDED, "but the given key is");
-        requireTold(run(with(create, "--key-file", home.resolve("none").toString())), ExitCode.KEY_NEEDED, "none");
+        assertFailure(run(create), ExitCode.KEY_NEEDED, "no key was given");
+        assertFailure(run(with(create, "--key-file", other.toString())), ExitCode.KEY_NEEDED, "but the given key is");
+        assertFailure(run(with(create, "--key-file", home.resolve("none").toString())), ExitCode.KEY_NEEDED, "none");
         succeed(with(create, "--key-file", key.toString()));
     }
 
@@ -226,16 +228,16 @@ final class BackupFailuresIT {
         return Stream.concat(Stream.of(command), Stream.of(more)).toArray(String[]::new);
     }
 
-    private static void requireTold(CtlRun run, ExitCode code, String words) {
+    private static void assertFailure(CtlRun run, ExitCode code, String message) {
         assertThat(run.code()).as(run.err()).isEqualTo(code);
         assertThat(run.out()).isEmpty();
-        assertThat(run.err()).contains(words);
+        assertThat(run.err()).contains(message);
         assertThat(run.err().lines().filter(line -> line.startsWith("error: ")))
                 .as(run.err())
                 .hasSize(1);
     }
 
-    /** All but the record of the last run, which tells of the failure where that can be written. */
+    /** Lists all files except {@code last-run.json}, in which a failure is recorded. */
     private List<String> files() throws IOException {
         try (Stream<Path> files = Files.walk(mounted)) {
             return files.map(file -> mounted.relativize(file).toString())

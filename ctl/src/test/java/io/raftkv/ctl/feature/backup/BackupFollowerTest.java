@@ -67,12 +67,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Continuous backup into a real directory, with a manual clock and background jobs that run only when a test says so.
+ * Tests continuous backup ({@code backup follow}) into a real directory, with a manual clock. Each step uploads a small
+ * incremental archive. Merges and scheduled full backups wait in {@code jobs} until a test runs them.
  */
 @Tag("slow")
 final class BackupFollowerTest {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
-    private static final int UNTIL_MERGE = 24;
+    /** This many uploaded archives (merge level 0) are merged into one of level 1. A full backup has no level. */
+    private static final int UPLOADS_PER_MERGE = 24;
 
     @TempDir
     private Path home;
@@ -128,9 +130,9 @@ final class BackupFollowerTest {
 
     @Test
     void shouldKeepUploadingDuringAMergeAndDeleteSmallArchivesOnlyAfterTheGracePeriod() throws IOException {
-        writeAndStep(UNTIL_MERGE + 3);
-        assertWholeWindow();
-        List<CatalogEntry> small = entries().subList(1, UNTIL_MERGE + 4);
+        writeAndStep(UPLOADS_PER_MERGE + 3);
+        assertRestorableWithoutGaps();
+        List<CatalogEntry> small = entries().subList(1, UPLOADS_PER_MERGE + 4);
 
         jobs.remove().run();
         writeAndStep(1);
@@ -141,7 +143,7 @@ final class BackupFollowerTest {
 
         pruneAfterGracePeriod();
         assertThat(entries()).isEqualTo(newestChain().archives());
-        assertWholeWindow();
+        assertRestorableWithoutGaps();
     }
 
     @Test
@@ -154,17 +156,17 @@ final class BackupFollowerTest {
                             repository(), lock, Optional.empty(), cluster, clock(), step -> BackupProgressListener.NONE)
                     .extend(newestChain(), Optional.empty());
         }
-        writeAndStep(UNTIL_MERGE);
+        writeAndStep(UPLOADS_PER_MERGE);
         jobs.remove().run();
 
         pruneAfterGracePeriod();
 
-        assertThat(entries()).containsAll(manual.archives()).hasSizeLessThan(UNTIL_MERGE);
+        assertThat(entries()).containsAll(manual.archives()).hasSizeLessThan(UPLOADS_PER_MERGE);
     }
 
     @Test
     void shouldKeepEveryMomentRestorableWhenKilledAtAnyPointOfAMerge() throws IOException {
-        writeAndStep(UNTIL_MERGE);
+        writeAndStep(UPLOADS_PER_MERGE);
         String firstSmall = entries().get(1).id();
         for (int changes = 0; entries().stream().anyMatch(entry -> entry.id().equals(firstSmall)); changes++) {
             assertThat(changes).as("the small archives are eventually deleted").isLessThan(200);
@@ -186,7 +188,7 @@ final class BackupFollowerTest {
         }
         restart(DirectoryStorage.of(directory));
         writeAndStep(1);
-        assertWholeWindow();
+        assertRestorableWithoutGaps();
     }
 
     @Test
@@ -200,13 +202,13 @@ final class BackupFollowerTest {
         restart(DirectoryStorage.of(directory));
         writeAndStep(1);
 
-        assertWholeWindow();
+        assertRestorableWithoutGaps();
         assertThat(jobs).as("another full backup").isEmpty();
     }
 
     @Test
     void shouldPruneOnlyTheStartOfTheWindow() throws IOException {
-        retention = Optional.of(new BackupRetentionPolicy(0, 0, 3, 0, 0));
+        retention = keepDaily(3);
         restart(DirectoryStorage.of(directory));
         for (int quarterDay = 0; quarterDay < 24; quarterDay++) {
             now = now.plus(Duration.ofHours(6));
@@ -223,6 +225,7 @@ final class BackupFollowerTest {
                 .isBetween(Duration.ofDays(2), Duration.ofDays(4));
     }
 
+    /** Extra full backups start after 20 log entries here. Retention must not count them as regular ones. */
     @Test
     void shouldBoundTheReplayWithoutShorteningWhatIsKeptOrCopied() throws IOException {
         extraFullBackups = Optional.of(new ExtraFullBackupPolicy(20));
@@ -235,7 +238,7 @@ final class BackupFollowerTest {
         assertThat(BackupChainResolver.of(entries()).longestVerified())
                 .hasSizeGreaterThan(2)
                 .allMatch(chain -> chain.logEntries() < 50);
-        assertWholeWindow();
+        assertRestorableWithoutGaps();
         Repository copy =
                 Repository.init(DirectoryStorage.of(home.resolve("copy")), Optional.empty(), Optional.empty(), now);
         CtlRun.with(home).run("backup", "copy", "--repo", directory.toString(), "--to", copy.location());
@@ -244,7 +247,7 @@ final class BackupFollowerTest {
                         .code())
                 .isEqualTo(ExitCode.OK);
         directory = copy.directory().orElseThrow();
-        assertWholeWindow();
+        assertRestorableWithoutGaps();
     }
 
     @Test
@@ -262,7 +265,7 @@ final class BackupFollowerTest {
         assertThat(newestChain().first().extraAfter()).isNull();
     }
 
-    /** A chain of 30 intervals corresponds to 1,300 writes per second. The manual states this ratio. */
+    /** A chain of 30 uploads corresponds to 1,300 writes per second. The manual states this ratio of requests. */
     @Test
     void shouldSendFewMoreS3RequestsAndLeaveNoMergedArchivesWithExtraFullBackups() throws IOException {
         List<Integer> requests = new ArrayList<>();
@@ -270,7 +273,7 @@ final class BackupFollowerTest {
             extraFullBackups = Optional.of(new ExtraFullBackupPolicy(slowEntries));
             try (FakeS3 s3 = new FakeS3()) {
                 Repository repository = followInto(s3, Optional.empty());
-                followWithMerges(5 * UNTIL_MERGE);
+                followWithMerges(5 * UPLOADS_PER_MERGE);
                 requests.add(s3.takeRequests().size());
                 assertThat(repository.availableEntries()).hasSizeLessThan(80);
             }
@@ -281,7 +284,7 @@ final class BackupFollowerTest {
 
     @Test
     void shouldContinueTheLongerChainIfTheLogAfterAMergeIsGone() throws IOException {
-        writeAndStep(UNTIL_MERGE);
+        writeAndStep(UPLOADS_PER_MERGE);
         long mergedUpTo = cluster.applied;
         writeAndStep(2);
         long uploadedUpTo = cluster.applied;
@@ -292,12 +295,12 @@ final class BackupFollowerTest {
 
         writeAndStep(1);
 
-        assertWholeWindow();
+        assertRestorableWithoutGaps();
     }
 
     @Test
     void shouldKeepAnEarlierChainOfTheSameDay() throws IOException {
-        retention = Optional.of(new BackupRetentionPolicy(0, 0, 7, 0, 0));
+        retention = keepDaily(7);
         writeAndStep(2);
         cluster.firstRetained = cluster.applied + 1;
         writeAndStep(1);
@@ -309,7 +312,7 @@ final class BackupFollowerTest {
 
     @Test
     void shouldCopyAChainThatIsMergedDuringTheCopy() throws IOException {
-        writeAndStep(UNTIL_MERGE);
+        writeAndStep(UPLOADS_PER_MERGE);
         try (FakeS3 s3 = new FakeS3()) {
             Repository copy = Repository.init(s3.storage(home), Optional.empty(), Optional.empty(), now);
             s3.duringFirstUpload(() -> {
@@ -328,21 +331,21 @@ final class BackupFollowerTest {
         }
     }
 
-    /** The manual states these numbers. */
+    /** Bounds the S3 requests per upload, on which the cost estimate in runbooks/continuous.md depends. */
     @Test
     void shouldSendABoundedNumberOfS3RequestsPerUpload() throws IOException {
         try (FakeS3 s3 = new FakeS3()) {
             followInto(s3, Optional.empty());
-            followWithMerges(3 * UNTIL_MERGE);
+            followWithMerges(3 * UPLOADS_PER_MERGE);
             s3.takeRequests();
 
-            followWithMerges(2 * UNTIL_MERGE);
+            followWithMerges(2 * UPLOADS_PER_MERGE);
 
             List<String> requests = s3.takeRequests();
             assertThat(requests)
                     .filteredOn(request -> request.matches("(PUT|POST|LIST) .*"))
-                    .hasSizeLessThan(13 * 2 * UNTIL_MERGE);
-            assertThat(requests).hasSizeLessThan(50 * 2 * UNTIL_MERGE);
+                    .hasSizeLessThan(13 * 2 * UPLOADS_PER_MERGE);
+            assertThat(requests).hasSizeLessThan(50 * 2 * UPLOADS_PER_MERGE);
         }
     }
 
@@ -350,7 +353,7 @@ final class BackupFollowerTest {
     void shouldLockEachArchiveWithoutMergingOrListingWhenTheRepositoryUsesObjectLock() throws IOException {
         try (FakeS3 s3 = new FakeS3()) {
             Repository repository = followInto(s3, Optional.of(Duration.ofDays(30)));
-            writeAndStep(UNTIL_MERGE + 1);
+            writeAndStep(UPLOADS_PER_MERGE + 1);
             s3.takeRequests();
 
             writeAndStep(1);
@@ -360,7 +363,7 @@ final class BackupFollowerTest {
                     .contains("LIST raftkv/locks/")
                     .doesNotContain("LIST raftkv/", "LIST raftkv/catalogue/");
             assertThat(jobs).isEmpty();
-            assertThat(repository.lockedUntil(repository.availableEntries())).hasSize(UNTIL_MERGE + 3);
+            assertThat(repository.lockedUntil(repository.availableEntries())).hasSize(UPLOADS_PER_MERGE + 3);
         }
     }
 
@@ -380,8 +383,8 @@ final class BackupFollowerTest {
     }
 
     @Test
-    void shouldReportAndKeepTheFirstFullBackupsWhileTheChainKeepsBreaking() throws IOException {
-        retention = Optional.of(new BackupRetentionPolicy(0, 0, 7, 0, 0));
+    void shouldReportEachGapAndKeepTheFirstFiveFullBackupsWhileTheChainKeepsBreaking() throws IOException {
+        retention = keepDaily(7);
         restart(DirectoryStorage.of(directory));
         writeAndStep(2);
         List<String> created = new ArrayList<>();
@@ -426,7 +429,7 @@ final class BackupFollowerTest {
 
     @Test
     void shouldNotPostponeAFullBackupForAMergeThatFails() throws IOException {
-        writeAndStep(UNTIL_MERGE);
+        writeAndStep(UPLOADS_PER_MERGE);
         cluster.refusesTemporarily = true;
         jobs.remove().run();
         cluster.refusesTemporarily = false;
@@ -440,7 +443,7 @@ final class BackupFollowerTest {
 
     @Test
     void shouldStayOnAChainThatWasStartedDuringAMerge() throws IOException {
-        writeAndStep(UNTIL_MERGE);
+        writeAndStep(UPLOADS_PER_MERGE);
         cluster.firstRetained = cluster.applied + 1;
         writeAndStep(1);
         String full = newestChain().first().id();
@@ -461,7 +464,7 @@ final class BackupFollowerTest {
         Files.move(away, directory);
         writeAndStep(1);
 
-        assertWholeWindow();
+        assertRestorableWithoutGaps();
     }
 
     @Test
@@ -555,7 +558,7 @@ final class BackupFollowerTest {
         }
     }
 
-    private void assertWholeWindow() throws IOException {
+    private void assertRestorableWithoutGaps() throws IOException {
         assertThat(failures).isEmpty();
         assertThat(ranges())
                 .containsExactly(new RecoveryRange(
@@ -578,7 +581,7 @@ final class BackupFollowerTest {
         assertThat(point.last().index()).isEqualTo(index);
     }
 
-    /** A follower prunes in its first step. */
+    /** Restarts the follower, because it prunes in its first step. */
     private void pruneAfterGracePeriod() throws IOException {
         now = now.plus(MergePolicy.GRACE_PERIOD);
         writeAndStep(1);
@@ -626,6 +629,10 @@ final class BackupFollowerTest {
                         failures.add(task + ": " + failure);
                     }
                 });
+    }
+
+    private static Optional<BackupRetentionPolicy> keepDaily(int days) {
+        return Optional.of(new BackupRetentionPolicy(0, 0, days, 0, 0));
     }
 
     private Clock clock() {

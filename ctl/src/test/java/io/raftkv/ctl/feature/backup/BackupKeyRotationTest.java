@@ -108,16 +108,18 @@ final class BackupKeyRotationTest {
         String newBackup = backUp();
         succeed("backup copy --all --repo main --to second");
 
-        Path paper = Files.writeString(Files.createTempFile(home, "paper", ""), succeed("repo key show --repo main"));
+        Path printout =
+                Files.writeString(Files.createTempFile(home, "paper", ""), succeed("repo key show --repo main"));
         for (String repository : List.of(" --repo main", " --repo second")) {
             succeed("backup verify --read-data " + oldBackup + repository);
             succeed("backup verify --read-data " + newBackup + repository);
-            succeed("repo key check " + paper + repository);
+            succeed("repo key check " + printout + repository);
             expect(ExitCode.KEY_NEEDED, "backup verify --read-data --key-file @/old.key " + newBackup + repository);
             expect(ExitCode.KEY_NEEDED, "backup create --key-file @/old.key" + repository);
         }
-        Files.write(paper, Files.readAllLines(paper).subList(0, 5));
-        assertThat(expect(ExitCode.KEY_NEEDED, "repo key check --repo main " + paper)
+        // Keeps only the new key, which cannot decrypt the old backup.
+        Files.write(printout, Files.readAllLines(printout).subList(0, 5));
+        assertThat(expect(ExitCode.KEY_NEEDED, "repo key check --repo main " + printout)
                         .err())
                 .contains(oldBackup);
     }

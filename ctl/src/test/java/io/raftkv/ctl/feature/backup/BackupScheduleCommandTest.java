@@ -20,6 +20,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests the systemd units and crontabs that {@code backup schedule} writes. In loops over both schedulers, the option
+ * {@code --no-input} is a placeholder for systemd, which is the default.
+ */
 final class BackupScheduleCommandTest {
     @TempDir
     private Path home;
@@ -183,7 +187,7 @@ final class BackupScheduleCommandTest {
     }
 
     @Test
-    void shouldChangeNothingOnADryRunAndRemoveOnlyWhatItWrote() throws Exception {
+    void shouldChangeNothingOnADryRunAndRemoveOnlyItsOwnUnits() throws Exception {
         assertThat(schedule("install", "--dry-run").err()).contains("DRY RUN: nothing changed");
         assertThat(units).doesNotExist();
         assertThat(schedule("remove", "--yes").code()).isEqualTo(ExitCode.NOT_FOUND);
@@ -291,21 +295,21 @@ final class BackupScheduleCommandTest {
         String second = home.resolve("b/backups").toString();
         run("repo", "init", first);
         run("repo", "init", second);
-        for (String cron : List.of("--no-input", "--cron")) {
-            schedule("install", "--repo", first, cron);
+        for (String scheduler : List.of("--no-input", "--cron")) {
+            schedule("install", "--repo", first, scheduler);
 
-            assertThat(schedule("show", "--repo", second, cron).code()).isEqualTo(ExitCode.NOT_FOUND);
-            CtlRun install = schedule("install", "--repo", second, cron);
+            assertThat(schedule("show", "--repo", second, scheduler).code()).isEqualTo(ExitCode.NOT_FOUND);
+            CtlRun install = schedule("install", "--repo", second, scheduler);
             assertThat(install.err()).contains(first + " already has the schedule", "remove --repo " + first);
-            assertThat(schedule("install", "--repo", second, cron).err()).isEmpty();
+            assertThat(schedule("install", "--repo", second, scheduler).err()).isEmpty();
 
-            assertThat(schedule("show", "--repo", first, cron).out())
+            assertThat(schedule("show", "--repo", first, scheduler).out())
                     .contains(first)
                     .doesNotContain(second);
-            assertThat(schedule("remove", "--repo", second, "--yes", cron).code())
+            assertThat(schedule("remove", "--repo", second, "--yes", scheduler).code())
                     .isEqualTo(ExitCode.OK);
-            assertThat(schedule("show", "--repo", second, cron).code()).isEqualTo(ExitCode.NOT_FOUND);
-            assertThat(schedule("show", "--repo", first, cron).out()).contains(first);
+            assertThat(schedule("show", "--repo", second, scheduler).code()).isEqualTo(ExitCode.NOT_FOUND);
+            assertThat(schedule("show", "--repo", first, scheduler).out()).contains(first);
         }
         assertThat(unitFileNames()).contains("raftkv-backup-backups.service", "raftkv-backup-backups");
     }
@@ -313,17 +317,17 @@ final class BackupScheduleCommandTest {
     /** Otherwise two schedules would run, and one of them would still write to the old location. */
     @Test
     void shouldReplaceTheScheduleOfANamedRepositoryThatHasMoved() throws Exception {
-        for (String cron : List.of("--no-input", "--cron")) {
-            run("repo", "init", home.resolve("first" + cron).toString(), "--name", "main");
-            schedule("install", "--repo", "main", cron);
-            Path file = units.resolve(cron.equals("--cron") ? "raftkv-backup-main" : "raftkv-backup-main.service");
+        for (String scheduler : List.of("--no-input", "--cron")) {
+            run("repo", "init", home.resolve("first" + scheduler).toString(), "--name", "main");
+            schedule("install", "--repo", "main", scheduler);
+            Path file = units.resolve(scheduler.equals("--cron") ? "raftkv-backup-main" : "raftkv-backup-main.service");
             // Version 1.0.0 wrote the file without the repository comment.
             Files.writeString(file, Files.readString(file).replaceFirst("# Repository.*\n", ""));
             for (String moved : List.of("second", "main")) {
-                Path newLocation = home.resolve("moved" + cron).resolve(moved);
+                Path newLocation = home.resolve("moved" + scheduler).resolve(moved);
                 run("repo", "init", newLocation.toString(), "--name", "main");
 
-                assertThat(schedule("install", "--repo", "main", cron).code()).isEqualTo(ExitCode.OK);
+                assertThat(schedule("install", "--repo", "main", scheduler).code()).isEqualTo(ExitCode.OK);
 
                 assertThat(file).content().contains(" --repo " + newLocation + " ");
             }
@@ -337,7 +341,7 @@ final class BackupScheduleCommandTest {
     }
 
     @Test
-    void shouldFindScheduleOfRenamedRepository() throws Exception {
+    void shouldFindScheduleByPathAfterTheRepositorysNameIsLost() throws Exception {
         String repo = home.resolve("repo").toString();
         schedule("install", "--repo", "main");
         Files.delete(contexts);

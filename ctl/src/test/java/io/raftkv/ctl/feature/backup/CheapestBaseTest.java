@@ -33,7 +33,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Restores a chain of real archives that has a manual full backup in the middle of an incremental backup's log. */
+/**
+ * Tests that a restore starts from the newest full backup that is known to share the chain's history (its lineage). The
+ * chain has a full backup at index 10 and incremental ones up to 102 and 104, and a manual full backup is at 100.
+ */
 final class CheapestBaseTest {
     private static final Lineage LINEAGE = Lineage.parse("0/0-42/1:0123456789abcdef");
 

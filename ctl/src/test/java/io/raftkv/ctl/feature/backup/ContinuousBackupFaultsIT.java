@@ -51,7 +51,7 @@ final class ContinuousBackupFaultsIT {
     private Path repository;
     private Random random;
     private FollowedPlayground cluster;
-    private FollowProcess follower;
+    private FollowProcess follower; // This is the "backup follow" process, not a Raft follower.
     private ModelWriter writer;
 
     @Test

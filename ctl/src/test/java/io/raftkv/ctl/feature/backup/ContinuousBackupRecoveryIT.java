@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Changes the surroundings of a {@code backup follow} process that uploads over SFTP. */
+/** Tests how {@code backup follow} over SFTP survives deleted temporary files, lost connections and failed uploads. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 @Tag("weekly-processes")
 final class ContinuousBackupRecoveryIT {
@@ -77,7 +77,7 @@ final class ContinuousBackupRecoveryIT {
         remove(home, "raftkv-drill-*");
         ssh.cutConnections();
         writeAndAwaitUpload();
-        // The metrics are up to a second old, so this outage's lag could pass for that of the next.
+        // The metrics are up to a second old, so this outage's lag could be mistaken for the next outage's.
         follower.await(
                 "the lag is cleared",
                 () -> !backupStatus().contains("FAILING")

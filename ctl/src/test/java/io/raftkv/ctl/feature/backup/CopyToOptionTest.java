@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A schedule with a second repository, which is at another site in earnest. */
+/** Tests {@code backup schedule install --copy-to}, which copies each backup to a second, off-site repository. */
 final class CopyToOptionTest {
     @TempDir
     private Path home;
@@ -73,7 +73,7 @@ final class CopyToOptionTest {
         assertThat(file("raftkv-backup-main.service"))
                 .contains("--keep-daily 7 --yes --quiet --no-input\nExecStopPost" + start);
         assertThat(file("raftkv-backup-main-failed.service"))
-                .as("a prune that fails ends the list of commands")
+                .as("a failed prune skips the commands after it, so the failure unit starts the copy too")
                 .contains("ExecStartPre" + start);
         String config = " --config " + home.resolve("config/raftkvctl/config.yaml") + " --context prod --repo ";
         assertThat(file("raftkv-copy-main.service"))
@@ -93,7 +93,7 @@ final class CopyToOptionTest {
         assertThat(units).isEmptyDirectory();
     }
 
-    /** One line does it all, because cron starts nothing after something else. */
+    /** All commands are on one line, because cron cannot start a job when another job ends. */
     @Test
     void shouldCopyWithCronToo() throws Exception {
         assertThat(schedule("install", "--cron", "--copy-to", "offsite", "--keep-last", "3")
@@ -166,7 +166,7 @@ final class CopyToOptionTest {
         assertThat(run("backup", "status", "--repo", "main").code()).isEqualTo(ExitCode.OK);
     }
 
-    /** Hardened machines let only root read what cron and systemd run. */
+    /** On hardened machines, only root can read schedules. A directory simulates the unreadable unit file. */
     @Test
     void shouldShowStatusWhenSchedulesAreUnreadable() throws Exception {
         Files.createDirectory(units.resolve("raftkv-backup-main.service"));
@@ -176,11 +176,11 @@ final class CopyToOptionTest {
         assertThat(status.code()).as(status.err()).isEqualTo(ExitCode.OK);
     }
 
-    /** A percent sign means something to both, and the rest to the shell of cron. */
+    /** A percent sign is special to both systemd and cron, and the other characters are special to cron's shell. */
     @Test
     void shouldPreserveSpecialCharactersInPaths() throws Exception {
-        String odd = home.resolve("it's 50% & \"more\" $HOME?").toString();
-        assertThat(run("repo", "init", odd, "--name", "odd").code()).isEqualTo(ExitCode.OK);
+        String specialPath = home.resolve("it's 50% & \"more\" $HOME?").toString();
+        assertThat(run("repo", "init", specialPath, "--name", "odd").code()).isEqualTo(ExitCode.OK);
 
         String[] install = {
             "backup",
@@ -204,10 +204,10 @@ final class CopyToOptionTest {
                 .filter(each -> each.startsWith("0 4"))
                 .findFirst()
                 .orElseThrow();
-        // cron takes the time and the user away, and the backslash before a percent sign.
+        // Like cron, removes the time, the user and the backslash before a percent sign.
         String command = line.replace("0 4 * * * root ", "").replace("\\%", "%").replace(" >/dev/null | $LOG", "");
         Process shell = new ProcessBuilder("sh", "-c", command).start();
         assertThat(new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                .contains(" --repo " + odd + " --no-overlap");
+                .contains(" --repo " + specialPath + " --no-overlap");
     }
 }

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The record of a mass deletion outlives the nodes. A playground node's history is lost with its data directory. */
+/**
+ * Checks that the replicated event log keeps the record of a mass deletion across a restore and the loss of every node.
+ * The nodes' local histories cannot supply it, because they are lost with the data directories.
+ */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class EventLogIT {
     private static final String DELETION = "anonymous at 127.0.0.1 deleted 200 keys";

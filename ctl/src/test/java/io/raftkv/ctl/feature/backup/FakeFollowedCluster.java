@@ -29,7 +29,9 @@ final class FakeFollowedCluster implements FollowedCluster, BackupFetcher {
 
     private final Path data;
     long applied = FIRST_INDEX;
+    /** The nodes have compacted their log up to this index, so a backup that ends earlier cannot be continued. */
     long firstRetained;
+
     Long followsStampMillis;
     Lineage lineage;
     boolean refusesTemporarily;
@@ -47,6 +49,7 @@ final class FakeFollowedCluster implements FollowedCluster, BackupFetcher {
         lastChange = applied;
     }
 
+    /** Appends two entries that change no data, and therefore need no backup. */
     void writeBookkeeping() throws IOException {
         applied += 2;
         append();

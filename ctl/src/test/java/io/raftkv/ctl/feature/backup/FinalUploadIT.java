@@ -16,7 +16,7 @@ final class FinalUploadIT {
     private Path home;
 
     @Test
-    void shouldUseAnotherNodeAndReportAFailure() throws Exception {
+    void shouldUploadFromAnotherNodeOnSigtermAndReportIfNoNodeIsLeft() throws Exception {
         try (FollowedPlayground cluster = new FollowedPlayground(home)) {
             cluster.run("repo", "init", home + "/backups", "--name", "main");
             FollowProcess follower = cluster.follow("main", Duration.ofHours(1));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Recovery against an S3 endpoint that accepts one access key. */
+/** Tests how continuous backup recovers from rejected S3 credentials. The fake S3 accepts only the key "new". */
 final class FollowRecoveryTest {
     private static final int LONG_OUTAGE_ATTEMPTS = 20;
 
@@ -85,7 +85,7 @@ final class FollowRecoveryTest {
         open("s3://backups/raftkv?profile=backup");
         int threads = Thread.activeCount();
 
-        failForLong();
+        failRepeatedly();
         writeProfile("new");
 
         assertThat(attempt()).isTrue();
@@ -99,7 +99,7 @@ final class FollowRecoveryTest {
         open("s3://backups/raftkv?profile=backup");
 
         Files.writeString(home.resolve("credentials"), "[bac");
-        failForLong();
+        failRepeatedly();
         writeProfile("new");
 
         assertThat(attempt()).isTrue();
@@ -109,7 +109,7 @@ final class FollowRecoveryTest {
     void shouldExitIfTheRejectedKeyIsInTheEnvironment() {
         open("s3://backups/raftkv");
 
-        assertThatThrownBy(this::failForLong)
+        assertThatThrownBy(this::failRepeatedly)
                 .hasMessageContaining("does not recognize the access key")
                 .isInstanceOfSatisfying(
                         CtlException.class,
@@ -132,7 +132,7 @@ final class FollowRecoveryTest {
                 "[backup]\naws_access_key_id = " + key + "\naws_secret_access_key = secret\n");
     }
 
-    private void failForLong() {
+    private void failRepeatedly() {
         for (int count = 0; count < LONG_OUTAGE_ATTEMPTS; count++) {
             assertThat(attempt()).isFalse();
         }

@@ -20,15 +20,15 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An archive with every checksum right, of which one value is not what was written. */
+/** Creates an archive whose checksums are all valid, but in which one value was altered. */
 final class ForgedArchive {
     private ForgedArchive() {}
 
     /**
-     * @param honest archive of the same directory, whose state the forged one claims to hold
-     * @param data of a stopped node whose log begins with entry 1
-     * @param value in the log behind the snapshot of {@code honest}
-     * @param other of the same length
+     * @param honest an archive of the same directory, whose state summary is copied
+     * @param data the data directory of a stopped node whose log begins with entry 1
+     * @param value the value to replace, which must be in the log after the archive's snapshot
+     * @param other the replacement, which must have the same length
      */
     static void write(Path honest, Path data, String value, String other, Path target) throws IOException {
         LocalDisk disk = new LocalDisk();

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Forks the history of a real node in the ways that operators do, and checks what is selected and what is pruned. */
+/**
+ * Forks a real node's backup history in the ways that operators do, and checks which backups are restored and pruned. A
+ * rehearsal is a copy of production that was restored from its backup and uses the same repository.
+ */
 final class ForkedHistoryIT {
     @TempDir
     private Path home;

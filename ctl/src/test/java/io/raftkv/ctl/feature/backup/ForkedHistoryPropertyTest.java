@@ -39,6 +39,7 @@ final class ForkedHistoryPropertyTest {
     private static final int EVENTS = 25;
     private static final long JUMP_MILLIS = Duration.ofDays(30).toMillis();
 
+    /** A rehearsal is a copy of production that was restored from a backup and uses the same repository. */
     private enum Event {
         WRITE,
         BACKUP,

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups that continue each other, from the first to a restore of an instant between two of them. */
+/**
+ * Tests chains of incremental backups and point-in-time restores. The fake node has a snapshot at index 60, and log
+ * entry N has the timestamp 1000 + N milliseconds.
+ */
 final class IncrementalBackupTest {
     @TempDir
     private Path home;
@@ -39,7 +42,7 @@ final class IncrementalBackupTest {
         data = home.resolve("node1-data");
         repository = home.resolve("repository");
         cluster.node(1).backupOf(data, 60);
-        write(100);
+        appendLogUpTo(100);
         run(
                 "context",
                 "add",
@@ -56,13 +59,13 @@ final class IncrementalBackupTest {
         cluster.close();
     }
 
-    private void write(long lastIndex) throws IOException {
+    private void appendLogUpTo(long lastIndex) throws IOException {
         DataDirectoryFixture.create(data, 60, lastIndex);
         cluster.node(1).applied(lastIndex);
     }
 
     private CtlRun run(String... arguments) {
-        // The data of these tests is made up: no agent's program could rebuild a state from it.
+        // The data is fake, so no agent binary could rebuild a state from it.
         return CtlRun.with(home).environment("RAFTKV_AGENT", "/none").run(arguments);
     }
 
@@ -78,20 +81,20 @@ final class IncrementalBackupTest {
                 .get(0);
     }
 
-    /** A full one up to 100, one that continues it up to 130, and one that continues that up to 160. */
-    private List<String> chain() throws IOException {
+    /** Creates a full backup up to index 100 and incremental backups up to 130 and 160, and returns their IDs. */
+    private List<String> createChain() throws IOException {
         List<String> ids = new ArrayList<>(List.of(backUp()));
         for (long last = 130; last <= 160; last += 30) {
-            write(last);
+            appendLogUpTo(last);
             ids.add(backUp());
         }
         return ids;
     }
 
-    private CtlRun restore(String name, String... description) {
+    private CtlRun restore(String dataDirectory, String... options) {
         List<String> arguments = new ArrayList<>(List.of("restore", "run"));
-        arguments.addAll(List.of(description));
-        arguments.addAll(List.of("--data-dir", home.resolve(name).toString(), "--yes"));
+        arguments.addAll(List.of(options));
+        arguments.addAll(List.of("--data-dir", home.resolve(dataDirectory).toString(), "--yes"));
         return run(arguments.toArray(String[]::new));
     }
 
@@ -109,7 +112,7 @@ final class IncrementalBackupTest {
     @Test
     void shouldBackUpOnlyWalSinceNewestBackup() throws Exception {
         CtlRun first = succeed("backup", "create", "--incremental");
-        write(130);
+        appendLogUpTo(130);
         CtlRun second = succeed("backup", "create", "--incremental");
 
         assertThat(first.err()).contains("Creating a full backup: there is no backup of this cluster yet");
@@ -125,7 +128,7 @@ final class IncrementalBackupTest {
 
     @Test
     void shouldRestoreToAnyPointInChain() throws Exception {
-        List<String> ids = chain();
+        List<String> ids = createChain();
 
         assertThat(restore("index", "--to-index", "115").out()).startsWith("restored to index 115, ");
         assertThat(restore("time", "--to-time", "1970-01-01T00:00:01.140Z").out())
@@ -147,20 +150,20 @@ final class IncrementalBackupTest {
                 .contains("LOST: 60 entries in the log; the cluster is at index 160 now, ");
         assertThat(succeed("restore", "plan", "latest", "--new-cluster-id", "--data-dir", home + "/plan")
                         .out())
-                .as("beside the cluster, which loses nothing")
+                .as("a restore as a new cluster loses no data")
                 .doesNotContain("LOST");
     }
 
-    /** One without backups of its own gets those of the only other cluster in the repository. */
+    /** For a cluster without backups, "latest" selects a backup of the repository's only other cluster. */
     @Test
     void shouldRequireClusterIdToReplaceAnotherClustersData() throws Exception {
         backUp();
         UUID id = UUID.randomUUID();
-        Path there = home.resolve("there");
-        DataDirectoryFixture.create(there, id, 60, 70);
+        Path otherData = home.resolve("there");
+        DataDirectoryFixture.create(otherData, id, 60, 70);
         try (FakeCluster other = FakeCluster.withId(id)) {
             CtlRun plan = succeed(
-                    "restore", "plan", "latest", "--endpoints", other.endpoints(), "--data-dir", there.toString());
+                    "restore", "plan", "latest", "--endpoints", other.endpoints(), "--data-dir", otherData.toString());
             CtlRun refused = restore("there", "latest", "--endpoints", other.endpoints());
             CtlRun mistaken = restore("there", "latest", "--endpoints", other.endpoints(), "--confirm", "test");
 
@@ -171,7 +174,7 @@ final class IncrementalBackupTest {
             assertThat(refused.code()).isEqualTo(ExitCode.REFUSED);
             assertThat(refused.err()).contains("the backup is from another cluster", "--confirm " + id);
             assertThat(mistaken.code()).isEqualTo(ExitCode.REFUSED);
-            assertThat(there.resolve("raft/identity")).hasContent("of the node");
+            assertThat(otherData.resolve("raft/identity")).hasContent("of the node");
             assertThat(restore("there", "latest", "--endpoints", other.endpoints(), "--confirm", id.toString())
                             .code())
                     .isEqualTo(ExitCode.OK);
@@ -180,7 +183,7 @@ final class IncrementalBackupTest {
 
     @Test
     void shouldSuggestNearestRestorePointsForUncoveredTarget() throws Exception {
-        String last = chain().get(2);
+        String last = createChain().get(2);
 
         CtlRun later = restore("no", "--to-index", "161");
         CtlRun earlier = restore("no", "--to-time", "1970-01-01T00:00:01Z");
@@ -203,17 +206,17 @@ final class IncrementalBackupTest {
 
     @Test
     void shouldFallBackToFullBackupWhenChainCannotBeExtended() throws Exception {
-        List<String> ids = chain();
+        List<String> ids = createChain();
         damage(ids.get(1));
 
         CtlRun damaged = succeed("backup", "create", "--incremental");
-        CtlRun due = succeed("backup", "create", "--incremental", "--full-every", "1m", "--dry-run");
+        CtlRun dryRun = succeed("backup", "create", "--incremental", "--full-every", "1m", "--dry-run");
         cluster.node(1).epoch(2);
-        CtlRun founded = succeed("backup", "create", "--incremental");
+        CtlRun inNewEpoch = succeed("backup", "create", "--incremental");
 
         assertThat(damaged.err()).contains("Creating a full backup: " + ids.get(1) + " is corrupt: ");
-        assertThat(due.code()).isEqualTo(ExitCode.OK);
-        assertThat(founded.err())
+        assertThat(dryRun.code()).isEqualTo(ExitCode.OK);
+        assertThat(inNewEpoch.err())
                 .contains("Creating a full backup: the cluster has started a new epoch since its last backup");
         assertThat(run("backup", "create", home + "/x.tar.gz", "--incremental").code())
                 .isEqualTo(ExitCode.USAGE);
@@ -241,7 +244,7 @@ final class IncrementalBackupTest {
 
     @Test
     void shouldNotRestorePastDamagedArchiveInChain() throws Exception {
-        List<String> ids = chain();
+        List<String> ids = createChain();
         damage(ids.get(1));
 
         assertThat(restore("no", ids.get(2)).code()).isEqualTo(ExitCode.DAMAGED);
@@ -252,7 +255,7 @@ final class IncrementalBackupTest {
         assertThat(run("backup", "list").out()).contains("incr BROKEN");
     }
 
-    /** Each of two commands named the other as the remedy, and no backup could be made any more. */
+    /** Both {@code backup create} and {@code repo init} refuse such a repository, so they must name a third command. */
     @Test
     void shouldRecreateMissingRepositoryMarker() throws Exception {
         String before = backUp();
@@ -264,15 +267,15 @@ final class IncrementalBackupTest {
 
         assertThat(succeed("repo", "check", "--rebuild").err()).contains("has been recreated: not encrypted");
         assertThat(succeed("repo", "check").out()).contains("1 backup, no problems");
-        write(130);
+        appendLogUpTo(130);
         succeed("backup", "create", "--incremental");
         assertThat(run("backup", "list", "-o", "name").outLines()).hasSize(2).contains(before);
     }
 
-    /** A rule of the store, or a hand, that tidied up: its entry says that it was verified, and nobody looked since. */
+    /** A lifecycle rule or an operator has deleted the archive, but its catalog entry still says "verified". */
     @Test
     void shouldReportChainAsBrokenWhenFullBackupIsMissing() throws Exception {
-        List<String> ids = chain();
+        List<String> ids = createChain();
         assertThat(run("backup", "status").code()).isEqualTo(ExitCode.OK);
         Files.delete(repository.resolve(ids.get(0) + ".tar.gz"));
 
@@ -292,7 +295,7 @@ final class IncrementalBackupTest {
     @Test
     void shouldSkipBackupWhoseDrillFailed() throws Exception {
         String good = backUp();
-        write(130);
+        appendLogUpTo(130);
         String doubtful = succeed("backup", "create", "-o", "name").outLines().get(0);
         Repository opened = Repository.open(new DirectoryStorage(new LocalDisk(), repository));
         try (RepositoryLock lock = opened.lockShared("backup drill", ignored -> {})) {
@@ -309,7 +312,7 @@ final class IncrementalBackupTest {
 
     @Test
     void shouldNotPruneParentsOfRetainedBackups() throws Exception {
-        List<String> ids = chain();
+        List<String> ids = createChain();
         succeed("backup", "create");
 
         CtlRun prune = succeed("backup", "prune", "--keep-last", "2", "--yes");
@@ -322,7 +325,7 @@ final class IncrementalBackupTest {
 
     @Test
     void shouldShowAGapInTheTimelineAndNoteAnUnreadableRepository() throws Exception {
-        damage(chain().get(1));
+        damage(createChain().get(1));
         DataDirectoryFixture.create(data, 200, 220);
         cluster.node(1).applied(220);
         cluster.node(1).backupOf(data, 200);
@@ -338,7 +341,7 @@ final class IncrementalBackupTest {
 
     @Test
     void shouldReportAHoleInTheNewestChainAndNotAdviseContinuingIt() throws Exception {
-        List<String> ids = chain();
+        List<String> ids = createChain();
         Files.delete(archive(ids.get(1)));
 
         assertThat(restore("restored", "--to-index", "150").err())

@@ -32,6 +32,7 @@ final class InterruptedBackupIT {
             ctl.succeed("repo", "init", home.resolve("repo").toString(), "--name", "main");
             Path incoming = home.resolve("repo/incoming");
             Process backup = ctl.start("backup", "create", "--rate", "64KiB");
+            // The two files are the in-progress marker and the partial archive.
             Await.that(
                     "the archive is being written",
                     Duration.ofMinutes(1),

@@ -42,7 +42,7 @@ final class KilledBackupIT {
     private enum KillPhase {
         /** A random time, which can be before the backup starts or after it finishes. */
         ANY,
-        MARKED,
+        MARKER_WRITTEN,
         STREAMING,
         VERIFYING,
         PUBLISHED,
@@ -154,7 +154,7 @@ final class KilledBackupIT {
                 () -> !process.isAlive()
                         || switch (phase) {
                             case ANY -> System.nanoTime() >= until;
-                            case MARKED -> hasIncoming(".json", 0);
+                            case MARKER_WRITTEN -> hasIncoming(".json", 0);
                             case STREAMING, SOURCE_STREAMING -> hasIncoming(".tar.gz", bytes);
                             case VERIFYING -> readsAnArchive(process);
                             case PUBLISHED ->

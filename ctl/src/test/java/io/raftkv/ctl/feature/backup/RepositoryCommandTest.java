@@ -86,7 +86,7 @@ final class RepositoryCommandTest {
         assertThat(run(arguments).code()).isEqualTo(ExitCode.OK);
     }
 
-    private static void flip(Path file, long offset) throws IOException {
+    private static void corruptByte(Path file, long offset) throws IOException {
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
             bytes.seek(offset);
             int value = bytes.read();
@@ -145,7 +145,7 @@ final class RepositoryCommandTest {
 
         assertThat(run("backup", "verify", id).out()).contains("checksum matches the catalog");
         assertThat(run("backup", "verify", "latest", "--read-data").out()).contains("unpacked and compared");
-        flip(repo.resolve(id + ".tar.gz"), 700);
+        corruptByte(repo.resolve(id + ".tar.gz"), 700);
         assertThat(run("backup", "verify").code()).isEqualTo(ExitCode.DAMAGED);
 
         JsonNode shown =
@@ -265,7 +265,7 @@ final class RepositoryCommandTest {
         String damaged = backUp();
         String gone = backUp();
         Files.delete(repo.resolve("catalogue/" + lost + ".json"));
-        flip(repo.resolve("catalogue/" + damaged + ".json"), 40);
+        corruptByte(repo.resolve("catalogue/" + damaged + ".json"), 40);
         Files.delete(repo.resolve(gone + ".tar.gz"));
         Files.writeString(repo.resolve("b-notes.txt"), "of somebody");
 
@@ -297,7 +297,7 @@ final class RepositoryCommandTest {
     @Test
     void shouldLeaveNothingWhenTheSourceIsDamaged() throws Exception {
         init();
-        flip(home.resolve("node2-data/snapshots/snapshot-60/000012.sst"), 3);
+        corruptByte(home.resolve("node2-data/snapshots/snapshot-60/000012.sst"), 3);
 
         assertThat(run("backup", "create", "--repo", "main").code()).isEqualTo(ExitCode.DAMAGED);
         assertThat(names(repo.resolve("incoming"))).isEmpty();
@@ -306,7 +306,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldShowTheHolderAndUnlockOnlyWhenConfirmed() throws Exception {
+    void shouldShowTheLockHolderAndUnlockOnlyWhenConfirmed() throws Exception {
         init();
         Files.createDirectories(repo.resolve("locks"));
         Files.writeString(
@@ -360,7 +360,7 @@ final class RepositoryCommandTest {
         assertThat(run("repo", "check", "--repo", "second").code()).isEqualTo(ExitCode.OK);
 
         String damaged = backUp();
-        flip(repo.resolve(damaged + ".tar.gz"), 100);
+        corruptByte(repo.resolve(damaged + ".tar.gz"), 100);
         CtlRun refused = run("backup", "copy", damaged, "--repo", "main", "--to", "second");
         assertThat(refused.code()).isEqualTo(ExitCode.DAMAGED);
         assertThat(names(second)).doesNotContain(damaged + ".tar.gz", damaged + ".json");
@@ -540,8 +540,12 @@ final class RepositoryCommandTest {
                 .contains("in the future");
     }
 
+    /**
+     * A final backup holds the data that a restore replaced, and is kept for seven days. Without its catalog entry and
+     * the copy in {@code metadata}, any full backup could be one.
+     */
     @Test
-    void shouldKeepBackupsOfUnknownPurposeUntilTheyCanNoLongerBeFinalBackups() throws Exception {
+    void shouldNotPruneRecentBackupsOfUnknownPurpose() throws Exception {
         init();
         backUp();
         backUp();
@@ -555,8 +559,9 @@ final class RepositoryCommandTest {
         assertThat(run("backup", "list", "-o", "name").outLines()).hasSize(3);
     }
 
+    /** Versions before 1.5 wrote no copies to {@code metadata}, which a rebuild needs to know a backup's purpose. */
     @Test
-    void shouldCopyTheEntriesOfEarlierVersionsWhenPruning() throws Exception {
+    void shouldAddMissingCopiesOfCatalogEntriesWhenPruning() throws Exception {
         init();
         backUp();
         String newest = backUp();

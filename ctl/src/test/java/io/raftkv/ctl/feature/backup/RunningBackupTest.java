@@ -110,7 +110,7 @@ final class RunningBackupTest {
     }
 
     @Test
-    void shouldSayWhenADeadBackupHostWasLastHeardFrom() throws Exception {
+    void shouldReportWhenAStaleLockWasLastRefreshed() throws Exception {
         backupLock.close();
         Path staleLock = home.resolve("repo/locks/dead.json");
         Files.writeString(staleLock, "{\"operation\":\"backup follow\",\"user\":\"eva\",\"host\":\"ops7\"}");

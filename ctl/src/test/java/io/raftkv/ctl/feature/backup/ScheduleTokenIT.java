@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The life of a schedule's token, against a closed playground. It needs root: what installs and runs the schedule sees an
- * overlay over {@code /etc}, so that this machine gets no crontab.
+ * Tests the lifecycle of a backup schedule's dedicated token on a secured cluster. The test needs root, because it
+ * installs the schedule under an overlay of {@code /etc}, so that this machine gets no crontab.
  */
 final class ScheduleTokenIT {
     private static final String PROGRAM =
             Path.of("target/dist/bin/raftkvctl").toAbsolutePath().toString();
-    private static final String WITH_OWN_ETC = """
+    private static final String OVERLAY_ETC = """
             set -e
             mkdir -p etc etc.work
             mount -t overlay -o "lowerdir=/etc,upperdir=$PWD/etc,workdir=$PWD/etc.work" overlay /etc
@@ -33,57 +33,57 @@ final class ScheduleTokenIT {
     @TempDir
     private Path home;
 
-    private KillableCtl program;
+    private KillableCtl ctl;
 
     @AfterEach
     void stopPlayground() {
-        program.ctl("playground", "stop");
+        ctl.ctl("playground", "stop");
     }
 
     @Test
     void shouldUseDedicatedTokenAndRevokeItWithSchedule() throws Exception {
-        program = new KillableCtl(home, new Random());
-        program.succeed("playground", "start", "--nodes", "1", "--access", "closed");
-        program.succeed("kv", "put", "a", "1");
-        program.succeed("repo", "init", home.resolve("repo").toString(), "--name", "main");
-        assertThat(program.succeed("backup", "create", "--no-overlap", "--quiet")
+        ctl = new KillableCtl(home, new Random());
+        ctl.succeed("playground", "start", "--nodes", "1", "--access", "closed");
+        ctl.succeed("kv", "put", "a", "1");
+        ctl.succeed("repo", "init", home.resolve("repo").toString(), "--name", "main");
+        assertThat(ctl.succeed("backup", "create", "--no-overlap", "--quiet")
                         .err())
-                .as("a schedule from the time when the cluster was open")
+                .as("a schedule that was installed before the cluster was secured")
                 .contains("uses the administrator's token", "backup schedule install again");
 
-        CtlRun stranger = program.ctl(
+        CtlRun asNobody = ctl.ctl(
                 "backup", "schedule", "install", "--cron", "--user=nobody", "--program=/bin/true", "--dry-run");
-        assertThat(stranger.err()).contains("user nobody cannot read", "ca.pem");
+        assertThat(asNobody.err()).contains("user nobody cannot read", "ca.pem");
 
-        onMachine(install());
+        runScheduleCommand(install());
 
         String name = tokens().get(0);
         Path file = home.resolve("etc/raftkvctl/schedules").resolve(name);
-        String given = "--token-file=" + file;
+        String tokenOption = "--token-file=" + file;
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        assertThat(program.succeed("whoami", given).out()).contains(": backup", "with no expiration");
+        assertThat(ctl.succeed("whoami", tokenOption).out()).contains(": backup", "with no expiration");
         for (String crontab : List.of("raftkv-backup-main", "raftkv-drill-main")) {
             assertThat(Files.readString(home.resolve("etc/cron.d").resolve(crontab)))
                     .contains("--token-file /etc/raftkvctl/schedules/" + name);
         }
-        program.succeed("kv", "put", "b", "2");
-        assertThat(program.succeed("backup", "create", "--incremental", "--no-overlap", given)
+        ctl.succeed("kv", "put", "b", "2");
+        assertThat(ctl.succeed("backup", "create", "--incremental", "--no-overlap", tokenOption)
                         .err())
                 .doesNotContain("administrator");
-        assertThat(program.succeed("backup", "drill", "--work-dir", home.toString(), given)
+        assertThat(ctl.succeed("backup", "drill", "--work-dir", home.toString(), tokenOption)
                         .out())
                 .contains("2 match the live cluster");
-        assertThat(onMachine(install("--dry-run"))).doesNotContain("create the non-expiring token");
+        assertThat(runScheduleCommand(install("--dry-run"))).doesNotContain("create the non-expiring token");
 
-        program.succeed("token", "revoke", name, "--yes");
-        CtlRun refused = program.ctl("backup", "create", "--no-overlap", given);
+        ctl.succeed("token", "revoke", name, "--yes");
+        CtlRun refused = ctl.ctl("backup", "create", "--no-overlap", tokenOption);
         assertThat(refused.code()).isEqualTo(ExitCode.ACCESS_DENIED);
         assertThat(refused.err()).contains("backup schedule install again");
-        assertThat(program.ctl("backup", "follow", given).err()).contains("backup schedule install again");
-        onMachine(install());
-        program.succeed("whoami", given);
+        assertThat(ctl.ctl("backup", "follow", tokenOption).err()).contains("backup schedule install again");
+        runScheduleCommand(install());
+        ctl.succeed("whoami", tokenOption);
 
-        onMachine(List.of("remove", "--cron", "--yes"));
+        runScheduleCommand(List.of("remove", "--cron", "--yes"));
 
         assertThat(tokens()).isEmpty();
         assertThat(file).doesNotExist();
@@ -96,14 +96,14 @@ final class ScheduleTokenIT {
     }
 
     private List<String> tokens() {
-        return program.succeed("token", "list", "-o", "name").outLines().stream()
+        return ctl.succeed("token", "list", "-o", "name").outLines().stream()
                 .filter(name -> name.startsWith("backup-main@"))
                 .toList();
     }
 
-    /** @return what {@code backup schedule} printed */
-    private String onMachine(List<String> arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of("unshare", "--mount", "sh", "-c", WITH_OWN_ETC, "own /etc"));
+    /** Runs {@code backup schedule} under the overlay, and returns its output. */
+    private String runScheduleCommand(List<String> arguments) throws Exception {
+        List<String> command = new ArrayList<>(List.of("unshare", "--mount", "sh", "-c", OVERLAY_ETC, "own /etc"));
         command.addAll(List.of(PROGRAM, "backup", "schedule"));
         command.addAll(arguments);
         ProcessBuilder builder =

@@ -51,10 +51,10 @@ final class SharedBucketIT {
     }
 
     @Test
-    void shouldMakeAReleasedPruneWaitForAnUpload() throws Exception {
+    void shouldMakeAnOldVersionsPruneWaitForAnUpload() throws Exception {
         CatalogEntry expired = uploader.chain.first();
         uploader.startChain();
-        ProcessBuilder command = releasedPrune();
+        ProcessBuilder command = oldPrune();
         FutureTask<Process> waiting = new FutureTask<>(() -> {
             s3.takeRequests();
             Process prune = command.start();
@@ -74,12 +74,12 @@ final class SharedBucketIT {
     }
 
     @Test
-    void shouldUploadNothingWhileAReleasedPruneDeletes() throws Exception {
+    void shouldUploadNothingWhileAnOldVersionsPruneDeletes() throws Exception {
         uploader.startChain();
         AtomicReference<Throwable> refusal = new AtomicReference<>();
         s3.duringFirstDeletion(() -> refusal.set(catchThrowable(uploader::upload)));
 
-        assertSucceeds(releasedPrune().start());
+        assertSucceeds(oldPrune().start());
 
         assertThat(refusal.get()).hasMessageContaining("is in use: backup prune");
         uploader.upload();
@@ -105,17 +105,17 @@ final class SharedBucketIT {
                 .containsAll(second.chain.archives());
         uploader.upload();
 
-        assertSucceeds(releasedPrune().start());
+        assertSucceeds(oldPrune().start());
 
         assertThat(uploader.isIntact()).isTrue();
-        assertSucceeds(released("repo", "check", "--read-data").start());
+        assertSucceeds(oldCtl("repo", "check", "--read-data").start());
     }
 
-    private ProcessBuilder releasedPrune() {
-        return released("backup", "prune", "--keep-last", "1", "--yes");
+    private ProcessBuilder oldPrune() {
+        return oldCtl("backup", "prune", "--keep-last", "1", "--yes");
     }
 
-    private ProcessBuilder released(String... arguments) {
+    private ProcessBuilder oldCtl(String... arguments) {
         ProcessBuilder builder = new ProcessBuilder(ReleasedAgent.V1_2_0.ctl().toString()).redirectErrorStream(true);
         builder.command().addAll(List.of(arguments));
         builder.command().addAll(List.of("--repo", repository.location()));

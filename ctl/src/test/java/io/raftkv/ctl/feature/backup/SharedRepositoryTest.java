@@ -15,7 +15,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Several clusters in one repository. */
+/**
+ * Tests a repository that holds the backups of two clusters. One fake agent serves the data of either cluster, and the
+ * context "own" knows its cluster's ID only once it is pinned.
+ */
 final class SharedRepositoryTest {
     private static final UUID ANOTHER = UUID.fromString("7f3a0000-0000-4000-8000-000000000002");
 
@@ -74,7 +77,7 @@ final class SharedRepositoryTest {
         assertThat(run(add).code()).isEqualTo(ExitCode.OK);
     }
 
-    /** All nodes are gone, so nobody says which cluster this is: the newest backup may be the neighbour's. */
+    /** With all nodes down, the cluster's ID is unknown, and the newest backup may be the other cluster's. */
     @Test
     void shouldNotRestoreAnotherClustersDataUnlessItIsNamed() {
         String own = backUp("own");
@@ -90,15 +93,15 @@ final class SharedRepositoryTest {
             home.resolve("new").toString()
         };
 
-        CtlRun unclear = run(plan);
+        CtlRun ambiguous = run(plan);
 
-        assertThat(unclear.code()).isEqualTo(ExitCode.USAGE);
-        assertThat(unclear.err()).contains("backups of 2 clusters", own, another);
+        assertThat(ambiguous.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(ambiguous.err()).contains("backups of 2 clusters", own, another);
         pinContextTo(DataDirectoryFixture.CLUSTER);
         assertThat(run(plan).out()).contains(own).doesNotContain(another);
     }
 
-    /** New machines founded a cluster of their own, and its schedule ran before anybody restored the lost one. */
+    /** Replacement machines have bootstrapped an empty cluster, whose schedule ran before the restore. */
     @Test
     void shouldNotSelectEmptyBackupOfNewlyBootstrappedCluster() {
         String lost = backUp("another");
@@ -141,7 +144,7 @@ final class SharedRepositoryTest {
                 .containsExactlyInAnyOrder(own, another, laterOfAnother);
     }
 
-    /** The schedule of one cluster must not delete by its rules what those of the other would keep. */
+    /** One cluster's schedule must not apply its retention rules to the other cluster's backups. */
     @Test
     void shouldNotPruneUnattendedWhenClusterIsAmbiguous() throws Exception {
         String own = backUp("own");
@@ -150,10 +153,10 @@ final class SharedRepositoryTest {
         String laterOfAnother = backUp("another");
         String[] prune = {"backup", "prune", "--context", "own", "--keep-last", "1", "--yes"};
 
-        CtlRun unclear = run(prune);
+        CtlRun ambiguous = run(prune);
 
-        assertThat(unclear.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(unclear.err()).contains("backups of 2 clusters", ANOTHER.toString(), "--cluster-id");
+        assertThat(ambiguous.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(ambiguous.err()).contains("backups of 2 clusters", ANOTHER.toString(), "--cluster-id");
         assertThat(run("backup", "list", "-o", "name").outLines()).hasSize(4);
         CtlRun install =
                 run("backup", "schedule", "install", "--context", "own", "--keep-last", "1", "--dir", home + "/units");

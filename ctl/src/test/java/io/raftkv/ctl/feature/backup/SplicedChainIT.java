@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks a repository that version 1.2.0 wrote for a node whose data directory was reverted after the second of four
- * backups. The last backup overwrites every key, so the end of the chain has the right state.
+ * backups, so that the chain splices two different logs. The last backup overwrites every key, so the end of the chain
+ * has the right state.
  */
 final class SplicedChainIT {
     private static final Path SPLICED = Path.of("src/test/resources/testdata/spliced-repository");
@@ -58,7 +59,7 @@ final class SplicedChainIT {
 
     @Test
     @Tag("weekly-processes")
-    void shouldReplayTheChainOfOneBackup() {
+    void shouldDetectTheSpliceWhenVerifyingOneBackupsChain() {
         assertThat(run(withAgent(), "backup verify --read-data --chain").code()).isEqualTo(ExitCode.DAMAGED);
     }
 

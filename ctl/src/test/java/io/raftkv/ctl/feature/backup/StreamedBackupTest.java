@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code backup create} from agents whose files are out of reach. */
+/** Tests {@code backup create} over HTTP. node1 is the leader, and node3 is the most up-to-date follower. */
 final class StreamedBackupTest {
     @TempDir
     private Path home;
@@ -65,7 +65,7 @@ final class StreamedBackupTest {
         return CtlRun.with(home).run(arguments);
     }
 
-    private List<Path> left() throws Exception {
+    private List<Path> filesInTargetDirectory() throws Exception {
         try (Stream<Path> files = Files.list(target.getParent())) {
             return files.toList();
         }
@@ -80,7 +80,7 @@ final class StreamedBackupTest {
         assertThat(run.err()).isEqualTo("Source node3 (follower, lag 0)\n");
         assertThat(run.code()).isEqualTo(ExitCode.OK);
         assertThat(target).hasBinaryContent(archive);
-        assertThat(left()).containsExactly(target);
+        assertThat(filesInTargetDirectory()).containsExactly(target);
     }
 
     @Test
@@ -93,7 +93,7 @@ final class StreamedBackupTest {
         assertThat(run.err()).contains("Source node3").contains("Source node2");
         assertThat(run.code()).isEqualTo(ExitCode.OK);
         assertThat(target).hasBinaryContent(archive);
-        assertThat(left()).containsExactly(target);
+        assertThat(filesInTargetDirectory()).containsExactly(target);
     }
 
     @Test
@@ -111,9 +111,9 @@ final class StreamedBackupTest {
         cluster.node(3).backup(archive, archive.length);
 
         CompletableFuture<CtlRun> run = CompletableFuture.supplyAsync(this::create);
-        // Two looks at a cluster without a leader, for one of them may meet the new one half way.
+        // Waits for the second probe, because the election could otherwise end during the first one.
         Await.that(
-                "a second look",
+                "a second probe",
                 Duration.ofMinutes(1),
                 () -> Collections.frequency(cluster.node(3).requests(), "GET /health") > 1 || run.isDone());
         cluster.leader("node1");
@@ -155,7 +155,7 @@ final class StreamedBackupTest {
 
         assertThat(run.code()).isEqualTo(ExitCode.FAILURE);
         assertThat(run.err()).contains("the response ended after");
-        assertThat(left()).isEmpty();
+        assertThat(filesInTargetDirectory()).isEmpty();
     }
 
     @Test
@@ -168,7 +168,7 @@ final class StreamedBackupTest {
         CtlRun run = create();
 
         assertThat(run.code()).isEqualTo(ExitCode.DAMAGED);
-        assertThat(left()).isEmpty();
+        assertThat(filesInTargetDirectory()).isEmpty();
     }
 
     @Test
@@ -191,7 +191,7 @@ final class StreamedBackupTest {
                         + "&epoch=1&after_index=100&after_term=42");
     }
 
-    /** With nothing of what was around when it was installed: no context file, no home, no environment. */
+    /** The scheduled command must work without the installing user's context file, home and environment. */
     @Test
     void shouldRunScheduledCommandLineSuccessfully() throws Exception {
         cluster.node(3).backup(archive, archive.length);

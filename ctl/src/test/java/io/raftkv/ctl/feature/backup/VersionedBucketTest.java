@@ -47,7 +47,7 @@ final class VersionedBucketTest {
     }
 
     @Test
-    void shouldSkipNoMoreDeleteMarkersAsTheRepositoryAges() throws IOException {
+    void shouldScanAConstantNumberOfDeleteMarkersAsTheRepositoryAges() throws IOException {
         List<Integer> skipped = new ArrayList<>();
         for (int day = 0; day < 3; day++) {
             uploader.now = uploader.now.plus(Duration.ofDays(1));

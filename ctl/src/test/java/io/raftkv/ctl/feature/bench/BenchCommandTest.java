@@ -58,6 +58,7 @@ final class BenchCommandTest {
         assertThat(run.out()).containsPattern("put +2 .*×");
     }
 
+    /** A throughput below 75% of the baseline is a regression. */
     @Test
     void shouldExitTenOnRegression() throws IOException {
         Path before = result("before.json", 1000);

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A second administrator finishes a configuration change on a simulated cluster. */
+/**
+ * A second administrator finishes or rolls back a rolling configuration change after the first one's workstation is
+ * lost in a given step. A simulated node's {@code program()} stands for its configuration: "1" is old, and "2" is new.
+ */
 final class ConfigApplyAdoptionTest {
     @TempDir
     private Path directory;
@@ -98,7 +101,7 @@ final class ConfigApplyAdoptionTest {
     }
 
     @Test
-    void shouldRollBackWithoutInputs() throws IOException {
+    void shouldRollBackWithoutRepeatingTheCommand() throws IOException {
         try (TwoAdministrators team = interrupted(new Loss(2, true))) {
             team.as(SECOND, invocation -> takeover(invocation).abort(recorded(invocation)));
 

@@ -23,7 +23,7 @@ final class ConfigApplyCommandTest {
         assertThat(run.err()).contains("has no reachable leader", "refused").doesNotContain("not a member");
     }
 
-    /** The first node would speak to nobody any more, and nobody to it. */
+    /** The first node to restart could no longer communicate with the others. */
     @Test
     void shouldRefuseRollingTlsChange(@TempDir Path home) throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
