@@ -83,7 +83,7 @@ public final class SteppedNode {
     /** A short interval makes the replicas compare their hashes often. */
     private static final long HASH_INTERVAL_ENTRIES = 8;
 
-    private static final int LOOKS_MAX = 1000;
+    private static final int PROPOSE_ATTEMPTS_MAX = 1000;
 
     private final NodeIdentity self;
     private final CheckpointableKeySpace keySpace;
@@ -262,7 +262,7 @@ public final class SteppedNode {
 
     private void proposeAtOnce() {
         // The simulated clock advances on every read, so a pending batch is due soon.
-        for (int look = 0; atOnce && proposer.queued() > 0 && look < LOOKS_MAX; look++) {
+        for (int attempt = 0; atOnce && proposer.queued() > 0 && attempt < PROPOSE_ATTEMPTS_MAX; attempt++) {
             proposer.proposeDue();
         }
     }
@@ -303,7 +303,7 @@ public final class SteppedNode {
     }
 
     /** Runs the maintenance tasks that a real node runs every second. */
-    public void look() {
+    public void runMaintenance() {
         fence.dropFormerMembers();
         if (epoch.isOpen()) {
             gate.open(NotServingReason.STARTING);
@@ -311,7 +311,7 @@ public final class SteppedNode {
     }
 
     /** Runs the leader's reconciliation. The engine must complete each change synchronously. */
-    public boolean carryOn() {
+    public boolean reconcile() {
         return waiting(() -> {
             intents.reconcile();
             reach.recordIfDue();

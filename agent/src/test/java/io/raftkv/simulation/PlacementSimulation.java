@@ -116,7 +116,7 @@ final class PlacementSimulation {
         for (Machine machine : world.machines()) {
             if (machine.isUp()) {
                 machine.node().exchange();
-                machine.node().look();
+                machine.node().runMaintenance();
             }
         }
         world.electLeaders();

@@ -68,7 +68,7 @@ final class Simulation {
                 settle();
                 world.machines().stream()
                         .filter(Machine::isUp)
-                        .forEach(up -> up.node().look());
+                        .forEach(up -> up.node().runMaintenance());
             }
         }
     }
@@ -147,7 +147,7 @@ final class Simulation {
 
     private static void exchangeHellos(Machine machine) {
         machine.node().exchange();
-        machine.node().look();
+        machine.node().runMaintenance();
     }
 
     /** Ends all faults, restarts the machines, and checks that the cluster recovers. */

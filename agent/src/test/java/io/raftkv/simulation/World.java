@@ -226,7 +226,7 @@ final class World implements SteppedStart.World {
 
     void runLeaderTasks() {
         for (IdealGroup group : List.copyOf(groups.values())) {
-            Optional.ofNullable(group.leader()).ifPresent(leader -> leader.serve(SteppedNode::carryOn));
+            Optional.ofNullable(group.leader()).ifPresent(leader -> leader.serve(SteppedNode::reconcile));
         }
     }
 

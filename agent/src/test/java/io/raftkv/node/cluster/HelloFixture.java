@@ -1,10 +1,7 @@
 package io.raftkv.node.cluster;
 
 import io.raftkv.api.cluster.JoinRequest;
-import io.raftkv.api.cluster.LoggedMembers;
 import io.raftkv.api.cluster.PeerHello;
-import io.raftkv.api.cluster.RecordedMatchIndex;
-import io.raftkv.api.cluster.RecordedPeerState;
 import io.raftkv.api.node.NodeDescription;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
@@ -50,8 +47,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Wires the hello handling of {@code node1}, one of three members in epoch 1, to peers whose responses a test sets. */
 public final class HelloFixture {
@@ -70,7 +65,7 @@ public final class HelloFixture {
     public final MemberRecordCache directory = new MemberRecordCache();
     public final List<Throwable> exits = new ArrayList<>();
     public final AtomicBoolean engineStopped = new AtomicBoolean();
-    public final Map<String, PeerHello> world = new HashMap<>();
+    public final Map<String, PeerHello> responsesByUrl = new HashMap<>();
     public final List<String> asked = new ArrayList<>();
     public final PeerHelloCache peers = new PeerHelloCache(() -> 0);
     public final AtomicLong clockNanos = new AtomicLong();
@@ -162,7 +157,7 @@ public final class HelloFixture {
     }
 
     /** Exchanges a hello with the agent at the responder's own address. */
-    public void hear(Greeting response) {
+    public void exchangeHello(HelloBuilder response) {
         sendHello(response.id).complete(response.hello());
     }
 
@@ -205,125 +200,8 @@ public final class HelloFixture {
         return new EngineStatus(role, leader, 3, applied, applied, applied, new Membership(List.of(), List.of()));
     }
 
-    public static Greeting from(String id) {
-        return new Greeting(id);
-    }
-
-    /** Builds a hello with defaults for the fields that a test does not set. */
-    public static final class Greeting {
-        private final String id;
-        private String cluster = CLUSTER.toString();
-        private String http;
-        private String instance;
-        private long epoch = 1;
-        private long bootId = BootIdCodec.of(1, 0);
-        private String state = "Follower";
-        private String leader;
-        private long applied = 10;
-        private String hash;
-        private Long hashIndex;
-        private RecordedPeerState you;
-        private Boolean confirmed;
-        private LoggedMembers members;
-
-        private Greeting(String id) {
-            this.id = id;
-            this.http = "http://" + id + ":8080";
-            this.instance = "i-" + id;
-        }
-
-        public Greeting ofCluster(String other) {
-            cluster = other;
-            return this;
-        }
-
-        public Greeting http(String url) {
-            http = url;
-            return this;
-        }
-
-        /** Sets the instance ID of the sender's data directory. */
-        public Greeting instance(String other) {
-            instance = other;
-            return this;
-        }
-
-        public Greeting epoch(long number) {
-            epoch = number;
-            return this;
-        }
-
-        public Greeting bootId(long boot) {
-            bootId = boot;
-            return this;
-        }
-
-        public Greeting leads() {
-            state = "Leader";
-            return this;
-        }
-
-        public Greeting follows(String address) {
-            leader = address;
-            return this;
-        }
-
-        public Greeting applied(long index) {
-            applied = index;
-            return this;
-        }
-
-        public Greeting hash(long index, String hex) {
-            hashIndex = index;
-            hash = hex;
-            return this;
-        }
-
-        public Greeting recorded(String instanceId, Long boot, boolean removed) {
-            you = new RecordedPeerState(instanceId, boot, removed, null);
-            return this;
-        }
-
-        /** Reports that the requester's data directory is recorded as having stored the log up to this index. */
-        public Greeting reached(String instanceId, long index) {
-            you = new RecordedPeerState(null, null, false, new RecordedMatchIndex(instanceId, index));
-            return this;
-        }
-
-        /** Marks the record as read after a ReadIndex round. */
-        public Greeting confirmed() {
-            confirmed = true;
-            return this;
-        }
-
-        public Greeting members(long lastIndex, String... ids) {
-            members = new LoggedMembers(
-                    1,
-                    lastIndex,
-                    Stream.of(ids).collect(Collectors.toMap(each -> "http://" + each + ":8080", each -> each)));
-            return this;
-        }
-
-        public PeerHello hello() {
-            return new PeerHello(
-                    new NodeDescription(id, id + ":7000", http, instance, bootId, "test", null),
-                    cluster,
-                    epoch,
-                    state,
-                    applied,
-                    hash,
-                    hashIndex,
-                    true,
-                    false,
-                    false,
-                    you,
-                    leader,
-                    null,
-                    null,
-                    confirmed,
-                    members,
-                    null);
-        }
+    public static HelloBuilder from(String id) {
+        return new HelloBuilder(id);
     }
 
     private final class RunningEngine extends RaftEngineStub {
@@ -342,7 +220,7 @@ public final class HelloFixture {
         @Override
         public CompletableFuture<PeerHello> hello(String baseUrl, PeerHello request) {
             asked.add(baseUrl);
-            PeerHello response = world.get(baseUrl);
+            PeerHello response = responsesByUrl.get(baseUrl);
             return response == null
                     ? CompletableFuture.failedFuture(new IOException("nobody at " + baseUrl))
                     : CompletableFuture.completedFuture(response);

@@ -18,7 +18,7 @@ final class HelloVerifierTest {
 
     @Test
     void shouldNotTrustUnsolicitedHello() {
-        node.world.put("http://node2:8080", from("node2").hello());
+        node.responsesByUrl.put("http://node2:8080", from("node2").hello());
 
         node.service.hello(from("node2").epoch(7).leads().hello(), true);
         node.service.hello(from("nonmember").epoch(7).leads().hello(), true);
@@ -31,7 +31,7 @@ final class HelloVerifierTest {
 
     @Test
     void shouldBeSupersededOnceMemberConfirmsEpochAtRecordedAddress() {
-        node.world.put(
+        node.responsesByUrl.put(
                 "http://node2:8080",
                 from("node2").epoch(7).follows("node2:7000").hello());
 
@@ -46,13 +46,13 @@ final class HelloVerifierTest {
     void shouldIgnoreACopyOnAnotherPortWhileTheMemberRespondsAtItsRecordedAddress() {
         PeerHello copy =
                 from("node2").http("http://node2:9090").epoch(7).leads().hello();
-        node.world.put("http://node2:9090", copy);
-        node.world.put("http://node2:8080", from("node2").hello());
+        node.responsesByUrl.put("http://node2:9090", copy);
+        node.responsesByUrl.put("http://node2:8080", from("node2").hello());
 
         node.service.hello(copy, true);
         assertThat(node.gate.rejection()).isEmpty();
 
-        node.world.remove("http://node2:8080");
+        node.responsesByUrl.remove("http://node2:8080");
         node.clockNanos.addAndGet(HelloVerifier.MIN_INTERVAL.toNanos());
         node.service.hello(copy, true);
         assertThat(node.gate.isClosed(NotServingReason.SUPERSEDED))

@@ -12,8 +12,8 @@ import io.raftkv.command.StateHeader;
 import io.raftkv.node.bootstrap.FenceEvidence;
 import io.raftkv.node.bootstrap.FenceReason;
 import io.raftkv.node.bootstrap.StartRefusedException;
+import io.raftkv.node.cluster.HelloBuilder;
 import io.raftkv.node.cluster.HelloFixture;
-import io.raftkv.node.cluster.HelloFixture.Greeting;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.NotServingReason;
@@ -61,20 +61,20 @@ final class NodeFencerTest {
 
     @Test
     void shouldSuspendOnALeaderlessHigherEpochUntilThatMemberReturns() {
-        node.hear(from("node2").epoch(7));
-        node.hear(from("node3").leads());
+        node.exchangeHello(from("node2").epoch(7));
+        node.exchangeHello(from("node3").leads());
         assertSuspended();
 
-        node.hear(from("node2"));
+        node.exchangeHello(from("node2"));
         assertServes();
     }
 
     @Test
     void shouldResumeOnlyAfterEveryWitnessIsRemovedOrHasReturned() {
-        node.hear(from("node2").epoch(7));
-        node.hear(from("node3").epoch(8));
+        node.exchangeHello(from("node2").epoch(7));
+        node.exchangeHello(from("node3").epoch(8));
 
-        node.hear(from("node2"));
+        node.exchangeHello(from("node2"));
         node.fence.dropFormerMembers();
         assertSuspended();
         assertThat(node.gate.rejection().orElseThrow()).hasMessageContaining("raftkvctl remove node3");
@@ -87,9 +87,9 @@ final class NodeFencerTest {
 
     @Test
     void shouldNotResumeOnAResponseToAnEarlierHello() {
-        node.hear(from("node2").epoch(7));
+        node.exchangeHello(from("node2").epoch(7));
         CompletableFuture<PeerHello> delayed = node.sendHello("node2");
-        node.hear(from("node2").epoch(7));
+        node.exchangeHello(from("node2").epoch(7));
 
         delayed.complete(from("node2").hello());
 
@@ -114,16 +114,16 @@ final class NodeFencerTest {
             assertSuspended();
         }
 
-        node.hear(from("node2"));
+        node.exchangeHello(from("node2"));
         assertServes();
     }
 
     @Test
     void shouldNotResumeUntilTheSuspensionIsClearedOnDisk() {
-        node.hear(from("node2").epoch(7));
+        node.exchangeHello(from("node2").epoch(7));
         node.diskFails = true;
 
-        node.hear(from("node2"));
+        node.exchangeHello(from("node2"));
 
         assertThat(node.exits).singleElement().isInstanceOf(IOException.class);
         assertSuspended();
@@ -132,21 +132,21 @@ final class NodeFencerTest {
     @Test
     void shouldLiftAnUnconfirmedSupersessionWhenTheMemberReturns() {
         CompletableFuture<PeerHello> concurrent = node.sendHello("node2");
-        node.hear(from("node2").epoch(7).leads());
+        node.exchangeHello(from("node2").epoch(7).leads());
         concurrent.complete(from("node2").epoch(7).leads().hello());
         assertFenced(FenceReason.SUPERSEDED, false);
 
-        node.hear(from("node2"));
+        node.exchangeHello(from("node2"));
 
         assertRestartsToServe();
     }
 
     @Test
     void shouldKeepAConfirmedSupersessionWhenTheMemberReturns() {
-        node.hear(from("node2").epoch(7).leads());
-        node.hear(from("node2").epoch(7).leads());
+        node.exchangeHello(from("node2").epoch(7).leads());
+        node.exchangeHello(from("node2").epoch(7).leads());
 
-        node.hear(from("node2").members(5, "node1", "node2", "node3"));
+        node.exchangeHello(from("node2").members(5, "node1", "node2", "node3"));
 
         assertFenced(FenceReason.SUPERSEDED, true);
     }
@@ -154,63 +154,63 @@ final class NodeFencerTest {
     @Test
     void shouldIgnoreACopyAtAnAddressWhoseRemovalIsOnlyInTheWal() throws IOException {
         node.log(removal("node3"));
-        node.hear(from("node3").epoch(7).leads());
+        node.exchangeHello(from("node3").epoch(7).leads());
         assertServes();
 
         node.log(member("node3", "http://elsewhere:8080", MemberIntent.VOTER), MemberRecordCache.delete("node2"));
-        node.hear(from("node3").epoch(7).leads());
-        node.hear(from("node2").epoch(7).leads());
+        node.exchangeHello(from("node3").epoch(7).leads());
+        node.exchangeHello(from("node2").epoch(7).leads());
         assertServes();
     }
 
     @Test
     void shouldAcceptAConfiguredAddressOnlyAsTheSoleMember() {
-        node.hear(from("configured").epoch(7).leads());
+        node.exchangeHello(from("configured").epoch(7).leads());
         assertServes();
 
         node.apply(removal("node2"));
         node.apply(removal("node3"));
         node.appliedIndex++;
-        node.hear(from("node3").epoch(7).leads());
+        node.exchangeHello(from("node3").epoch(7).leads());
         assertServes();
 
-        node.hear(from("configured").epoch(7).leads());
+        node.exchangeHello(from("configured").epoch(7).leads());
         assertFenced(FenceReason.SUPERSEDED, false);
     }
 
     @Test
     void shouldLiftASupersessionOnceANewerLogShowsThatTheWitnessWasRemoved() {
         node.appliedIndex = 10;
-        node.hear(from("node3").epoch(7).leads());
-        node.hear(from("node3").epoch(7).leads());
-        node.hear(from("node2").members(9, "node1", "node2"));
+        node.exchangeHello(from("node3").epoch(7).leads());
+        node.exchangeHello(from("node3").epoch(7).leads());
+        node.exchangeHello(from("node2").members(9, "node1", "node2"));
         assertFenced(FenceReason.SUPERSEDED, true);
 
-        node.hear(from("node2").members(11, "node1", "node2"));
-        node.hear(from("node3").epoch(7).leads());
+        node.exchangeHello(from("node2").members(11, "node1", "node2"));
+        node.exchangeHello(from("node3").epoch(7).leads());
 
         assertRestartsToServe();
     }
 
     @Test
     void shouldConfirmARemovalOnlyWithRecordsThatAQuorumHasConfirmed() {
-        node.hear(from("node2").leads().applied(20).recorded("i1", null, true));
-        node.hear(from("node2").leads().applied(20).recorded("i1", null, true));
+        node.exchangeHello(from("node2").leads().applied(20).recorded("i1", null, true));
+        node.exchangeHello(from("node2").leads().applied(20).recorded("i1", null, true));
         assertFenced(FenceReason.REMOVED, false);
 
-        node.hear(from("node3").applied(20).recorded("i1", null, true).confirmed());
-        node.hear(from("node3").applied(30).recorded("i1", null, false));
+        node.exchangeHello(from("node3").applied(20).recorded("i1", null, true).confirmed());
+        node.exchangeHello(from("node3").applied(30).recorded("i1", null, false));
 
         assertFenced(FenceReason.REMOVED, true);
     }
 
     @Test
     void shouldLiftADeposedLeadersReportOnlyForANewerRecord() {
-        node.hear(from("node2").leads().applied(20).recorded("predecessor", null, false));
-        node.hear(from("node3").applied(19).recorded("i1", null, false));
+        node.exchangeHello(from("node2").leads().applied(20).recorded("predecessor", null, false));
+        node.exchangeHello(from("node3").applied(19).recorded("i1", null, false));
         assertFenced(FenceReason.OTHER_INSTANCE, false);
 
-        node.hear(from("node3").applied(21).recorded("i1", null, false));
+        node.exchangeHello(from("node3").applied(21).recorded("i1", null, false));
 
         assertRestartsToServe();
     }
@@ -219,7 +219,7 @@ final class NodeFencerTest {
     void shouldIgnoreARemovalThatItsOwnRecordsHaveOutlived() {
         node.appliedIndex = 21;
 
-        node.hear(from("node2").leads().applied(20).recorded("predecessor", null, true));
+        node.exchangeHello(from("node2").leads().applied(20).recorded("predecessor", null, true));
 
         assertServes();
     }
@@ -227,23 +227,23 @@ final class NodeFencerTest {
     @Test
     void shouldCompareTheRecordedIndexWithTheWalAndNotWithTheEnginesStatus() throws IOException {
         node.log(MemberRecordCache.delete("unrelated"));
-        node.hear(from("node2").reached("i1", 1));
+        node.exchangeHello(from("node2").reached("i1", 1));
         assertServes();
 
-        node.hear(from("node2").reached("i1", 2));
-        node.hear(from("node3").applied(99).recorded("i1", null, false).confirmed());
+        node.exchangeHello(from("node2").reached("i1", 2));
+        node.exchangeHello(from("node3").applied(99).recorded("i1", null, false).confirmed());
         assertFenced(FenceReason.OLD_COPY, true);
     }
 
     @Test
     void shouldRefuseToStartOnlyOnAConfirmedReplacement() throws StartRefusedException {
-        Greeting leader = from("node2").leads().recorded("i9", null, false);
+        HelloBuilder leader = from("node2").leads().recorded("i9", null, false);
         HelloFixture unconfirmed = new HelloFixture();
-        unconfirmed.world.put("http://node2:8080", leader.hello());
+        unconfirmed.responsesByUrl.put("http://node2:8080", leader.hello());
         assertThat(mayStart(unconfirmed)).isFalse();
 
         HelloFixture confirmed = new HelloFixture();
-        confirmed.world.put("http://node2:8080", leader.confirmed().hello());
+        confirmed.responsesByUrl.put("http://node2:8080", leader.confirmed().hello());
         assertThatThrownBy(() -> mayStart(confirmed)).hasMessageContaining("raftkvctl replace node1");
 
         HelloFixture alone = new HelloFixture();
@@ -256,7 +256,7 @@ final class NodeFencerTest {
         HelloFixture starting = new HelloFixture();
         starting.fence.restore(
                 List.of(new FenceEvidence(FenceReason.REMOVED, "node3", "http://node3:8080", 1, 5, false)));
-        starting.world.put(
+        starting.responsesByUrl.put(
                 "http://node2:8080",
                 from("node2").applied(6).recorded("i1", null, false).hello());
 
@@ -268,7 +268,7 @@ final class NodeFencerTest {
     @Test
     void shouldStopAnEngineThatStartsAfterTheFence() {
         HelloFixture starting = new HelloFixture();
-        starting.hear(from("node2").epoch(7).leads());
+        starting.exchangeHello(from("node2").epoch(7).leads());
 
         assertThat(starting.withRunningEngine().engineStopped).isTrue();
     }
