@@ -5,6 +5,7 @@ import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.cluster.RecordedMatchIndex;
 import io.raftkv.api.cluster.RecordedPeerState;
 import io.raftkv.api.node.NodeDescription;
+import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,6 +23,7 @@ public final class HelloBuilder {
     private String hash;
     private Long hashIndex;
     private RecordedPeerState you;
+    private Long uptimeMillis;
     private Boolean confirmed;
     private LoggedMembers members;
 
@@ -54,6 +56,11 @@ public final class HelloBuilder {
 
     public HelloBuilder bootId(long boot) {
         bootId = boot;
+        return this;
+    }
+
+    public HelloBuilder uptime(Duration uptime) {
+        uptimeMillis = uptime.toMillis();
         return this;
     }
 
@@ -118,7 +125,7 @@ public final class HelloBuilder {
                 you,
                 leader,
                 null,
-                null,
+                uptimeMillis,
                 confirmed,
                 members,
                 null);

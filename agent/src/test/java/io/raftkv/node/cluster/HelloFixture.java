@@ -67,8 +67,10 @@ public final class HelloFixture {
     public final AtomicBoolean engineStopped = new AtomicBoolean();
     public final Map<String, PeerHello> responsesByUrl = new HashMap<>();
     public final List<String> asked = new ArrayList<>();
+    public final List<PeerHello> requests = new ArrayList<>();
     public final PeerHelloCache peers = new PeerHelloCache(() -> 0);
     public final AtomicLong clockNanos = new AtomicLong();
+    public final LocalMembership membership;
     public final NodeFencer fence;
     public final MembershipService service;
     public final HelloHandler handler;
@@ -80,6 +82,7 @@ public final class HelloFixture {
 
     public boolean diskFails;
     public long appliedIndex;
+    public Optional<PeerAddress> leader = Optional.empty();
 
     public HelloFixture() {
         this(false);
@@ -90,9 +93,8 @@ public final class HelloFixture {
             record("node" + i, "http://node" + i + ":8080", MemberIntent.VOTER);
         }
         wal = openWal();
-        LocalMembership local =
-                new LocalMembership(SELF, directory, matchIndexes, wal, () -> new LogPosition(1, appliedIndex));
-        fence = new NodeFencer(SELF, local, gate, this::save, exits::add, Runnable::run);
+        membership = new LocalMembership(SELF, directory, matchIndexes, wal, () -> new LogPosition(1, appliedIndex));
+        fence = new NodeFencer(SELF, membership, gate, this::save, exits::add, Runnable::run);
         handler = new HelloHandler(
                 SELF,
                 new RunningEngine(),
@@ -102,7 +104,7 @@ public final class HelloFixture {
                 new DivergenceDetector("node1", Set::of, text -> {}, raised -> {}),
                 matchIndexes,
                 peers,
-                local::members,
+                membership::members,
                 new MembershipReconciler(SELF, directory, null, null, null, null, () -> false),
                 () -> null);
         HelloVerifier verifier = new HelloVerifier(
@@ -163,7 +165,11 @@ public final class HelloFixture {
 
     /** Appends system changes to the WAL without applying them. */
     public void log(Mutation... changes) throws IOException {
-        Command write = new Command.Write(KeyNamespace.SYSTEM, List.of(), List.of(changes));
+        log(KeyNamespace.SYSTEM, changes);
+    }
+
+    public void log(KeyNamespace space, Mutation... changes) throws IOException {
+        Command write = new Command.Write(space, List.of(), List.of(changes));
         wal.append(List.of(new WalEntry(
                 1,
                 wal.lastIndex() + 1,
@@ -207,7 +213,7 @@ public final class HelloFixture {
     private final class RunningEngine extends RaftEngineStub {
         @Override
         public EngineStatus status() {
-            return HelloFixture.status(EngineRole.FOLLOWER, Optional.empty(), appliedIndex);
+            return HelloFixture.status(EngineRole.FOLLOWER, leader, appliedIndex);
         }
 
         @Override
@@ -220,6 +226,7 @@ public final class HelloFixture {
         @Override
         public CompletableFuture<PeerHello> hello(String baseUrl, PeerHello request) {
             asked.add(baseUrl);
+            requests.add(request);
             PeerHello response = responsesByUrl.get(baseUrl);
             return response == null
                     ? CompletableFuture.failedFuture(new IOException("nobody at " + baseUrl))

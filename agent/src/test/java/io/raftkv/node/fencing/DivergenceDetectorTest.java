@@ -137,6 +137,46 @@ final class DivergenceDetectorTest {
     }
 
     @Test
+    void shouldStopReportingOwnDivergenceWhenTheOnlyDifferingMemberIsReplaced() {
+        hashes = among("node1", "node2", "node3", "node4");
+        hashes.localSample(INDEX, "aa");
+        hashes.onHello(from("node2").hash(INDEX, "aa").hello());
+        hashes.onHello(from("node3").hash(INDEX, "bb").hello());
+
+        hashes.onHello(from("node3").instance("after its replacement").hello());
+
+        assertThat(hashes.alarm()).isEmpty();
+        assertThat(alarms).containsExactly(true, false);
+    }
+
+    @Test
+    void shouldReportLatestMismatchUntilVotersAgreeAtLaterIndex() {
+        hashes = among("node1", "node2");
+        hashes.localSample(INDEX, "aa");
+        hashes.localSample(2 * INDEX, "cc");
+        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
+        hashes.onHello(from("node2").hash(2 * INDEX, "dd").hello());
+
+        hashes.onHello(from("node2").hash(2 * INDEX, "cc").hello());
+
+        assertThat(hashes.alarm().orElseThrow().details()).containsEntry("index", Long.toString(2 * INDEX));
+    }
+
+    @Test
+    void shouldRetainOnlyTheLastSixteenSamples() {
+        for (int sample = 1; sample <= 17; sample++) {
+            hashes.onHello(from("node2").hash(sample * INDEX, sample == 1 ? "bb" : "aa").hello());
+        }
+        for (int sample = 1; sample <= 17; sample++) {
+            hashes.localSample(sample * INDEX, "aa");
+        }
+
+        assertThat(alarms).as("the differing hash was evicted").isEmpty();
+        assertThat(hashes.sampleFor(INDEX)).isEqualTo(hashes.latest());
+        assertThat(hashes.sampleFor(2 * INDEX).index()).isEqualTo(2 * INDEX);
+    }
+
+    @Test
     void shouldReturnSampleThatPeerCanCompare() {
         assertThat(hashes.latest()).isNull();
         assertThat(hashes.sampleFor(INDEX)).isNull();

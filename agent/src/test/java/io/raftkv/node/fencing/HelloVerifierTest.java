@@ -11,6 +11,8 @@ import io.raftkv.node.cluster.NotServingReason;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An incoming hello proves nothing, and only makes the node call the member back. */
 final class HelloVerifierTest {
@@ -71,6 +73,45 @@ final class HelloVerifierTest {
         assertThat(node.asked).containsOnly("http://node2:8080");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"http://node2:0", "http://node2", "http://node 2:9090", "ftp://node2:9090"})
+    void shouldUseRecordedUrlIfReportedUrlIsInvalid(String url) {
+        node.service.hello(from("node2").http(url).hello(), true);
+
+        assertThat(node.asked).containsExactly("http://node2:8080");
+    }
+
+    @Test
+    void shouldFindMemberOnNewPortIfItsHttpAndRaftHostsDiffer() {
+        node.record("node2", "http://api2:8080", MemberIntent.VOTER);
+
+        node.service.hello(from("node2").http("http://api2:9090").hello(), true);
+
+        assertThat(node.asked).containsExactly("http://api2:9090");
+    }
+
+    @Test
+    void shouldVerifyRestartButNotUnchangedHello() {
+        node.service.hello(from("node2").hello(), true);
+        assertThat(node.asked).isEmpty();
+
+        node.service.hello(from("node2").bootId(BootIdCodec.of(2, 0)).hello(), true);
+        assertThat(node.asked).containsExactly("http://node2:8080");
+    }
+
+    @Test
+    void shouldAcceptResponseOnlyFromMemberThatSentTheHello() {
+        PeerHello restarted = from("node2").bootId(BootIdCodec.of(2, 0)).hello();
+        node.responsesByUrl.put("http://node2:8080", from("node3").hello());
+        node.service.hello(restarted, true);
+        assertThat(node.peers.recent("node3", Duration.ofHours(1))).isEmpty();
+
+        node.responsesByUrl.put("http://node2:8080", restarted);
+        node.clockNanos.addAndGet(HelloVerifier.MIN_INTERVAL.toNanos());
+        node.service.hello(restarted, true);
+        assertThat(node.peers.recent("node2", Duration.ofHours(1))).contains(restarted);
+    }
+
     @Test
     void shouldFindMemberOnNewPortWithoutDowngradingTls() {
         node.service.hello(from("node2").http("https://node2:8443").hello(), true);
@@ -94,6 +135,7 @@ final class HelloVerifierTest {
 
     @Test
     void shouldVerifyEachMemberAtMostOncePerSecond() {
+        node.clockNanos.set(Duration.ofHours(1).toNanos());
         for (int i = 0; i < 1000; i++) {
             node.service.hello(from("node2").epoch(7).hello(), true);
             node.service.hello(from("nonmember" + i).epoch(7).hello(), true);

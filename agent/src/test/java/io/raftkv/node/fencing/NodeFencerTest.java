@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.command.StateHeader;
 import io.raftkv.node.bootstrap.FenceEvidence;
@@ -17,11 +18,16 @@ import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.NotServingReason;
+import io.raftkv.raft.PeerAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a node stops, when its fence is confirmed, and when it serves again. */
@@ -107,6 +113,78 @@ final class NodeFencerTest {
     }
 
     @Test
+    void shouldStaySuspendedWhenOnlyTheLatestWitnessReturns() {
+        node.exchangeHello(from("node2").epoch(7));
+        node.exchangeHello(from("node3").epoch(8));
+
+        node.exchangeHello(from("node3"));
+
+        assertSuspended();
+        assertThat(node.stored).extracting(FenceEvidence::witness).containsExactly("node2");
+    }
+
+    @Test
+    void shouldAcceptAWitnessFromAPeersLogUntilItsOwnStateIsAsNew() {
+        node.appliedIndex = 10;
+        node.exchangeHello(from("node2").members(11, "node1", "node2", "node3", "node4"));
+        node.exchangeHello(from("node4").epoch(7));
+        node.fence.dropFormerMembers();
+        assertSuspended();
+
+        // Another leader has overwritten the uncommitted join.
+        node.appliedIndex = 11;
+        node.fence.dropFormerMembers();
+        assertServes();
+
+        node.exchangeHello(from("node4").epoch(7));
+        assertServes();
+    }
+
+    @Test
+    void shouldResumeOnceTheWitnessHasMovedToAnotherAddress() throws IOException {
+        node.exchangeHello(from("node2").epoch(7));
+        assertSuspended();
+
+        node.log(member("node2", "http://elsewhere:8080", MemberIntent.VOTER));
+        node.fence.dropFormerMembers();
+
+        assertServes();
+    }
+
+    @Test
+    void shouldLiftASuspensionWithoutAUrlOnceTheWalShowsThatTheWitnessWasRemoved() throws IOException {
+        node.fence.restore(List.of(new FenceEvidence(null, "node3", null, 7, 0, false)));
+        node.log(removal("node3"));
+
+        node.fence.dropFormerMembers();
+
+        assertServes();
+    }
+
+    @Test
+    void shouldStaySuspendedByAnUnknownWitnessUntilItsOwnJoinIsApplied() {
+        node.apply(MemberRecordCache.delete("node1"));
+        node.exchangeHello(from("node4").epoch(7));
+        node.fence.dropFormerMembers();
+        assertSuspended();
+
+        node.record("node1", HelloFixture.SELF.http(), MemberIntent.VOTER);
+        node.appliedIndex++;
+        node.fence.dropFormerMembers();
+        assertServes();
+    }
+
+    @Test
+    void shouldIgnoreAnotherClusterAtAMembersAddress() {
+        String otherCluster = new UUID(0, 1).toString();
+
+        node.exchangeHello(from("node2").ofCluster(otherCluster).epoch(7).leads());
+        node.exchangeHello(from("node2").ofCluster(otherCluster).reached("i1", 99));
+
+        assertServes();
+    }
+
+    @Test
     void shouldOnlySuspendIfAnotherNodeLeadsAHigherEpochAtAMembersAddress() {
         for (int round = 0; round < 3; round++) {
             node.sendHello("node2").complete(from("copy").epoch(7).leads().hello());
@@ -164,6 +242,19 @@ final class NodeFencerTest {
     }
 
     @Test
+    void shouldIgnoreACopyAtAnAddressThatJoinedAndLeftWithinTheWal() throws IOException {
+        node.log(member("node4", "http://node4:8080", MemberIntent.VOTER));
+        node.log(removal("node4"));
+        node.log(
+                member("node4", "http://elsewhere:8080", MemberIntent.VOTER),
+                MemberRecordCache.deleteTombstone("node4"));
+
+        node.exchangeHello(from("node4").epoch(7).leads());
+
+        assertServes();
+    }
+
+    @Test
     void shouldAcceptAConfiguredAddressOnlyAsTheSoleMember() {
         node.exchangeHello(from("configured").epoch(7).leads());
         assertServes();
@@ -184,6 +275,7 @@ final class NodeFencerTest {
         node.exchangeHello(from("node3").epoch(7).leads());
         node.exchangeHello(from("node3").epoch(7).leads());
         node.exchangeHello(from("node2").members(9, "node1", "node2"));
+        node.exchangeHello(from("node2").members(10, "node1", "node2"));
         assertFenced(FenceReason.SUPERSEDED, true);
 
         node.exchangeHello(from("node2").members(11, "node1", "node2"));
@@ -197,11 +289,13 @@ final class NodeFencerTest {
         node.exchangeHello(from("node2").leads().applied(20).recorded("i1", null, true));
         node.exchangeHello(from("node2").leads().applied(20).recorded("i1", null, true));
         assertFenced(FenceReason.REMOVED, false);
+        assertThat(node.gate.rejection().orElseThrow()).hasMessageContaining("not confirmed");
 
         node.exchangeHello(from("node3").applied(20).recorded("i1", null, true).confirmed());
         node.exchangeHello(from("node3").applied(30).recorded("i1", null, false));
 
         assertFenced(FenceReason.REMOVED, true);
+        assertThat(node.gate.rejection().orElseThrow()).hasMessageNotContaining("not confirmed");
     }
 
     @Test
@@ -213,6 +307,61 @@ final class NodeFencerTest {
         node.exchangeHello(from("node3").applied(21).recorded("i1", null, false));
 
         assertRestartsToServe();
+    }
+
+    @Test
+    void shouldLiftARemovalOnlyForARecordThatIsNewerThanEveryReport() {
+        for (long index : List.of(20L, 30L, 25L)) {
+            node.exchangeHello(from("node2").leads().applied(index).recorded("i1", null, true));
+        }
+        node.exchangeHello(from("node3").applied(30).recorded("i1", null, false));
+        assertFenced(FenceReason.REMOVED, false);
+
+        node.exchangeHello(from("node3").applied(31).recorded("i1", null, false));
+
+        assertRestartsToServe();
+    }
+
+    @Test
+    void shouldAcceptAFollowersReportOnlyWithoutALeader() {
+        HelloBuilder report = from("node3").applied(20).recorded("i1", null, true);
+        node.appliedIndex = 20;
+        node.leader = Optional.of(new PeerAddress("node2", 7000));
+        node.exchangeHello(report);
+        assertServes();
+
+        node.leader = Optional.empty();
+        node.exchangeHello(report);
+        assertFenced(FenceReason.REMOVED, false);
+    }
+
+    @Test
+    void shouldRecordAStaleDataDirectoryInAdditionToAConfirmedRemoval() {
+        node.exchangeHello(from("node2").recorded("i1", null, true).confirmed());
+        node.exchangeHello(from("node3").reached("i1", 5));
+
+        assertThat(node.stored)
+                .extracting(FenceEvidence::fence)
+                .containsExactlyInAnyOrder(FenceReason.REMOVED, FenceReason.OLD_COPY);
+    }
+
+    @Test
+    void shouldStopOnALocalFaultThatIsNeitherPersistedNorLiftedByPeers() {
+        Map<NotServingReason, BiConsumer<NodeFencer, HealthProblem>> faults = Map.of(
+                NotServingReason.DIVERGED, NodeFencer::onDivergence,
+                NotServingReason.DELETED, NodeFencer::onDataDirDeleted);
+        faults.forEach((reason, fault) -> {
+            HelloFixture faulty = new HelloFixture().withRunningEngine();
+            fault.accept(faulty.fence, new HealthProblem(reason.name(), "a local fault"));
+            assertThat(faulty.engineStopped).as("%s", reason).isTrue();
+            assertThat(faulty.stored).isEmpty();
+
+            faulty.exchangeHello(from("node2").epoch(7).leads());
+            faulty.exchangeHello(from("node2"));
+
+            assertThat(faulty.gate.isClosed(reason)).as("%s", reason).isTrue();
+            assertThat(faulty.exits).isEmpty();
+        });
     }
 
     @Test
@@ -263,6 +412,22 @@ final class NodeFencerTest {
         assertThat(mayStart(starting)).isTrue();
         assertThat(starting.gate.rejection()).isEmpty();
         assertThat(starting.exits).isEmpty();
+    }
+
+    /** A confirmation costs the peer a ReadIndex round, and each round of hellos can delay the startup. */
+    @Test
+    void shouldRequestAConfirmationAtStartupOnlyIfThereIsEvidence() throws StartRefusedException {
+        HelloFixture healthy = new HelloFixture();
+        healthy.responsesByUrl.put("http://node2:8080", from("node2").leads().hello());
+        assertThat(mayStart(healthy)).isTrue();
+        assertThat(healthy.requests).extracting(PeerHello::confirm).containsExactly((Boolean) null);
+
+        HelloFixture superseded = new HelloFixture();
+        superseded.responsesByUrl.put(
+                "http://node2:8080", from("node2").epoch(7).leads().hello());
+        assertThat(mayStart(superseded)).isFalse();
+        assertThat(superseded.requests).extracting(PeerHello::confirm).containsExactly(null, true);
+        assertThat(superseded.stored).extracting(FenceEvidence::confirmed).containsExactly(true);
     }
 
     @Test
