@@ -51,14 +51,60 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class MatchIndexRecorderTest {
     private static final PeerAddress NODE2 = new PeerAddress("node2", 7000);
 
+    private final LeaderEngine engine = new LeaderEngine();
+    private final AtomicLong nanos = new AtomicLong(Duration.ofHours(1).toNanos());
+    private final Proposer proposer = new Proposer(
+            engine,
+            new ProposerOptions(true, 100, 1 << 20, Duration.ZERO, 100),
+            () -> 1,
+            () -> ClockReading.NONE,
+            BatchLimit.NONE,
+            ProposerListener.NONE);
+    private final MatchIndexRecorder recorder = newRecorder();
+
     @TempDir
     Path directory;
+
+    private MatchIndexRecorder newRecorder() {
+        MemberRecordCache members = new MemberRecordCache();
+        for (String id : List.of("node2", "node3")) {
+            Mutation.Put follower = (Mutation.Put) member(id);
+            members.onApplied(follower.key(), new StoredValue(1, follower.value()));
+        }
+        LeaderTracker leader = new LeaderTracker(engine, members);
+        Duration timeout = Duration.ofSeconds(30);
+        MembershipWriter writer = new MembershipWriter(
+                engine, new CommandSubmitter(proposer, leader::writeFailure, timeout), leader, () -> true, timeout);
+        return new MatchIndexRecorder(
+                HelloFixture.SELF,
+                engine,
+                null,
+                members,
+                engine.record,
+                writer,
+                () -> true,
+                () -> engine.state.header().revision(),
+                nanos::get);
+    }
+
+    @AfterEach
+    void closeProposer() {
+        proposer.close();
+    }
+
+    /** Runs the recorder after the time has passed, and returns node2's recorded match index. */
+    private long recordAfter(Duration time) {
+        nanos.addAndGet(time.toNanos());
+        recorder.recordIfDue();
+        return engine.record.matchIndexOf(NODE2);
+    }
 
     @Test
     void shouldRecordAfterWritesButNotAfterItsOwnEntry() {
@@ -79,40 +125,44 @@ final class MatchIndexRecorderTest {
     }
 
     @Test
-    void shouldRecordAWriteThatOvertakesTheRecordAndThenStayIdle() {
-        OvertakingEngine engine = new OvertakingEngine();
-        MemberRecordCache members = new MemberRecordCache();
-        Mutation.Put follower = (Mutation.Put) member("node2");
-        members.onApplied(follower.key(), new StoredValue(1, follower.value()));
-        LeaderTracker leader = new LeaderTracker(engine, members);
-        Duration timeout = Duration.ofSeconds(30);
-        AtomicLong nanos = new AtomicLong();
-        try (Proposer proposer = new Proposer(
-                engine,
-                new ProposerOptions(true, 100, 1 << 20, Duration.ZERO, 100),
-                () -> 1,
-                () -> ClockReading.NONE,
-                BatchLimit.NONE,
-                ProposerListener.NONE)) {
-            MembershipWriter writer = new MembershipWriter(
-                    engine, new CommandSubmitter(proposer, leader::writeFailure, timeout), leader, () -> true, timeout);
-            MatchIndexRecorder recorder = new MatchIndexRecorder(
-                    HelloFixture.SELF,
-                    engine,
-                    null,
-                    members,
-                    engine.record,
-                    writer,
-                    () -> true,
-                    () -> engine.state.header().revision(),
-                    nanos::get);
-            recorder.recordIfDue();
-            engine.applyClientWrite();
+    void shouldRecordOncePerSecond() {
+        recorder.recordIfDue();
+        engine.applyClientWrite();
 
-            for (int second = 0; second < 5; second++) {
-                nanos.addAndGet(Duration.ofSeconds(1).toNanos());
-                recorder.recordIfDue();
-            }
+        assertThat(recordAfter(Duration.ofMillis(999))).isZero();
+        assertThat(recordAfter(Duration.ofMillis(1))).isEqualTo(1);
+    }
+
+    @Test
+    void shouldRecordAMemberOnlyAfterItHasFsyncedAnEntryOfTheCurrentTerm() {
+        recorder.recordIfDue();
+        engine.applyClientWrite();
+        engine.term++;
+        assertThat(recordAfter(Duration.ofSeconds(1))).isZero();
+
+        engine.applyClientWrite();
+        assertThat(recordAfter(Duration.ofSeconds(1))).isEqualTo(2);
+    }
+
+    @Test
+    void shouldRecordTheUrlOfAMemberThatHasAcknowledgedNothing() {
+        recorder.recordIfDue();
+        engine.applyClientWrite();
+
+        recordAfter(Duration.ofSeconds(1));
+
+        assertThat(engine.record.urls()).contains("http://node3:8080");
+        assertThat(engine.record.forHello("node3:7000").index()).isZero();
+    }
+
+    @Test
+    void shouldRecordAWriteThatOvertakesTheRecordAndThenStayIdle() {
+        engine.overtakenAfterIndex = 1;
+        recorder.recordIfDue();
+        engine.applyClientWrite();
+
+        for (int second = 0; second < 5; second++) {
+            recordAfter(Duration.ofSeconds(1));
         }
 
         assertThat(engine.record.matchIndexOf(NODE2))
@@ -184,19 +234,23 @@ final class MatchIndexRecorderTest {
         return new WalEntry(1, index, WalEntryType.DATA, 5, CommandCodec.encode(new CommandGroup(5, List.of(write))));
     }
 
-    /** A leader with an up-to-date follower. It commits a second client write just before the first record. */
-    private static final class OvertakingEngine extends RaftEngineStub {
+    /** A leader that commits every proposal at once. The follower node2 is up to date, and node3 has never responded. */
+    private static final class LeaderEngine extends RaftEngineStub {
         final MemoryKeySpace state = new MemoryKeySpace();
         final MatchIndexCache record = new MatchIndexCache();
         private final KvStateMachine machine = new KvStateMachine(state);
+        long term = 1;
         long lastIndex;
+
+        /** A client write overtakes the proposal that would follow this index. */
+        long overtakenAfterIndex = -1;
 
         @Override
         public EngineStatus status() {
             return new EngineStatus(
                     EngineRole.LEADER,
                     Optional.empty(),
-                    1,
+                    term,
                     lastIndex,
                     lastIndex,
                     lastIndex,
@@ -210,10 +264,10 @@ final class MatchIndexRecorderTest {
 
         @Override
         public CompletableFuture<ProposalResult> propose(CommandGroup group) {
-            if (lastIndex == 1) {
+            if (lastIndex == overtakenAfterIndex) {
                 applyClientWrite();
             }
-            LogPosition position = new LogPosition(1, ++lastIndex);
+            LogPosition position = new LogPosition(term, ++lastIndex);
             KvStateMachine.AppliedEntry applied = machine.apply(position, group);
             applied.changes().forEach((key, value) -> record.onApplied(key.key(), value));
             return CompletableFuture.completedFuture(
@@ -223,7 +277,7 @@ final class MatchIndexRecorderTest {
         void applyClientWrite() {
             Command write = new Command.Write(
                     KeyNamespace.DATA, List.of(), List.of(new Mutation.Put(Bytes.utf8("key"), Bytes.EMPTY)));
-            machine.apply(new LogPosition(1, ++lastIndex), new CommandGroup(1, List.of(write)));
+            machine.apply(new LogPosition(term, ++lastIndex), new CommandGroup(1, List.of(write)));
         }
     }
 }
