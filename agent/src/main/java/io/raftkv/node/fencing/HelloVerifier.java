@@ -124,8 +124,7 @@ public final class HelloVerifier {
         String host = claimed.getHost();
         boolean isBase = host != null
                 && claimed.getPort() > 0
-                && claimed.getRawAuthority().equals(host + ":" + claimed.getPort())
-                && http.endsWith(claimed.getRawAuthority());
+                && http.equals(claimed.getScheme() + "://" + host + ":" + claimed.getPort());
         boolean sameHost = isBase
                 && (host.equals(PeerAddress.parse(member.address()).host())
                         || member.http() != null

@@ -81,6 +81,14 @@ final class HelloVerifierTest {
         assertThat(node.asked).containsExactly("http://node2:8080");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/node2:9090", "/path?query=node2:9090", "#node2:9090"})
+    void shouldUseRecordedUrlIfReportedUrlContinuesAfterThePort(String suffix) {
+        node.service.hello(from("node2").http("http://node2:9090" + suffix).hello(), true);
+
+        assertThat(node.asked).containsExactly("http://node2:8080");
+    }
+
     @Test
     void shouldFindMemberOnNewPortIfItsHttpAndRaftHostsDiffer() {
         node.record("node2", "http://api2:8080", MemberIntent.VOTER);
