@@ -1,7 +1,10 @@
 package io.raftkv.node.cluster;
 
 import io.raftkv.api.cluster.JoinRequest;
+import io.raftkv.api.cluster.LoggedMembers;
 import io.raftkv.api.cluster.PeerHello;
+import io.raftkv.api.cluster.RecordedMatchIndex;
+import io.raftkv.api.cluster.RecordedPeerState;
 import io.raftkv.api.node.NodeDescription;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
@@ -37,6 +40,7 @@ import io.raftkv.wal.WalRecovery;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,6 +51,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Wires the hello handling of {@code node1}, one of three members in epoch 1, to peers whose responses a test sets. */
 public final class HelloFixture {
@@ -159,7 +165,7 @@ public final class HelloFixture {
     }
 
     /** Exchanges a hello with the agent at the responder's own address. */
-    public void exchangeHello(HelloBuilder response) {
+    public void exchangeHello(Greeting response) {
         sendHello(response.id).complete(response.hello());
     }
 
@@ -206,8 +212,131 @@ public final class HelloFixture {
         return new EngineStatus(role, leader, 3, applied, applied, applied, new Membership(List.of(), List.of()));
     }
 
-    public static HelloBuilder from(String id) {
-        return new HelloBuilder(id);
+    public static Greeting from(String id) {
+        return new Greeting(id);
+    }
+
+    /** Builds a hello with defaults for the fields that a test does not set. */
+    public static final class Greeting {
+        private final String id;
+        private String cluster = CLUSTER.toString();
+        private String http;
+        private String instance;
+        private long epoch = 1;
+        private long bootId = BootIdCodec.of(1, 0);
+        private String state = "Follower";
+        private String leader;
+        private long applied = 10;
+        private String hash;
+        private Long hashIndex;
+        private RecordedPeerState you;
+        private Long uptimeMillis;
+        private Boolean confirmed;
+        private LoggedMembers members;
+
+        private Greeting(String id) {
+            this.id = id;
+            this.http = "http://" + id + ":8080";
+            this.instance = "i-" + id;
+        }
+
+        public Greeting ofCluster(String other) {
+            cluster = other;
+            return this;
+        }
+
+        public Greeting http(String url) {
+            http = url;
+            return this;
+        }
+
+        /** Sets the instance ID of the sender's data directory. */
+        public Greeting instance(String other) {
+            instance = other;
+            return this;
+        }
+
+        public Greeting epoch(long number) {
+            epoch = number;
+            return this;
+        }
+
+        public Greeting bootId(long boot) {
+            bootId = boot;
+            return this;
+        }
+
+        public Greeting uptime(Duration uptime) {
+            uptimeMillis = uptime.toMillis();
+            return this;
+        }
+
+        public Greeting leads() {
+            state = "Leader";
+            return this;
+        }
+
+        public Greeting follows(String address) {
+            leader = address;
+            return this;
+        }
+
+        public Greeting applied(long index) {
+            applied = index;
+            return this;
+        }
+
+        public Greeting hash(long index, String hex) {
+            hashIndex = index;
+            hash = hex;
+            return this;
+        }
+
+        public Greeting recorded(String instanceId, Long boot, boolean removed) {
+            you = new RecordedPeerState(instanceId, boot, removed, null);
+            return this;
+        }
+
+        /** Reports that the requester's data directory is recorded as having stored the log up to this index. */
+        public Greeting reached(String instanceId, long index) {
+            you = new RecordedPeerState(null, null, false, new RecordedMatchIndex(instanceId, index));
+            return this;
+        }
+
+        /** Marks the record as read after a ReadIndex round. */
+        public Greeting confirmed() {
+            confirmed = true;
+            return this;
+        }
+
+        public Greeting members(long lastIndex, String... ids) {
+            members = new LoggedMembers(
+                    1,
+                    lastIndex,
+                    Stream.of(ids).collect(Collectors.toMap(each -> "http://" + each + ":8080", each -> each)));
+            return this;
+        }
+
+        public PeerHello hello() {
+            return new PeerHello(
+                    new NodeDescription(id, id + ":7000", http, instance, bootId, "test", null),
+                    cluster,
+                    epoch,
+                    state,
+                    applied,
+                    hash,
+                    hashIndex,
+                    true,
+                    false,
+                    false,
+                    you,
+                    leader,
+                    null,
+                    uptimeMillis,
+                    confirmed,
+                    members,
+                    null);
+        }
     }
 
     private final class RunningEngine extends RaftEngineStub {
