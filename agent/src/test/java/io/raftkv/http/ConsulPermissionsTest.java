@@ -97,7 +97,8 @@ final class ConsulPermissionsTest {
     private void assertOutcome(boolean allowed, int denial, String method, String target, String body)
             throws IOException {
         long revision = server.transactions.header().revision();
-        RawClient.Answer response = client.request(method, target, Bytes.utf8(body).unsafeArray(), token);
+        RawClient.Answer response =
+                client.request(method, target, Bytes.utf8(body).unsafeArray(), token);
 
         assertThat(response.status()).as("%s %s %s", method, target, body).isEqualTo(allowed ? 200 : denial);
         if (!allowed) {

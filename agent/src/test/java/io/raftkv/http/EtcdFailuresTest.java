@@ -88,8 +88,8 @@ final class EtcdFailuresTest {
     void shouldNeverReportAStateBeforeAWriteThatItHasForwarded() throws IOException {
         leader.start();
         etcd.start();
-        server.kv.beforeWrites = () ->
-                CompletableFuture.failedFuture(new NotLeaderException(Optional.of(leader.server.url())));
+        server.kv.beforeWrites =
+                () -> CompletableFuture.failedFuture(new NotLeaderException(Optional.of(leader.server.url())));
         long written = client.put("a", "v");
         assertThat(watchRevision()).isEqualTo(written);
 

@@ -62,21 +62,25 @@ final class EtcdPermissionsTest {
 
             checkReads(client, range, keys, token.allow(Role.READ, keys));
             checkWrites(client, op(putOf(keys.get(0), "w")), token.allow(Role.WRITE, keys.subList(0, 1)));
-            check(token.allow(Role.WRITE, keys), () -> assertThat(
-                            client.delete(deleteOf(range)).getDeleted())
-                    .isEqualTo(keys.size()));
+            check(
+                    token.allow(Role.WRITE, keys),
+                    () -> assertThat(client.delete(deleteOf(range)).getDeleted())
+                            .isEqualTo(keys.size()));
             checkWrites(client, op(deleteOf(range)), token.allow(Role.WRITE, keys));
         });
     }
 
     private void checkReads(EtcdClient client, RangeRequest.Builder range, List<String> keys, boolean allowed) {
         for (var order : List.of(RangeRequest.SortTarget.KEY, RangeRequest.SortTarget.MOD)) {
-            check(allowed, () -> assertThat(client.range(range.clone().setSortTarget(order))
-                            .getKvsList())
-                    .extracting(entry -> entry.getKey().toStringUtf8())
-                    .isEqualTo(keys));
+            check(
+                    allowed,
+                    () -> assertThat(client.range(range.clone().setSortTarget(order))
+                                    .getKvsList())
+                            .extracting(entry -> entry.getKey().toStringUtf8())
+                            .isEqualTo(keys));
         }
-        TxnRequest.Builder comparison = txnOf().addCompare(revisionIs(keys.get(0), 0).setRangeEnd(range.getRangeEnd()));
+        TxnRequest.Builder comparison =
+                txnOf().addCompare(revisionIs(keys.get(0), 0).setRangeEnd(range.getRangeEnd()));
         for (var transaction : List.of(comparison, txnOf(nested(comparison)), txnOf().addFailure(op(range)))) {
             check(allowed, () -> client.txn(transaction));
         }
@@ -136,7 +140,8 @@ final class EtcdPermissionsTest {
 
         clientOf(server.tokens.issue(new Grant(Role.WRITE, "compact_rev_key"))).compact(current);
 
-        assertRejected("has been compacted", () -> application.range(rangeOf("a").setRevision(old)));
+        assertRejected(
+                "has been compacted", () -> application.range(rangeOf("a").setRevision(old)));
     }
 
     @Test

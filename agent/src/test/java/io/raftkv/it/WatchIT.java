@@ -69,7 +69,8 @@ final class WatchIT {
         TestAuthority signer = TestAuthority.named("prod");
         Path home = cluster.home().toAbsolutePath();
         authority = Files.writeString(home.resolve("ca.pem"), signer.pem());
-        Path nodePem = Files.writeString(home.resolve("node.pem"), signer.member().pem());
+        Path nodePem =
+                Files.writeString(home.resolve("node.pem"), signer.member().pem());
         Http.trust(authority);
         tls = Http.trusting(authority).getSocketFactory();
         cluster.equip(node -> node.set("auth.enabled", "true")
@@ -135,7 +136,8 @@ final class WatchIT {
         }
         for (int round = 0; round < 5; round++) {
             long begun = System.nanoTime();
-            long revision = sendUntilSuccessful(leader, "PUT /keys/many/a", "v" + round).revision();
+            long revision =
+                    sendUntilSuccessful(leader, "PUT /keys/many/a", "v" + round).revision();
             for (WatchClient watch : opened) {
                 awaitChange(watch, revision);
             }
@@ -203,7 +205,9 @@ final class WatchIT {
 
         assertThat(plain.news().end()).isEqualTo("COMPACTED");
         assertThat(withInitialState.news().reset()).isTrue();
-        assertThat(withInitialState.next().changes()).extracting(WatchChange::revision).containsExactly(revision);
+        assertThat(withInitialState.next().changes())
+                .extracting(WatchChange::revision)
+                .containsExactly(revision);
         // The node may install a second snapshot, so a linearizable read waits until it has caught up.
         sendUntilSuccessful(behind, "GET /keys/snapshot/a", null);
         long later = put("snapshot/b", "2");
@@ -234,7 +238,9 @@ final class WatchIT {
         assertThat(refusal.path("revision").asLong()).isGreaterThan(bookmark);
         WatchClient withInitialState = watch(survivor, ADMIN, "prefix=curl/&initial=true&after=" + bookmark);
         assertThat(withInitialState.next().reset()).isTrue();
-        assertThat(withInitialState.next().changes()).extracting(WatchChange::value).containsExactly("2");
+        assertThat(withInitialState.next().changes())
+                .extracting(WatchChange::value)
+                .containsExactly("2");
     }
 
     private WatchClient watch(TestNode node, String token, String query) {
@@ -261,7 +267,8 @@ final class WatchIT {
     }
 
     private long put(String key, String value) {
-        return sendUntilSuccessful(cluster.awaitLeader(), "PUT /keys/" + key, value).revision();
+        return sendUntilSuccessful(cluster.awaitLeader(), "PUT /keys/" + key, value)
+                .revision();
     }
 
     private static TestResponse sendUntilSuccessful(TestNode node, String request, String body) {

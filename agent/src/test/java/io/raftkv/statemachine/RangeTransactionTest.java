@@ -156,8 +156,8 @@ final class RangeTransactionTest {
     @CsvSource({"true, false", "false, true"})
     void shouldLimitTheBytesOfPreviousValuesThatPutsLoad(boolean keepsValue, boolean returnsPrevious) {
         String value = "x".repeat(Command.Transaction.RESULT_BYTES_MAX / 100);
-        RangeStep loading = new RangeOperation.Put(
-                Bytes.utf8("a"), Bytes.utf8(value), 0, keepsValue, false, returnsPrevious);
+        RangeStep loading =
+                new RangeOperation.Put(Bytes.utf8("a"), Bytes.utf8(value), 0, keepsValue, false, returnsPrevious);
         run(put("a", value));
 
         assertAborts(StepFailure.TOO_LARGE, Collections.nCopies(100, loading).toArray(RangeStep[]::new));

@@ -45,7 +45,8 @@ final class DocumentedCommandsTest {
     @MethodSource("documentedCommands")
     void shouldParseEveryDocumentedCommand(DocumentedCommand command) {
 
-        CommandLine.ParseResult result = ALL_COMMANDS.parseArgs(command.arguments().toArray(String[]::new));
+        CommandLine.ParseResult result =
+                ALL_COMMANDS.parseArgs(command.arguments().toArray(String[]::new));
 
         while (result.hasSubcommand()) {
             result = result.subcommand();

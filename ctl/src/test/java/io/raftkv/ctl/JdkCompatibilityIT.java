@@ -162,13 +162,7 @@ final class JdkCompatibilityIT {
     /** Builds the agent's archive in the given mode of {@code class-archive}, and returns the class loading log. */
     private String buildArchiveAndLogClassLoading(String mode) throws Exception {
         String script = AGENT.resolve("../../src/main/packaging/class-archive").toString();
-        run(
-                Path.of("/usr/bin/env"),
-                "JDK_JAVA_OPTIONS=-Draftkv.rehearsalRequests=500",
-                "bash",
-                script,
-                "agent",
-                mode);
+        run(Path.of("/usr/bin/env"), "JDK_JAVA_OPTIONS=-Draftkv.rehearsalRequests=500", "bash", script, "agent", mode);
         options = "-Xlog:class+load";
         return run(copyOf(AGENT).resolve("bin/raftkv-agent"), "--version");
     }

@@ -23,7 +23,9 @@ final class QuorumTest {
             }
         }
         assertThat(new Quorum(0).faultTolerance()).isZero();
-        assertThat(new Quorum(0).isReachedBy(0)).as("a cluster without voters has no quorum").isFalse();
+        assertThat(new Quorum(0).isReachedBy(0))
+                .as("a cluster without voters has no quorum")
+                .isFalse();
     }
 
     @Test

@@ -186,8 +186,8 @@ final class EncryptedArchiveTest {
                 EncryptionHeader.decode(directory, Arrays.copyOf(stored, EncryptionHeader.SIZE_BYTES));
         try (var input =
                 DecryptingInputStream.open(directory, new ByteArrayInputStream(stored), header, Optional.of(key))) {
-            assertThat(input.readNBytes(PLAIN_FRAME_BYTES)).isEqualTo(Arrays.copyOf(random(6, PLAIN_FRAME_BYTES + 10),
-                    PLAIN_FRAME_BYTES));
+            assertThat(input.readNBytes(PLAIN_FRAME_BYTES))
+                    .isEqualTo(Arrays.copyOf(random(6, PLAIN_FRAME_BYTES + 10), PLAIN_FRAME_BYTES));
             assertThatThrownBy(input::read).hasMessageContaining("frame 1");
             assertThatThrownBy(input::available).as("it stays failed").hasMessageContaining("frame 1");
         }

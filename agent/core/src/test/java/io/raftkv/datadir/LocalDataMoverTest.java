@@ -75,8 +75,7 @@ final class LocalDataMoverTest extends DataMovesContract {
      */
     @Test
     void shouldRefuseToDeleteDataOfReturningMember() {
-        assertThatThrownBy(() -> movable().move(DataMove.DELETE))
-                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> movable().move(DataMove.DELETE)).isInstanceOf(IllegalArgumentException.class);
         assertThat(aside.resolve("before")).hasContent("x");
     }
 }

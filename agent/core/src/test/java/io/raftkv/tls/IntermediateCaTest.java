@@ -62,8 +62,8 @@ final class IntermediateCaTest {
             assertRejected(reloader, "'issuing' did not sign", next, intermediateNamed("issuing"));
             assertRejected(reloader, "'issuing', which expired at", next, expired);
             assertRejected(reloader, "intermediate", next);
-            assertRejected(reloader, "not for this node's advertised host", leafFor("web.corp", "localhost"),
-                    intermediate);
+            assertRejected(
+                    reloader, "not for this node's advertised host", leafFor("web.corp", "localhost"), intermediate);
             assertRejected(reloader, "serverAuth", days(-1, 30).issueClient(issuing, HOST), intermediate);
             assertAccepted(reloader, next, intermediate);
         }
@@ -75,8 +75,8 @@ final class IntermediateCaTest {
         CertificateReloader reloader = new CertificateReloader(http("container", List.of()));
 
         assertThat(reloader.current().warnings()).isEmpty();
-        assertRejected(reloader, "the active certificate is for kv.corp", leafFor("web.corp", "localhost"),
-                intermediate);
+        assertRejected(
+                reloader, "the active certificate is for kv.corp", leafFor("web.corp", "localhost"), intermediate);
         assertAccepted(reloader, leafFor(HOST, "new.corp"), intermediate);
     }
 

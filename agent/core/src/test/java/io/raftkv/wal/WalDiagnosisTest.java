@@ -122,7 +122,9 @@ final class WalDiagnosisTest {
         segment.putInt(80, RecordHeader.checksum(THIRD.seed(), 80, segment.slice(80, 40)));
         files.put(third, segment.array());
 
-        assertThat(new WalScanner(disk(), DIRECTORY).run().lastIndex()).as(field).isEqualTo(16);
+        assertThat(new WalScanner(disk(), DIRECTORY).run().lastIndex())
+                .as(field)
+                .isEqualTo(16);
     }
 
     @ParameterizedTest

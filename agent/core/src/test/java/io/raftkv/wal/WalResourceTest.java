@@ -89,7 +89,9 @@ final class WalResourceTest {
 
                     hold.close();
 
-                    assertThat(usedBytes(disk)).as("held %s, kept %s", held, kept).isEqualTo(expected);
+                    assertThat(usedBytes(disk))
+                            .as("held %s, kept %s", held, kept)
+                            .isEqualTo(expected);
                 }
             }
         }

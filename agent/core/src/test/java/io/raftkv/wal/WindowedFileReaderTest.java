@@ -2,7 +2,6 @@ package io.raftkv.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.disk.SimulatedDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

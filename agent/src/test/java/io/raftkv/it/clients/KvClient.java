@@ -47,8 +47,7 @@ public final class KvClient {
 
     /** Returns a client that sends about half of its requests through the Consul API. */
     KvClient withConsulApi() {
-        return new KvClient(
-                history, List.of(protocols.get(0), new ConsulKvProtocol()), etcd, timeout, withoutEffect);
+        return new KvClient(history, List.of(protocols.get(0), new ConsulKvProtocol()), etcd, timeout, withoutEffect);
     }
 
     /** Returns a client that sends a third of its requests through the etcd API. */
@@ -69,8 +68,7 @@ public final class KvClient {
     /** Returns the outcome, or empty if the request failed or its outcome is unknown. */
     Optional<Outcome> execute(String client, Server node, Request request) {
         if (etcd.isPresent() && history.size() % 3 == 0) {
-            return etcd.get()
-                    .run(node, request, timeout, history.begin(client + "@" + node.id() + "/etcd", request));
+            return etcd.get().run(node, request, timeout, history.begin(client + "@" + node.id() + "/etcd", request));
         }
         KvProtocol protocol = protocols.get(history.size() % protocols.size());
         ApiCall call = protocol.encode(request);

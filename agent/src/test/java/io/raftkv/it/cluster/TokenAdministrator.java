@@ -57,7 +57,10 @@ public final class TokenAdministrator {
         long revision = Await.until(request, SOON, () -> {
             TestNode asked = cluster.alive().size() > 1 ? cluster.awaitFollower() : cluster.awaitLeader();
             TestResponse response = send(
-                    asked, adminToken, request, body == null ? null : Json.mapper().writeValueAsString(body));
+                    asked,
+                    adminToken,
+                    request,
+                    body == null ? null : Json.mapper().writeValueAsString(body));
             assertThat(response.status()).as(response.text()).isIn(200, 503, 504);
             return response.status() == 200 ? (Long) revisionIn(response) : null;
         });

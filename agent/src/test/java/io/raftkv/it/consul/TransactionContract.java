@@ -88,7 +88,10 @@ interface TransactionContract extends ConsulFixture {
         }
         for (String bad :
                 List.of(step("unknown", key), step("set", ""), "{'Node':{'Verb':'get','Node':{'Node':'other'}}}")) {
-            client().expect(raftKvOrConsul(400, 409), "PUT /v1/txn", List.of(set, bad).toString());
+            client().expect(
+                            raftKvOrConsul(400, 409),
+                            "PUT /v1/txn",
+                            List.of(set, bad).toString());
         }
         client().expect(404, "GET /v1/kv/" + key);
     }

@@ -37,7 +37,9 @@ class PartialWriteIT {
         probe.failOnce(Fault.SHORT, "*/data/*");
         try (Writer writer = Writer.start(cluster, 2)) {
             writer.awaitMore(10);
-            assertThat(probe.isPending()).as("the fault matches none of the agent's writes").isFalse();
+            assertThat(probe.isPending())
+                    .as("the fault matches none of the agent's writes")
+                    .isFalse();
             probe.failAlways(Fault.SHORT, "*/data/*");
             writer.awaitMore(200);
             assertThat(node.post("/admin/snapshot", "").status()).isEqualTo(200);

@@ -200,8 +200,8 @@ abstract class KeyEncodingContract {
     }
 
     /** Checks that the key can be read and listed, then deletes it and checks that it is gone. */
-    private static void verifyAndDelete(
-            Bytes key, String value, ApiClient writer, ApiClient reader, boolean upperCase) throws IOException {
+    private static void verifyAndDelete(Bytes key, String value, ApiClient writer, ApiClient reader, boolean upperCase)
+            throws IOException {
         String target = Keys.percent(key, upperCase);
         RawClient.Answer read = reader.get("/keys/" + target);
         assertThat(read.status()).as("GET %.60s: %s", target, read.text()).isEqualTo(200);

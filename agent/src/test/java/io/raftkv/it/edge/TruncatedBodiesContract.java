@@ -41,7 +41,9 @@ abstract class TruncatedBodiesContract {
                         RawResponses.abandoned(node.httpPort(), part);
                     }
                 }
-                assertThat(observer.stateRevision()).as("nothing of %s", request).isEqualTo(before);
+                assertThat(observer.stateRevision())
+                        .as("nothing of %s", request)
+                        .isEqualTo(before);
                 assertThat(observer.get("/keys/cut-" + targetRole).status()).isEqualTo(deletes ? 200 : 404);
 
                 // The complete request succeeds, so only the truncation caused the rejections above.

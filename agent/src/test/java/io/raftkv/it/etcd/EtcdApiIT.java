@@ -275,7 +275,8 @@ final class EtcdApiIT {
             GatewayClient withTrailingSlash = new GatewayClient(
                     gateway().http(), gateway().url() + "/", gateway().token());
 
-            assertThat(withTrailingSlash.call("kv/range", "{}").path("error").asText()).contains("remove the slash");
+            assertThat(withTrailingSlash.call("kv/range", "{}").path("error").asText())
+                    .contains("remove the slash");
         }
 
         @Test
@@ -668,7 +669,10 @@ final class EtcdApiIT {
 
             // A writer may not have counted its last response yet.
             long applied = certificateClient.range(rangeOf(key)).getKvs(0).getVersion();
-            Await.that("every applied write is acknowledged", TestCluster.LEADER_WITHIN, () -> acknowledged.get() == applied);
+            Await.that(
+                    "every applied write is acknowledged",
+                    TestCluster.LEADER_WITHIN,
+                    () -> acknowledged.get() == applied);
             assertThat(failures).isEmpty();
             assertThat(leader.logText()).doesNotContain("did not stop cleanly");
         }

@@ -142,7 +142,8 @@ final class EtcdGatewayIT {
                 .startsWith("200 ");
         assertThat(commandAndSnapshotFormats()).isEqualTo("4 4");
 
-        assertThat(gateway.callAsText("kv/txn", nested.formatted("request_put"))).startsWith("200 ");
+        assertThat(gateway.callAsText("kv/txn", nested.formatted("request_put")))
+                .startsWith("200 ");
         assertThat(commandAndSnapshotFormats()).isEqualTo("5 5");
 
         assertThat(Http.send("POST", node.url("/admin/snapshot"), null).status())

@@ -165,7 +165,7 @@ public final class HelloFixture {
     }
 
     /** Exchanges a hello with the agent at the responder's own address. */
-    public void exchangeHello(Greeting response) {
+    public void exchangeHello(HelloBuilder response) {
         sendHello(response.id).complete(response.hello());
     }
 
@@ -212,12 +212,12 @@ public final class HelloFixture {
         return new EngineStatus(role, leader, 3, applied, applied, applied, new Membership(List.of(), List.of()));
     }
 
-    public static Greeting from(String id) {
-        return new Greeting(id);
+    public static HelloBuilder from(String id) {
+        return new HelloBuilder(id);
     }
 
     /** Builds a hello with defaults for the fields that a test does not set. */
-    public static final class Greeting {
+    public static final class HelloBuilder {
         private final String id;
         private String cluster = CLUSTER.toString();
         private String http;
@@ -234,82 +234,82 @@ public final class HelloFixture {
         private Boolean confirmed;
         private LoggedMembers members;
 
-        private Greeting(String id) {
+        private HelloBuilder(String id) {
             this.id = id;
             this.http = "http://" + id + ":8080";
             this.instance = "i-" + id;
         }
 
-        public Greeting ofCluster(String other) {
+        public HelloBuilder ofCluster(String other) {
             cluster = other;
             return this;
         }
 
-        public Greeting http(String url) {
+        public HelloBuilder http(String url) {
             http = url;
             return this;
         }
 
         /** Sets the instance ID of the sender's data directory. */
-        public Greeting instance(String other) {
+        public HelloBuilder instance(String other) {
             instance = other;
             return this;
         }
 
-        public Greeting epoch(long number) {
+        public HelloBuilder epoch(long number) {
             epoch = number;
             return this;
         }
 
-        public Greeting bootId(long boot) {
+        public HelloBuilder bootId(long boot) {
             bootId = boot;
             return this;
         }
 
-        public Greeting uptime(Duration uptime) {
+        public HelloBuilder uptime(Duration uptime) {
             uptimeMillis = uptime.toMillis();
             return this;
         }
 
-        public Greeting leads() {
+        public HelloBuilder leads() {
             state = "Leader";
             return this;
         }
 
-        public Greeting follows(String address) {
+        public HelloBuilder follows(String address) {
             leader = address;
             return this;
         }
 
-        public Greeting applied(long index) {
+        public HelloBuilder applied(long index) {
             applied = index;
             return this;
         }
 
-        public Greeting hash(long index, String hex) {
+        public HelloBuilder hash(long index, String hex) {
             hashIndex = index;
             hash = hex;
             return this;
         }
 
-        public Greeting recorded(String instanceId, Long boot, boolean removed) {
+        public HelloBuilder recorded(String instanceId, Long boot, boolean removed) {
             you = new RecordedPeerState(instanceId, boot, removed, null);
             return this;
         }
 
         /** Reports that the requester's data directory is recorded as having stored the log up to this index. */
-        public Greeting reached(String instanceId, long index) {
+        public HelloBuilder reached(String instanceId, long index) {
             you = new RecordedPeerState(null, null, false, new RecordedMatchIndex(instanceId, index));
             return this;
         }
 
         /** Marks the record as read after a ReadIndex round. */
-        public Greeting confirmed() {
+        public HelloBuilder confirmed() {
             confirmed = true;
             return this;
         }
 
-        public Greeting members(long lastIndex, String... ids) {
+        public HelloBuilder members(long lastIndex, String... ids) {
             members = new LoggedMembers(
                     1,
                     lastIndex,

@@ -165,7 +165,9 @@ final class DivergenceDetectorTest {
     @Test
     void shouldRetainOnlyTheLastSixteenSamples() {
         for (int sample = 1; sample <= 17; sample++) {
-            hashes.onHello(from("node2").hash(sample * INDEX, sample == 1 ? "bb" : "aa").hello());
+            hashes.onHello(from("node2")
+                    .hash(sample * INDEX, sample == 1 ? "bb" : "aa")
+                    .hello());
         }
         for (int sample = 1; sample <= 17; sample++) {
             hashes.localSample(sample * INDEX, "aa");

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.node.bootstrap.FenceReason;
 import io.raftkv.node.cluster.BootIdCodec;
-import io.raftkv.node.cluster.HelloFixture.Greeting;
+import io.raftkv.node.cluster.HelloFixture.HelloBuilder;
 import io.raftkv.raft.PeerAddress;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,7 @@ final class FencingPolicyTest {
     private static final FencingPolicy LED =
             new FencingPolicy(SELF, Optional.of(new PeerAddress("node2", 7000)), true, 10);
 
-    private static void judged(FencingPolicy policy, Greeting response, FenceReason expected) {
+    private static void judged(FencingPolicy policy, HelloBuilder response, FenceReason expected) {
         assertThat(policy.evaluate(response.hello())).isEqualTo(Optional.ofNullable(expected));
     }
 
@@ -61,7 +61,7 @@ final class FencingPolicyTest {
     @Test
     void shouldTrustOnlyLeaderBeforeOwnJoinIsApplied() {
         FencingPolicy empty = new FencingPolicy(SELF, Optional.empty(), false, 0);
-        Greeting restarted = from("node2").applied(90).recorded("i1", null, true);
+        HelloBuilder restarted = from("node2").applied(90).recorded("i1", null, true);
 
         judged(empty, restarted, null);
         judged(empty, restarted.leads(), FenceReason.REMOVED);

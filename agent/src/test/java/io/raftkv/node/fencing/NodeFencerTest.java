@@ -14,7 +14,7 @@ import io.raftkv.node.bootstrap.FenceEvidence;
 import io.raftkv.node.bootstrap.FenceReason;
 import io.raftkv.node.bootstrap.StartRefusedException;
 import io.raftkv.node.cluster.HelloFixture;
-import io.raftkv.node.cluster.HelloFixture.Greeting;
+import io.raftkv.node.cluster.HelloFixture.HelloBuilder;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.NotServingReason;
@@ -324,7 +324,7 @@ final class NodeFencerTest {
 
     @Test
     void shouldAcceptAFollowersReportOnlyWithoutALeader() {
-        Greeting report = from("node3").applied(20).recorded("i1", null, true);
+        HelloBuilder report = from("node3").applied(20).recorded("i1", null, true);
         node.appliedIndex = 20;
         node.leader = Optional.of(new PeerAddress("node2", 7000));
         node.exchangeHello(report);
@@ -386,7 +386,7 @@ final class NodeFencerTest {
 
     @Test
     void shouldRefuseToStartOnlyOnAConfirmedReplacement() throws StartRefusedException {
-        Greeting leader = from("node2").leads().recorded("i9", null, false);
+        HelloBuilder leader = from("node2").leads().recorded("i9", null, false);
         HelloFixture unconfirmed = new HelloFixture();
         unconfirmed.responsesByUrl.put("http://node2:8080", leader.hello());
         assertThat(mayStart(unconfirmed)).isFalse();

@@ -118,7 +118,7 @@ final class HelloHandlerTest {
         assertThat(handler.reply(request.requestingConfirmation()).confirm()).isFalse();
     }
 
-    private static HelloFixture.Greeting node2() {
+    private static HelloFixture.HelloBuilder node2() {
         return HelloFixture.from("node2").instance("node2");
     }
 }

@@ -132,7 +132,8 @@ final class HttpPeerClientTest {
     @Test
     void shouldNotExposeTheTokenInPlaintextWhileTheClusterIsBeingSecured(@TempDir Path directory) throws Exception {
         TestAuthority authority = TestAuthority.named("peers");
-        String own = TestAuthority.put(directory.resolve("node.pem"), authority.member().pem())
+        String own = TestAuthority.put(
+                        directory.resolve("node.pem"), authority.member().pem())
                 .toString();
         Map<String, String> flags = Map.of(
                 "tls.enabled", "true",

@@ -99,8 +99,8 @@ final class MemberStatusTest {
 
     @Test
     void shouldDescribeItselfAndTheLeaderBeforeAllRecordsAreApplied() {
-        NodeDescription node2 =
-                new NodeDescription("node2", "node2:7000", "http://node2:8080", "i", 1, "2.0", null, "http://node2:2379");
+        NodeDescription node2 = new NodeDescription(
+                "node2", "node2:7000", "http://node2:8080", "i", 1, "2.0", null, "http://node2:2379");
         cluster.apply(MemberRecordCache.put(new MemberRecord(node2, MemberIntent.VOTER)));
         cluster.apply(MemberRecordCache.delete("node1"));
         cluster.apply(MemberRecordCache.delete("node3"));

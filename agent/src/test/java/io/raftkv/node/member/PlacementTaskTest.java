@@ -448,7 +448,8 @@ final class PlacementTaskTest {
 
     /** The successor is a ready voter, preferably with working links, and then preferably in the preferred zone. */
     @ParameterizedTest
-    @CsvSource({"node3, 0, false, node3", "node3, 101, false, node2", "node3, 0, true, node4", "node1, 0, false, node2"})
+    @CsvSource({"node3, 0, false, node3", "node3, 101, false, node2", "node3, 0, true, node4", "node1, 0, false, node2"
+    })
     void shouldTransferLeadershipBeforeGivingUpItsOwnVote(
             String preferred, long lagOfNode3, boolean linkIsBroken, String successor) {
         cluster.setZone(preferred, "b");

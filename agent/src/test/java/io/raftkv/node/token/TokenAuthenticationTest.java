@@ -91,7 +91,9 @@ final class TokenAuthenticationTest {
         apply(ReplicatedTokenStore.put(new JwtRevocation("ann", 10_000)));
 
         for (String issued : List.of("", ",\"iat\":9", ",\"iat\":10")) {
-            assertThat(rejection(Tokens.ofOwner("ann", issued, 60)).rejectedCaller().name())
+            assertThat(rejection(Tokens.ofOwner("ann", issued, 60))
+                            .rejectedCaller()
+                            .name())
                     .isEqualTo("ann");
             assertThat(authenticate(Tokens.ofOwner("bob", issued, 60)).name()).isEqualTo("bob");
         }

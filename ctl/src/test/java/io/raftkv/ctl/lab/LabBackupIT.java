@@ -132,7 +132,8 @@ final class LabBackupIT {
         awaitEveryChangeBackedUp();
 
         asRoot("systemctl stop " + service);
-        assertThat(asRoot("systemctl show --property=Result --value " + service)).contains("success");
+        assertThat(asRoot("systemctl show --property=Result --value " + service))
+                .contains("success");
         operator.succeed("kv", "put", "while-stopped", "1");
         Await.that(
                 "doctor reports the lag",

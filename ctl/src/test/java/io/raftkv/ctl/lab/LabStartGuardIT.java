@@ -55,7 +55,8 @@ final class LabStartGuardIT {
 
             lab.require("exec", "node1", "systemctl stop raftkv");
             lab.require("exec", "node2", "systemctl stop raftkv");
-            assertThat(operator.expect(ExitCode.REFUSED, "node", "start", "node3")).contains("default configuration");
+            assertThat(operator.expect(ExitCode.REFUSED, "node", "start", "node3"))
+                    .contains("default configuration");
             run("node start node1");
             run("node start node2");
 
@@ -90,7 +91,8 @@ final class LabStartGuardIT {
             lab.require("exec", "node1", "systemctl stop raftkv");
             lab.require("exec", "node2", "systemctl stop raftkv");
             lab.require("exec", "node3", "systemctl restart raftkv");
-            assertThat(operator.expect(ExitCode.UNHEALTHY, "doctor", "-o", "name")).startsWith("STANDALONE_NODE");
+            assertThat(operator.expect(ExitCode.UNHEALTHY, "doctor", "-o", "name"))
+                    .startsWith("STANDALONE_NODE");
 
             lab.require("exec", "node3", "systemctl disable --now raftkv");
             operator.expect(ExitCode.UNHEALTHY, "doctor", "--fix", "--yes");

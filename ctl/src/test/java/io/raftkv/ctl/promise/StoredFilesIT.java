@@ -46,7 +46,9 @@ final class StoredFilesIT {
                 .filter(release -> Promised.versionOf(release).compareTo(Version.parse(firstRelease)) >= 0)
                 .map(release -> release.resolve(name).toAbsolutePath())
                 .toList();
-        assertThat(archives).isNotEmpty().allSatisfy(archive -> assertThat(archive).isRegularFile());
+        assertThat(archives)
+                .isNotEmpty()
+                .allSatisfy(archive -> assertThat(archive).isRegularFile());
         return archives.stream();
     }
 

@@ -39,8 +39,8 @@ public final class Await {
         poll(description, limit, condition, CLOSE_PAUSE_MILLIS);
     }
 
-    private static void poll(Callable<String> description, Duration limit, Callable<Boolean> condition,
-            long pauseMillisMax)
+    private static void poll(
+            Callable<String> description, Duration limit, Callable<Boolean> condition, long pauseMillisMax)
             throws InterruptedException {
         long start = System.nanoTime();
         long waited;

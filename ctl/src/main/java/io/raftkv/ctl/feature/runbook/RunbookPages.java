@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 /** Provides the runbook pages that the runbooks' index and the table of alerts list. Each page is named after its file. */
 final class RunbookPages {
     /** Matches a link to a runbook in the index. The link text is the page's purpose. */
-    private static final Pattern RUNBOOK_LINK = Pattern.compile("(?m)^- \\[(?<purpose>[^]]+)]\\((?<name>[\\w-]+)\\.md\\)");
+    private static final Pattern RUNBOOK_LINK =
+            Pattern.compile("(?m)^- \\[(?<purpose>[^]]+)]\\((?<name>[\\w-]+)\\.md\\)");
 
     private static final Pattern ALERT_ROW = Pattern.compile("(?m)^\\| \\[(?<name>\\w+)].* \\| (?<severity>P\\d) \\|$");
 

@@ -36,7 +36,9 @@ final class InterruptedOperationTest {
             scenario.target.cancelKill();
             scenario.execute();
             assertThat(scenario.target.marks()).isEqualTo(scenario.expectedMarks());
-            assertThat(scenario.operation().ended()).map(JournalRecord.Ended::as).contains(OperationOutcome.DONE);
+            assertThat(scenario.operation().ended())
+                    .map(JournalRecord.Ended::as)
+                    .contains(OperationOutcome.DONE);
             assertThat(scenario.target.actions())
                     .as("every step ran unless its effect already existed")
                     .containsAll(scenario.stepsThatMustRun());
@@ -56,7 +58,9 @@ final class InterruptedOperationTest {
             scenario.target.cancelKill();
             scenario.rollBack();
             assertThat(scenario.target.marks()).isEqualTo(before);
-            assertThat(scenario.operation().ended()).map(JournalRecord.Ended::as).contains(OperationOutcome.ABORTED);
+            assertThat(scenario.operation().ended())
+                    .map(JournalRecord.Ended::as)
+                    .contains(OperationOutcome.ABORTED);
         });
     }
 

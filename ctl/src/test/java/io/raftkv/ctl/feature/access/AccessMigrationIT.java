@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class AccessMigrationIT {
     /** The largest random number of journal records between two kills. */
     private static final int STRIDE_MAX = 20;
+
     private static final int RECORDS_BEFORE_THE_LAST_NODE = 6;
 
     @TempDir

@@ -327,7 +327,8 @@ final class BackupScheduleCommandTest {
                 Path newLocation = home.resolve("moved" + scheduler).resolve(moved);
                 run("repo", "init", newLocation.toString(), "--name", "main");
 
-                assertThat(schedule("install", "--repo", "main", scheduler).code()).isEqualTo(ExitCode.OK);
+                assertThat(schedule("install", "--repo", "main", scheduler).code())
+                        .isEqualTo(ExitCode.OK);
 
                 assertThat(file).content().contains(" --repo " + newLocation + " ");
             }

@@ -46,13 +46,12 @@ final class ScheduleTokenIT {
         ctl.succeed("playground", "start", "--nodes", "1", "--access", "closed");
         ctl.succeed("kv", "put", "a", "1");
         ctl.succeed("repo", "init", home.resolve("repo").toString(), "--name", "main");
-        assertThat(ctl.succeed("backup", "create", "--no-overlap", "--quiet")
-                        .err())
+        assertThat(ctl.succeed("backup", "create", "--no-overlap", "--quiet").err())
                 .as("a schedule that was installed before the cluster was secured")
                 .contains("uses the administrator's token", "backup schedule install again");
 
-        CtlRun asNobody = ctl.ctl(
-                "backup", "schedule", "install", "--cron", "--user=nobody", "--program=/bin/true", "--dry-run");
+        CtlRun asNobody =
+                ctl.ctl("backup", "schedule", "install", "--cron", "--user=nobody", "--program=/bin/true", "--dry-run");
         assertThat(asNobody.err()).contains("user nobody cannot read", "ca.pem");
 
         runScheduleCommand(install());

@@ -12,8 +12,9 @@ public final class RecoveryRules {
     private final List<Survivor> probed = new ArrayList<>();
 
     public RecoveryRules(List<String> memberIds, Predicate<String> isVoter) {
-        this.members =
-                memberIds.stream().map(id -> new KnownMember(id, isVoter.test(id))).toList();
+        this.members = memberIds.stream()
+                .map(id -> new KnownMember(id, isVoter.test(id)))
+                .toList();
     }
 
     public void addMemberData(String node, boolean usable) {

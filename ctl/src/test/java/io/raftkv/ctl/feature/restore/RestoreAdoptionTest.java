@@ -199,8 +199,9 @@ final class RestoreAdoptionTest {
         assertThat(services.values())
                 .noneMatch(service ->
                         service.status().isDown() || service.startGuard().isPresent());
-        destinations.forEach(destination ->
-                assertThat(Path.of(destination.data(), "raft/identity")).content().contains("\"epoch\":2"));
+        destinations.forEach(destination -> assertThat(Path.of(destination.data(), "raft/identity"))
+                .content()
+                .contains("\"epoch\":2"));
     }
 
     @Test
@@ -222,8 +223,8 @@ final class RestoreAdoptionTest {
                 }
                 assertInNewEpoch();
                 assertThat(Path.of(destinations.get(0).data(), "snapshots")).isNotEmptyDirectory();
-                destinations.forEach(
-                        destination -> assertThat(Path.of(destination.aside(), "old")).exists());
+                destinations.forEach(destination ->
+                        assertThat(Path.of(destination.aside(), "old")).exists());
             }
         });
     }
@@ -267,8 +268,7 @@ final class RestoreAdoptionTest {
             Path staging = destinations.get(0).forOperation(ID).staging();
             Files.move(staging, directory.resolve("lost"));
 
-            assertThatThrownBy(() -> resumeFromJournal(team, FIRST))
-                    .hasMessageContaining("node1 was not started");
+            assertThatThrownBy(() -> resumeFromJournal(team, FIRST)).hasMessageContaining("node1 was not started");
             assertThat(staging).doesNotExist();
             assertThat(services.get("node1").status().isDown()).isTrue();
         }
@@ -316,7 +316,8 @@ final class RestoreAdoptionTest {
                 team.agents.node(1).epoch(DirectoryService.NEW_EPOCH);
                 team.agents.node(2).epoch(DirectoryService.NEW_EPOCH);
                 team.agents.node(3).stop();
-                destinations.forEach(destination -> services.get(destination.node()).stop(Duration.ZERO));
+                destinations.forEach(
+                        destination -> services.get(destination.node()).stop(Duration.ZERO));
                 interruptAndClearClusterRecords(
                         team,
                         new RecoveryParameters(
@@ -379,7 +380,9 @@ final class RestoreAdoptionTest {
             assertThat(team.agents.records().all()).containsKeys("operation/aaaa", "operation/" + ID);
             team.as(
                     SECOND,
-                    invocation -> assertThat(new OperationCatalog(invocation).require("aaaa").state())
+                    invocation -> assertThat(new OperationCatalog(invocation)
+                                    .require("aaaa")
+                                    .state())
                             .isEqualTo(OperationState.DONE));
         }
     }

@@ -78,7 +78,8 @@ final class RestoreOperationTest {
         open.append(new JournalRecord.Intended(RestoreParameters.STOP_STEP, 1_600_000_000_000L));
 
         assertThat(kind.hasStoppedNodes(open.operation())).isTrue();
-        assertThat(kind.rollsBackOnFailure(open.operation(), INSTALL_STEP, true)).isTrue();
+        assertThat(kind.rollsBackOnFailure(open.operation(), INSTALL_STEP, true))
+                .isTrue();
 
         open.append(new JournalRecord.Intended(INSTALL_STEP, 1_700_000_000_000L));
 

@@ -58,7 +58,8 @@ final class StatusCommandTest {
     void shouldWarnAboutExpiringCertificatesAndTokensAndStayHealthy() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             cluster.node(1)
-                    .measure(expiryMetrics(59, 15) + "\n" + expiryMetrics(30, 15).replace("node.pem", "etcd.client"));
+                    .measure(
+                            expiryMetrics(59, 15) + "\n" + expiryMetrics(30, 15).replace("node.pem", "etcd.client"));
             cluster.node(2).measure(expiryMetrics(61, 13));
             long now = Instant.now().getEpochSecond();
             cluster.node(3).measure("""

@@ -87,7 +87,8 @@ final class SupportBundleIT {
         succeed("lock", MARKER + "-lock", "--", "true", MARKER);
         Path records = Files.writeString(home.resolve(MARKER + ".csv"), "key,value\n" + MARKER + "," + MARKER);
         succeed("kv", "import", records.toString(), "--yes");
-        assertThat(ctl("kv", "put", "other/" + KEY, MARKER, appTokenOption).code()).isEqualTo(ExitCode.ACCESS_DENIED);
+        assertThat(ctl("kv", "put", "other/" + KEY, MARKER, appTokenOption).code())
+                .isEqualTo(ExitCode.ACCESS_DENIED);
         assertThat(ctl("kv", "put", MARKER.repeat(400), MARKER).status()).isNotZero();
         assertThat(ctl("config", "apply", "--set", "auth.jwt_secret=" + MARKER).status())
                 .isNotZero();

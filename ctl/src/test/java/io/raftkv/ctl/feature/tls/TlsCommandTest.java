@@ -110,7 +110,8 @@ final class TlsCommandTest {
                 .contains("node1", "kv.example.com", "fd00:0:0:0:0:0:0:7", "127.0.0.1", "member.raftkv")
                 .doesNotContain("0.0.0.0");
         assertThat(Duration.between(
-                        certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant()))
+                        certificate.getNotBefore().toInstant(),
+                        certificate.getNotAfter().toInstant()))
                 .isBetween(Duration.ofDays(824), Duration.ofDays(825));
         assertThat(home.resolve("host1/tls/ca.pem")).hasContent(externalPem + Files.readString(ca.resolve("ca.pem")));
         assertThat(mode(home.resolve("host1/tls/node.pem"))).isEqualTo("rw-r-----");

@@ -47,9 +47,12 @@ final class UpgradePreflightTest {
 
     @Test
     void shouldRecordFirstFormatVersionThatPreviousBinaryCannotRead() {
-        assertThat(UpgradePreflight.firstUnreadable(CONSUL_BINARY, OLD_BINARY::canRead)).isEqualTo(TTL);
-        assertThat(UpgradePreflight.firstUnreadable(CONSUL_BINARY, TTL_BINARY::canRead)).isEqualTo(CONSUL);
-        assertThat(UpgradePreflight.firstUnreadable(CONSUL_BINARY, CONSUL_BINARY::canRead)).isEmpty();
+        assertThat(UpgradePreflight.firstUnreadable(CONSUL_BINARY, OLD_BINARY::canRead))
+                .isEqualTo(TTL);
+        assertThat(UpgradePreflight.firstUnreadable(CONSUL_BINARY, TTL_BINARY::canRead))
+                .isEqualTo(CONSUL);
+        assertThat(UpgradePreflight.firstUnreadable(CONSUL_BINARY, CONSUL_BINARY::canRead))
+                .isEmpty();
     }
 
     @Test

@@ -28,7 +28,9 @@ class TemporaryRestoreDirectoryTest {
                 TemporaryRestoreDirectory second = TemporaryRestoreDirectory.create(parent, cleared::add)) {
             assertThat(cleared).containsExactly(abandoned.getParent());
             assertThat(first.path()).isDirectory().isNotEqualTo(second.path());
-            assertThat(Files.getPosixFilePermissions(first.path())).as("only the owner's permissions").hasSize(3);
+            assertThat(Files.getPosixFilePermissions(first.path()))
+                    .as("only the owner's permissions")
+                    .hasSize(3);
         }
 
         try (var left = Files.list(parent)) {

@@ -176,8 +176,8 @@ class FindingStartTimeEstimatorTest {
     }
 
     /** Adds one sample per minute from midnight until {@code end}, whose value switches at {@code change}. */
-    private void addSamples(String id, HistoryMetric historyMetric, String change, String end, long before,
-            long after) {
+    private void addSamples(
+            String id, HistoryMetric historyMetric, String change, String end, long before, long after) {
         List<HistorySample> minutes = Stream.iterate(at("00:00:00"), at(end)::isAfter, time -> time.plusSeconds(60))
                 .map(time -> HistorySample.of(time, Map.of(historyMetric, time.isBefore(at(change)) ? before : after)))
                 .toList();

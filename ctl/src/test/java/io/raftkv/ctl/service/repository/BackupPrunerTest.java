@@ -86,8 +86,7 @@ final class BackupPrunerTest {
         add(1, null);
         Files.writeString(directory.resolve("b-20260105T000000Z.tar.gz"), "what is this");
 
-        assertThatThrownBy(() -> prune(KEEP_ONE))
-                .hasMessageContaining("not in the catalog");
+        assertThatThrownBy(() -> prune(KEEP_ONE)).hasMessageContaining("not in the catalog");
         assertThat(remaining()).hasSize(2);
     }
 

@@ -185,9 +185,12 @@ final class RetentionRulesTest {
                 .extracting(RetentionDecision::reasons)
                 .satisfiesExactly(
                         reasons -> assertThat(reasons).contains("last", "daily 2026-01-01"),
-                        reasons -> assertThat(reasons).singleElement().asString().contains(newest.id()),
-                        reasons -> assertThat(reasons).singleElement().asString().contains(CORRUPT.problem()),
-                        reasons -> assertThat(reasons).singleElement().asString().doesNotContain("corrupt"));
+                        reasons ->
+                                assertThat(reasons).singleElement().asString().contains(newest.id()),
+                        reasons ->
+                                assertThat(reasons).singleElement().asString().contains(CORRUPT.problem()),
+                        reasons ->
+                                assertThat(reasons).singleElement().asString().doesNotContain("corrupt"));
     }
 
     @Test
@@ -200,7 +203,8 @@ final class RetentionRulesTest {
 
         assertThat(catalog.kept(LAST_ONE, Optional.of(backups.full(30).end()), backups.now()))
                 .containsExactly(reverted.id(), beforeRevert.id());
-        assertThat(catalog.kept(LAST_ONE, Optional.of(backups.from("two", 1).full(30).end()), backups.now()))
+        assertThat(catalog.kept(
+                        LAST_ONE, Optional.of(backups.from("two", 1).full(30).end()), backups.now()))
                 .containsExactly(reverted.id());
     }
 

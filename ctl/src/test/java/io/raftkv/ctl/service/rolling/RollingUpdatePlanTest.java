@@ -182,7 +182,9 @@ final class RollingUpdatePlanTest {
             OperationSimulation simulation = newSimulation(seed, Upgrade::new);
             simulation.endAfterInterruptions();
             assertAllServing(simulation);
-            assertThat(simulation.cluster.nodes()).extracting(SimulatedNode::program).containsOnly("2");
+            assertThat(simulation.cluster.nodes())
+                    .extracting(SimulatedNode::program)
+                    .containsOnly("2");
         });
     }
 
@@ -193,7 +195,9 @@ final class RollingUpdatePlanTest {
             if (!simulation.abortsAfterInterruptions(NoIrreversibleStep.class)) {
                 return; // The operation completed before it could be aborted.
             }
-            assertThat(simulation.cluster.nodes()).extracting(SimulatedNode::program).containsOnly("1");
+            assertThat(simulation.cluster.nodes())
+                    .extracting(SimulatedNode::program)
+                    .containsOnly("1");
         });
     }
 
@@ -223,7 +227,8 @@ final class RollingUpdatePlanTest {
         SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
         SimulatedNode node2 = cluster.node("node2");
         node2.appendToLog("2026-01-01T00:00:00.000Z ERROR AgentAuditLog cannot write the audit log");
-        Step step = planForAllNodes(cluster).steps(cluster, new Upgrade(cluster)).get(0);
+        Step step =
+                planForAllNodes(cluster).steps(cluster, new Upgrade(cluster)).get(0);
 
         assertThatThrownBy(() -> step.execute(ProgressListener.NONE))
                 .hasMessageContainingAll("was rolled back", "cannot write the audit log");
@@ -249,7 +254,8 @@ final class RollingUpdatePlanTest {
     @Test
     void shouldNotTouchTheHostOfANodeThatWasRemovedMeanwhile() throws IOException {
         SimulatedCluster cluster = SimulatedCluster.calm(1, 5);
-        Step step = planForAllNodes(cluster).steps(cluster, new Upgrade(cluster)).get(0);
+        Step step =
+                planForAllNodes(cluster).steps(cluster, new Upgrade(cluster)).get(0);
         step.execute(ProgressListener.NONE);
         cluster.remove("node2");
         cluster.node("node2").vanish();
@@ -275,7 +281,8 @@ final class RollingUpdatePlanTest {
     @Test
     void shouldWaitForStopInProgress() throws IOException {
         SimulatedCluster cluster = new SimulatedCluster(1, 2, 0);
-        Step step = planForAllNodes(cluster).steps(cluster, new Upgrade(cluster)).get(0);
+        Step step =
+                planForAllNodes(cluster).steps(cluster, new Upgrade(cluster)).get(0);
         step.execute(ProgressListener.NONE);
         cluster.node("node2").stops();
 
@@ -289,7 +296,8 @@ final class RollingUpdatePlanTest {
     @Test
     void shouldVerifyCompletedNodeWhenLaterHostIsUnreachable() throws IOException {
         SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
-        Step first = planForAllNodes(cluster).steps(cluster, new Upgrade(cluster)).get(0);
+        Step first =
+                planForAllNodes(cluster).steps(cluster, new Upgrade(cluster)).get(0);
         first.execute(ProgressListener.NONE);
         cluster.node("node1").vanish();
         assertThat(first.isComplete()).isTrue();
@@ -298,7 +306,8 @@ final class RollingUpdatePlanTest {
     @Test
     void shouldNotChangeOrStartANodeThatWasReinstalledAfterPlanning() throws IOException {
         SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
-        Step step = planForAllNodes(cluster).steps(cluster, new Upgrade(cluster)).get(0);
+        Step step =
+                planForAllNodes(cluster).steps(cluster, new Upgrade(cluster)).get(0);
         SimulatedNode node = cluster.node("node2");
         node.reinstall();
 

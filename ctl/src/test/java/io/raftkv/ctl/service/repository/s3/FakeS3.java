@@ -414,8 +414,10 @@ public final class FakeS3 implements Closeable {
     public RepositoryStorage storage(Path scratch) {
         RepositoryAddress address = new RepositoryAddress("s3://backups/raftkv");
         return S3Storage.open(
-                address, environment(), address.text(), new LocalArchiveCache(scratch,
-                        S3StorageTest.discardedOutput()));
+                address,
+                environment(),
+                address.text(),
+                new LocalArchiveCache(scratch, S3StorageTest.discardedOutput()));
     }
 
     /** Returns the method and the key or prefix of each request since the last call. */

@@ -167,7 +167,8 @@ final class ObjectLockRetentionTest {
         succeed("repo", "init", REPO, "--lock-for", "30d");
         String key = "raftkv/raftkv-repository.json";
         String marker = new String(store.objects().get(key), StandardCharsets.UTF_8);
-        store.addVersion(key, marker.replaceFirst(",\"lock_for_millis\":\\d+", "").getBytes(StandardCharsets.UTF_8));
+        store.addVersion(
+                key, marker.replaceFirst(",\"lock_for_millis\":\\d+", "").getBytes(StandardCharsets.UTF_8));
         String[] create = {"backup", "create", "--repo", REPO, "--endpoints", cluster.endpoints(), "--quiet"};
 
         assertThat(succeed(create).err()).contains("to shorten the backup lock period");

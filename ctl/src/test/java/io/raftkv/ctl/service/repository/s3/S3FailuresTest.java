@@ -131,9 +131,8 @@ final class S3FailuresTest {
 
     @Test
     void shouldReportADeniedWriteAndAnExceededQuota() {
-        store.intercept(
-                request -> request.method().equals("PUT")
-                        ? Response.error(403, "AccessDenied", "Access Denied") : null);
+        store.intercept(request ->
+                request.method().equals("PUT") ? Response.error(403, "AccessDenied", "Access Denied") : null);
         assertFailed(init(), ExitCode.NOT_WRITABLE, "lack permission to write to s3://backups/raftkv/", "s3:PutObject");
 
         store.intercept(request ->
@@ -229,7 +228,8 @@ final class S3FailuresTest {
                     unknown, ExitCode.FAILURE, "the certificate of https://127.0.0.1", "is not trusted", "ca_file=");
 
             String withCaFile = "s3://backups?endpoint=" + secure.url() + "&ca_file=";
-            Path otherCa = Files.writeString(home.resolve("other-ca.pem"), TestAuthority.named("other").pem());
+            Path otherCa = Files.writeString(
+                    home.resolve("other-ca.pem"), TestAuthority.named("other").pem());
             assertFailed(run(withCaFile + otherCa, "repo", "init"), ExitCode.FAILURE, "is not trusted");
 
             CtlRun trusted = run(withCaFile + home.resolve("ca.pem"), "repo", "init");
@@ -313,8 +313,8 @@ final class S3FailuresTest {
     @Test
     void shouldRetryInterruptedPartUpload() throws Exception {
         AtomicInteger parts = new AtomicInteger();
-        store.intercept(request -> request.uploadsPart() && parts.incrementAndGet() == 1
-                ? Response.CLOSE_CONNECTION : null);
+        store.intercept(
+                request -> request.uploadsPart() && parts.incrementAndGet() == 1 ? Response.CLOSE_CONNECTION : null);
 
         byte[] bytes = publish(openStorage());
 
@@ -326,9 +326,9 @@ final class S3FailuresTest {
     /** S3 sends the status line before it completes a multipart upload, so an error can appear in a 200 response. */
     @Test
     void shouldDetectErrorInBodyOfOkResponse() throws Exception {
-        store.intercept(request ->
-                request.completesUpload()
-                        ? Response.error(200, "InternalError", "We encountered an internal error") : null);
+        store.intercept(request -> request.completesUpload()
+                ? Response.error(200, "InternalError", "We encountered an internal error")
+                : null);
         S3Storage storage = openStorage();
 
         assertThatThrownBy(() -> publish(storage)).isInstanceOf(RemoteStorageException.class);

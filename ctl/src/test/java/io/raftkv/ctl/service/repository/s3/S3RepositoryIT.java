@@ -69,7 +69,8 @@ final class S3RepositoryIT {
         String old = backUp(local.toString()).outLines().get(0);
         raftkvctl.succeed("backup", "copy", "--repo", local.toString(), "--to", repo);
         String newest = backUp(repo).outLines().get(0);
-        assertThat(raftkvctl.succeed("backup", "list", "--repo", repo, "-o", "name")
+        assertThat(raftkvctl
+                        .succeed("backup", "list", "--repo", repo, "-o", "name")
                         .outLines())
                 .containsExactly(newest, old);
 

@@ -41,8 +41,11 @@ final class S3StorageTest extends RepositoryContract {
     @Override
     protected S3Storage user() {
         RepositoryAddress address = new RepositoryAddress("s3://" + bucket + "/backups");
-        return S3Storage.open(address, server.environment(), address.text(), new LocalArchiveCache(cacheDirectory,
-                discardedOutput()));
+        return S3Storage.open(
+                address,
+                server.environment(),
+                address.text(),
+                new LocalArchiveCache(cacheDirectory, discardedOutput()));
     }
 
     @Override
