@@ -1,5 +1,6 @@
 package io.raftkv.it.etcd;
 
+import io.raftkv.it.cluster.TestCluster;
 import static io.raftkv.it.clients.EtcdMessages.create;
 import static io.raftkv.it.clients.EtcdMessages.deleteOf;
 import static io.raftkv.it.clients.EtcdMessages.op;
