@@ -10,7 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class ConfigEditCheckTest {
-    /** An empty cell means that the file lacks the key, or that the edit unsets it. */
+    /**
+     * An edit is in effect only if the running agent and its file both have the requested value. An empty cell means
+     * that the file lacks the key, or that the edit unsets it.
+     */
     @ParameterizedTest
     @CsvSource({
         "5, file, 5, 5, true",

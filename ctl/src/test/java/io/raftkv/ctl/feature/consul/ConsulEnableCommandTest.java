@@ -40,7 +40,7 @@ final class ConsulEnableCommandTest {
 
     @Test
     void shouldNameOlderMembersEvenInDryRun() {
-        cluster.withoutTtl();
+        cluster.withoutTtl(); // simulates version 1.1
 
         CtlRun refused = run("consul", "enable", "--dry-run");
 

@@ -91,9 +91,9 @@ final class ConsulOperationsIT {
 
     @Test
     void shouldFreeStuckLockWithDoctorsRemedy() throws Exception {
-        String stuck = session("{\"Name\":\"crashed\",\"LockDelay\":\"2s\"}");
-        String idle = session("{}");
-        String next = session("{\"TTL\":\"1h\"}");
+        String stuck = createSession("{\"Name\":\"crashed\",\"LockDelay\":\"2s\"}");
+        String idle = createSession("{}");
+        String next = createSession("{\"TTL\":\"1h\"}");
         assertThat(acquire("locks/stuck", stuck)).isTrue();
         assertThat(acquire("locks/other", next)).isTrue();
         assertThat(program.succeed("consul", "sessions", "-o", "wide").out())
@@ -119,13 +119,14 @@ final class ConsulOperationsIT {
 
     @Test
     void shouldEndOnlyExistingSessionsOfThisCluster() throws IOException {
-        String uuid = session("{}");
+        String uuid = createSession("{}");
+        // A session's UUID identifies the cluster in its upper half, and is the native ID in its lower half.
         long id = UUID.fromString(uuid).getLeastSignificantBits();
 
-        assertThat(end("locks/a")).isEqualTo(ExitCode.USAGE);
-        assertThat(end(new UUID(1, id).toString())).isEqualTo(ExitCode.NOT_FOUND);
-        assertThat(end(Long.toString(id))).isEqualTo(ExitCode.OK);
-        assertThat(end(uuid)).isEqualTo(ExitCode.NOT_FOUND);
+        assertThat(endSession("locks/a")).isEqualTo(ExitCode.USAGE);
+        assertThat(endSession(new UUID(1, id).toString())).isEqualTo(ExitCode.NOT_FOUND);
+        assertThat(endSession(Long.toString(id))).isEqualTo(ExitCode.OK);
+        assertThat(endSession(uuid)).isEqualTo(ExitCode.NOT_FOUND);
     }
 
     @Test
@@ -252,11 +253,11 @@ final class ConsulOperationsIT {
                 .toList();
     }
 
-    private static ExitCode end(String id) {
+    private static ExitCode endSession(String id) {
         return program.ctl("consul", "sessions", "--end", id, "--yes").code();
     }
 
-    private static String session(String body) throws IOException {
+    private static String createSession(String body) throws IOException {
         return send("PUT", "/v1/session/create", body).json().path("ID").asText();
     }
 

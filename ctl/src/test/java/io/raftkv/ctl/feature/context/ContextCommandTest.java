@@ -79,7 +79,7 @@ final class ContextCommandTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"ssh=-oProxyCommand=x", "service=-h", "service=a b", "service=a/b", "sudo=perhaps", "ssh=a b"})
-    void shouldRejectNodeFieldsThatResembleOptions(String field) {
+    void shouldRejectInvalidNodeFields(String field) {
         CtlRun run = run("context", "add", "prod", "--node", "id=n1,http=http://n1:8080," + field);
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Two administrators, each with a context file, share one cluster. */
+/**
+ * Two administrators share one cluster, and each has a context file. The cluster stores a record of each node's host,
+ * which {@code context publish} writes and {@code context sync} reads.
+ */
 final class SharedClusterContextTest {
     @TempDir
     private Path home;
@@ -323,7 +326,7 @@ final class SharedClusterContextTest {
     }
 
     @Test
-    void shouldNotReportDifferentCaLocations() {
+    void shouldReportAMissingCaButNotDifferentCaLocations() {
         succeed("alice", "remove node4 --yes");
         IntStream.rangeClosed(1, 3)
                 .forEach(n -> cluster.node(n).configure("tls.ca", "/node" + n + "/ca.pem", "file", false));

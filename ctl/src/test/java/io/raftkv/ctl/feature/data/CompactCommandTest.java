@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class CompactCommandTest {
     @Test
-    void shouldNotTrustAnOlderAgentThatReportsNothing(@TempDir Path home) throws IOException {
+    void shouldWarnThatDeletedValuesMayRemainOnAnOlderAgent(@TempDir Path home) throws IOException {
         try (FakeCluster cluster = FakeCluster.of(1)) {
             CtlRun run = CtlRun.with(home).endpoints(cluster.endpoints()).run("compact", "--yes");
 

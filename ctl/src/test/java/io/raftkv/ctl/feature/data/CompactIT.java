@@ -47,7 +47,7 @@ final class CompactIT {
         run("revisions enable --yes");
         run("playground kill node3");
         run("kv put password " + SECRET);
-        assertThat(compactPartly()).contains("node3 was not compacted", "compact --node node3");
+        assertThat(compactExpectingWarnings()).contains("node3 was not compacted", "compact --node node3");
         run("playground start node3");
         run("wait --for=healthy");
         Await.that(
@@ -95,7 +95,7 @@ final class CompactIT {
 
             assertSecretIsReported("slow list");
 
-            slow.chunks();
+            slow.chunks(); // finishes the download
         }
         run("compact --yes --node node1");
         assertThat(filesWithSecret()).isEmpty();
@@ -116,7 +116,7 @@ final class CompactIT {
 
             assertSecretIsReported("is reading an old snapshot");
 
-            slow.chunks();
+            slow.chunks(); // finishes the download
         }
         run("compact --yes --node node1");
         assertThat(filesWithSecret()).isEmpty();
@@ -148,7 +148,7 @@ final class CompactIT {
     }
 
     private void assertSecretIsReported(String explanation) throws IOException {
-        String warnings = compactPartly();
+        String warnings = compactExpectingWarnings();
         assertThat(warnings).contains(explanation);
         List<String> named = List.of(warnings.split("[,\\s]+"));
         assertThat(filesWithSecret())
@@ -157,7 +157,7 @@ final class CompactIT {
                 .allMatch(file -> named.stream().anyMatch(Path.of(file)::startsWith));
     }
 
-    private String compactPartly() {
+    private String compactExpectingWarnings() {
         CtlRun run = ctl.ctl("compact", "--yes");
         assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.PARTIAL);
         return run.err();

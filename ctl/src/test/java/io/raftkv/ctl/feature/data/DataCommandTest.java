@@ -13,14 +13,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code data} hands the agent's offline commands what was asked for, and their ends to the operator. */
+/** Tests that {@code data} runs the agent's offline commands and relays their results. The agent is a script. */
 final class DataCommandTest {
     @TempDir
     Path home;
 
     @Test
     void shouldRunAgentBinaryAndRelayOutput() throws IOException {
-        agent("echo \"$@\"; echo 'raftkv-agent: warning: a remark' >&2");
+        fakeAgent("echo \"$@\"; echo 'raftkv-agent: warning: a remark' >&2");
 
         CtlRun run = ctl("data", "wal-dump", "--from", "3", "--to", "9", "--values", "/srv/data dir");
 
@@ -31,7 +31,7 @@ final class DataCommandTest {
 
     @Test
     void shouldAddApiVersionToJsonResults() throws IOException {
-        agent("printf '{\\n \"kind\" : \"CheckResult\",\\n \"findings\" : [ ]\\n}\\n'; exit 11");
+        fakeAgent("printf '{\\n \"kind\" : \"CheckResult\",\\n \"findings\" : [ ]\\n}\\n'; exit 11");
 
         CtlRun run = ctl("data", "verify", "-o", "json", "/srv");
 
@@ -42,7 +42,7 @@ final class DataCommandTest {
 
     @Test
     void shouldStreamOneJsonObjectPerLine() throws IOException {
-        agent("echo '{\"kind\":\"WalEntry\",\"index\":1}'; echo '{\"kind\":\"WalVerdict\",\"verdict\":\"whole\"}'");
+        fakeAgent("echo '{\"kind\":\"WalEntry\",\"index\":1}'; echo '{\"kind\":\"WalVerdict\",\"verdict\":\"whole\"}'");
 
         assertThat(ctl("data", "wal-dump", "-o", "json", "/srv").outLines())
                 .hasSize(2)
@@ -51,7 +51,7 @@ final class DataCommandTest {
 
     @Test
     void shouldRelayAgentError() throws IOException {
-        agent("echo 'raftkv-agent: an agent (pid 7) is using /srv' >&2; echo '  try: stop it first' >&2; exit 9");
+        fakeAgent("echo 'raftkv-agent: an agent (pid 7) is using /srv' >&2; echo '  try: stop it first' >&2; exit 9");
 
         CtlRun run = ctl("data", "hash", "/srv");
 
@@ -62,7 +62,8 @@ final class DataCommandTest {
 
     @Test
     void shouldRelayAgentErrorAsJson() throws IOException {
-        agent("echo '{\"kind\":\"Error\",\"error\":\"in use\",\"exit_code\":9,\"remedy\":\"stop it\"}' >&2; exit 9");
+        fakeAgent(
+                "echo '{\"kind\":\"Error\",\"error\":\"in use\",\"exit_code\":9,\"remedy\":\"stop it\"}' >&2; exit 9");
 
         CtlRun run = ctl("data", "hash", "-o", "json", "/srv");
 
@@ -70,7 +71,7 @@ final class DataCommandTest {
         assertThat(run.err()).contains("\"error\":\"in use\"", "\"remedy\":\"stop it\"");
     }
 
-    /** Not by number: 14 says that two states differ, and not that a host is out of reach. */
+    /** The numbers differ: 14 means "the states differ" for the agent, but "host unreachable" for raftkvctl. */
     @ParameterizedTest
     @CsvSource({
         "1, FAILURE",
@@ -89,16 +90,16 @@ final class DataCommandTest {
         "255, FAILURE"
     })
     void shouldMapAgentExitStatusToExitCode(int status, ExitCode meaning) throws IOException {
-        agent("echo a result; exit " + status);
+        fakeAgent("echo a result; exit " + status);
         assertThat(ctl("data", "hash", "/srv").code()).isEqualTo(meaning);
 
-        agent("exit " + status);
+        fakeAgent("exit " + status);
         assertThat(ctl("data", "hash", "/srv").code()).isEqualTo(meaning);
     }
 
     @Test
     void shouldRequireEitherDirectoryOrNode() throws IOException {
-        agent("echo never");
+        fakeAgent("echo never");
 
         assertThat(ctl("data", "verify").code()).isEqualTo(ExitCode.USAGE);
         assertThat(ctl("data", "verify", "/srv", "--node", "node1").err())
@@ -115,7 +116,7 @@ final class DataCommandTest {
         assertThat(run.err()).contains("RAFTKV_AGENT is set to " + home.resolve("nothing"));
     }
 
-    private void agent(String script) throws IOException {
+    private void fakeAgent(String script) throws IOException {
         Path program = home.resolve("raftkv-agent");
         Files.writeString(program, "#!/bin/sh\n" + script + "\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));

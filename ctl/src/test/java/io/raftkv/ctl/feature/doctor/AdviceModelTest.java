@@ -220,14 +220,14 @@ final class AdviceModelTest {
         }
     }
 
-    private static void requireSameAdviceFromStatus(List<ClusterFinding> ofStatus, ClusterFinding ofDoctor) {
-        Remedy remedy = ofStatus.isEmpty() ? null : ofStatus.get(0).advice();
-        Action expected = ofDoctor.advice().first();
+    private static void requireSameAdviceFromStatus(List<ClusterFinding> statusFindings, ClusterFinding doctorFinding) {
+        Remedy remedy = statusFindings.isEmpty() ? null : statusFindings.get(0).advice();
+        Action expected = doctorFinding.advice().first();
         if (remedy != null
                 && !remedy.equals(Remedy.DOCTOR)
                 && !(remedy.first().kind() == expected.kind()
                         && Objects.equals(remedy.first().target(), expected.target()))) {
-            throw new WrongAdvice("status advises " + ofStatus.get(0).code() + " "
+            throw new WrongAdvice("status advises " + statusFindings.get(0).code() + " "
                     + remedy.first().kind());
         }
     }
@@ -235,9 +235,9 @@ final class AdviceModelTest {
     /** An agent cannot know whether a rebuild is possible, so a refusal is acceptable if its message also names {@code doctor}. */
     private static void requireSafeAdviceFromAgents(ModelCluster cluster) {
         for (ModelNode node : cluster.members()) {
-            String remedy = node.start(cluster.calls(node)).remedy();
+            String remedy = node.start(cluster.receivesRaftRequests(node)).remedy();
             if (remedy.matches("(in a cluster, )?run raftkvctl replace .*")
-                    && (node.data == ModelNode.Data.OWN || !remedy.contains("raftkvctl doctor"))) {
+                    && (node.data == ModelNode.Data.INTACT || !remedy.contains("raftkvctl doctor"))) {
                 throw new WrongAdvice("an agent advises: " + remedy);
             }
         }

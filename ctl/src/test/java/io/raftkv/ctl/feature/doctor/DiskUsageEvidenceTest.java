@@ -28,6 +28,7 @@ final class DiskUsageEvidenceTest {
                 .endsWith("token spread (40.0MiB), address 192.0.2.1 (30.0MiB)");
     }
 
+    /** Deleting a prefix is advised only if it has at least a tenth of the used space, which is 1000 MiB here. */
     @Test
     void shouldNotAdviseDeletingKeysIfOtherFilesFillTheDisk() {
         assertThat(remedy("apps/", 99)).isEqualTo("du");

@@ -84,7 +84,7 @@ final class DoctorChecksTest {
                 Optional.empty(),
                 Optional.of(new ServiceStatus(service, Optional.empty(), "failed (Result: exit-code)")),
                 Optional.empty(),
-                Optional.of(look(host, 0, 0.01)));
+                Optional.of(hostFacts(host, 0, 0.01)));
     }
 
     /** @param reasons the problems that the agent reports in its health response */
@@ -120,6 +120,7 @@ final class DoctorChecksTest {
                 null);
     }
 
+    /** The thresholds are 14 days and 2 days, but at most a sixth and a twelfth of the validity period. */
     @Test
     void shouldCapCertificateThresholdsAtAShareOfTheValidity() {
         assertThat(certificateFindings(24, 7)).isEmpty();
@@ -161,11 +162,12 @@ final class DoctorChecksTest {
         return AgentChecks.of(null, node(true, metrics, Map.of(), ServiceState.RUNNING));
     }
 
-    private static HostFacts look(Map<String, String> facts, double ahead, double error) {
+    private static HostFacts hostFacts(Map<String, String> facts, double ahead, double error) {
         return new HostFacts(facts, ahead, error, line -> "ssh node1 " + line);
     }
 
-    private static List<String> agent(String find, String replacement) {
+    /** Returns the finding codes after one replacement in {@link #HEALTHY}. */
+    private static List<String> codesWith(String find, String replacement) {
         assertThat(HEALTHY).contains(find);
         NodeFacts facts = node(true, HEALTHY.replace(find, replacement), Map.of(), ServiceState.RUNNING);
         return codes(AgentChecks.of(null, facts));
@@ -182,7 +184,7 @@ final class DoctorChecksTest {
 
     @Test
     void shouldFindNothingWrongWithAHealthyNode() {
-        assertThat(agent("segments_total 3.0", "segments_total 100.0")).isEmpty();
+        assertThat(codesWith("segments_total 3.0", "segments_total 100.0")).isEmpty(); // at the limit
     }
 
     @Test
@@ -209,31 +211,31 @@ final class DoctorChecksTest {
 
     @Test
     void shouldDetectEachFaultInAgentMetrics() {
-        assertThat(agent("segments_total 3.0", "segments_total 101.0")).containsExactly("LOG_SEGMENTS");
-        assertThat(agent("fsync_duration_seconds_sum 4.0", "fsync_duration_seconds_sum 300.0"))
+        assertThat(codesWith("segments_total 3.0", "segments_total 101.0")).containsExactly("LOG_SEGMENTS");
+        assertThat(codesWith("fsync_duration_seconds_sum 4.0", "fsync_duration_seconds_sum 300.0"))
                 .containsExactly("SLOW_DISK");
-        assertThat(agent("bytes 1.2E7", "bytes 1.2E10")).containsExactly("LOG_SIZE");
-        assertThat(agent("entries_total 9000.0", "entries_total 50001.0")).containsExactly("LOG_ENTRIES");
-        assertThat(agent("last_failure_timestamp_seconds 1.6E9", "last_failure_timestamp_seconds 1.701E9"))
+        assertThat(codesWith("bytes 1.2E7", "bytes 1.2E10")).containsExactly("LOG_SIZE");
+        assertThat(codesWith("entries_total 9000.0", "entries_total 50001.0")).containsExactly("LOG_ENTRIES");
+        assertThat(codesWith("last_failure_timestamp_seconds 1.6E9", "last_failure_timestamp_seconds 1.701E9"))
                 .containsExactly("SNAPSHOTS_FAIL");
-        assertThat(agent("scrub_errors_total 0.0", "scrub_errors_total 1.0")).containsExactly("SNAPSHOT_DAMAGED");
-        assertThat(agent(
+        assertThat(codesWith("scrub_errors_total 0.0", "scrub_errors_total 1.0")).containsExactly("SNAPSHOT_DAMAGED");
+        assertThat(codesWith(
                         "raftkv_scrub_errors_total 0.0",
                         "kvstore_http_top_client_connections{address=\"10.0.0.9\"} 5000.0"))
                 .containsExactly("CONNECTION_LIMIT");
         long now = System.currentTimeMillis() / 1000;
-        assertThat(agent("hang_timestamp_seconds 0.0", "hang_timestamp_seconds " + (now - 100_000)))
+        assertThat(codesWith("hang_timestamp_seconds 0.0", "hang_timestamp_seconds " + (now - 100_000)))
                 .isEmpty();
-        assertThat(agent("hang_timestamp_seconds 0.0", "hang_timestamp_seconds " + (now - 60)))
+        assertThat(codesWith("hang_timestamp_seconds 0.0", "hang_timestamp_seconds " + (now - 60)))
                 .containsExactly("HUNG");
         String throttled = "raftkv_snapshot_last_throttle_timestamp_seconds ";
-        assertThat(agent("raftkv_scrub_errors_total 0.0", throttled + (now - 600)))
+        assertThat(codesWith("raftkv_scrub_errors_total 0.0", throttled + (now - 600)))
                 .isEmpty();
-        assertThat(agent("raftkv_scrub_errors_total 0.0", throttled + now)).containsExactly("WRITES_THROTTLED");
-        assertThat(agent("\"timeout\"} 0.0", "\"timeout\"} 1.0")).containsExactly("WRITES_FAIL");
-        assertThat(agent("\"cache_hit\"} 900.0", "\"cache_hit\"} 10.0")).isEmpty(); // too few reads to judge
-        assertThat(agent("\"cache_miss\"} 100.0", "\"cache_miss\"} 9000.0")).containsExactly("CACHE_HIT_RATE");
-        assertThat(agent("le=\"0.1\"} 1000.0", "le=\"0.1\"} 980.0")).isEmpty(); // 99.5 % within 10 ms
+        assertThat(codesWith("raftkv_scrub_errors_total 0.0", throttled + now)).containsExactly("WRITES_THROTTLED");
+        assertThat(codesWith("\"timeout\"} 0.0", "\"timeout\"} 1.0")).containsExactly("WRITES_FAIL");
+        assertThat(codesWith("\"cache_hit\"} 900.0", "\"cache_hit\"} 10.0")).isEmpty(); // too few reads to judge
+        assertThat(codesWith("\"cache_miss\"} 100.0", "\"cache_miss\"} 9000.0")).containsExactly("CACHE_HIT_RATE");
+        assertThat(codesWith("le=\"0.1\"} 1000.0", "le=\"0.1\"} 980.0")).isEmpty(); // 99.5 % within 10 ms
     }
 
     @Test
@@ -284,14 +286,14 @@ final class DoctorChecksTest {
     @Test
     void shouldReportPartlySecuredCluster() {
         assertThat(SettingsChecks.checkPartlySecured(
-                        List.of(with("tls.plain", "refused"), with("auth.anonymous", "none"))))
+                        List.of(nodeWith("tls.plain", "refused"), nodeWith("auth.anonymous", "none"))))
                 .isEmpty();
-        assertThat(SettingsChecks.checkPartlySecured(List.of(with("raft.tls.plain", "accepted")))
+        assertThat(SettingsChecks.checkPartlySecured(List.of(nodeWith("raft.tls.plain", "accepted")))
                         .map(DoctorFinding::evidence))
                 .contains("the cluster is only partly secured: raft.tls.plain: accepted on node1");
     }
 
-    private static NodeFacts with(String key, String value) {
+    private static NodeFacts nodeWith(String key, String value) {
         ConfigResponse config = new ConfigResponse(
                 "node1", null, List.of(new ReportedSetting(key, value, "file", null, false)), List.of());
         return new NodeFacts(
@@ -323,7 +325,7 @@ final class DoctorChecksTest {
                     Optional.empty(),
                     Optional.of(new ServiceStatus(ServiceState.STARTING, Optional.of(7L), "activating")),
                     Optional.of(refusal),
-                    Optional.of(look(Map.of("NRestarts", "" + restarts), 0, 0.01)));
+                    Optional.of(hostFacts(Map.of("NRestarts", "" + restarts), 0, 0.01)));
             assertThat(facts.isStarting()).isEqualTo(restarts == 0);
         }
     }
@@ -335,7 +337,7 @@ final class DoctorChecksTest {
         assertThat(codes(HostChecks.of(null, node(true, HEALTHY, healthy, ServiceState.RUNNING))))
                 .isEmpty();
 
-        Map<String, String> troubled = Map.of(
+        Map<String, String> faulty = Map.of(
                 "old1",
                 "86400 3000000 /var/lib/raftkv.backup.1",
                 "inodes",
@@ -350,7 +352,7 @@ final class DoctorChecksTest {
                 "1100000000",
                 "disk_error",
                 "blk_update_request: I/O error, dev sda");
-        assertThat(codes(HostChecks.of(null, node(true, HEALTHY, troubled, ServiceState.RUNNING))))
+        assertThat(codes(HostChecks.of(null, node(true, HEALTHY, faulty, ServiceState.RUNNING))))
                 .containsExactly("OLD_DATA", "DISK_ERRORS", "INODES", "RESTARTS", "MEMORY_LIMIT");
     }
 
@@ -415,7 +417,7 @@ final class DoctorChecksTest {
                 Optional.empty(),
                 Optional.of(new ServiceStatus(ServiceState.STARTING, Optional.of(7L), "activating")),
                 exit,
-                Optional.of(look(host, 0, 0.01)));
+                Optional.of(hostFacts(host, 0, 0.01)));
     }
 
     @Test
@@ -438,6 +440,7 @@ final class DoctorChecksTest {
         return new Invocation(null, new GlobalOptions(), Map.of("RAFTKVCTL_CONFIG", contexts.toString()), null);
     }
 
+    /** Each {@code old} fact has a directory's age in seconds, its size in KiB and its path. */
     @Test
     void shouldListOldDirectoriesAndAdviseABackupBeforeDeletingOne() {
         Map<String, String> host =
@@ -455,14 +458,14 @@ final class DoctorChecksTest {
     @Test
     void shouldNotOfferStartThatWouldFail() {
         NodeFacts masked = node(false, HEALTHY, Map.of("LoadState", "masked"), ServiceState.STOPPED);
-        ExitReason words = exit("/etc/raftkv/config.yaml:14: storage_x: unknown key", Optional.empty());
+        ExitReason reason = exit("/etc/raftkv/config.yaml:14: storage_x: unknown key", Optional.empty());
         NodeFacts misconfigured = new NodeFacts(
                 masked.status(),
                 masked.metrics(),
                 masked.recent(),
                 masked.config(),
                 masked.service(),
-                Optional.of(words),
+                Optional.of(reason),
                 Optional.empty());
 
         DoctorFinding first = nodeFindings(masked).get(0);
@@ -470,7 +473,7 @@ final class DoctorChecksTest {
 
         assertThat(first.remedy()).contains("ssh node1 systemctl unmask raftkv; then: raftkvctl node start node1");
         assertThat(second.remedy()).startsWith("correct /etc/raftkv/config.yaml:14");
-        assertThat(List.of(first, second)).noneMatch(DoctorChecksTest::startsFirst);
+        assertThat(List.of(first, second)).noneMatch(DoctorChecksTest::advisesStartFirst);
     }
 
     @Test
@@ -490,7 +493,7 @@ final class DoctorChecksTest {
         DoctorFinding finding = nodeFindings(full).get(0);
 
         assertThat(finding.remedy()).startsWith("free disk space").endsWith("raftkvctl node start node1");
-        assertThat(startsFirst(finding)).isFalse();
+        assertThat(advisesStartFirst(finding)).isFalse();
     }
 
     @Test
@@ -537,7 +540,7 @@ final class DoctorChecksTest {
         DoctorFinding finding = nodeFindings(edited).get(0);
 
         assertThat(finding.remedy()).startsWith("revert the configuration").doesNotContain("replace");
-        assertThat(startsFirst(finding)).isFalse();
+        assertThat(advisesStartFirst(finding)).isFalse();
     }
 
     @Test
@@ -585,17 +588,17 @@ final class DoctorChecksTest {
 
     @Test
     void shouldReportClockSkewOnlyBeyondMeasurementError() {
-        NodeFacts here = node(true, HEALTHY, Map.of(), ServiceState.RUNNING);
+        NodeFacts inSync = node(true, HEALTHY, Map.of(), ServiceState.RUNNING);
         for (double error : new double[] {0.1, 5}) {
             NodeFacts ahead = new NodeFacts(
-                    here.status(),
-                    here.metrics(),
-                    here.recent(),
-                    here.config(),
-                    here.service(),
-                    here.exitMessage(),
-                    Optional.of(look(Map.of(), 3, error)));
-            assertThat(codes(HostChecks.checkClocks(List.of(here, ahead))))
+                    inSync.status(),
+                    inSync.metrics(),
+                    inSync.recent(),
+                    inSync.config(),
+                    inSync.service(),
+                    inSync.exitMessage(),
+                    Optional.of(hostFacts(Map.of(), 3, error)));
+            assertThat(codes(HostChecks.checkClocks(List.of(inSync, ahead))))
                     .isEqualTo(error < 1 ? List.of("CLOCKS") : List.of());
         }
     }
@@ -692,7 +695,7 @@ final class DoctorChecksTest {
         return new NodeCheck(node, facts).evaluate().stream().toList();
     }
 
-    private static boolean startsFirst(DoctorFinding finding) {
+    private static boolean advisesStartFirst(DoctorFinding finding) {
         return finding.finding().advice().first().kind() == ActionKind.START;
     }
 }

@@ -48,10 +48,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Faults of real agents: each is found, its remedy is carried out as printed, and it is gone. */
+/** Injects faults into real agents. {@code doctor} must report each fault, and its remedy must resolve it. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class DoctorIT {
-    private static final Duration FOUND_MAX = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Pattern COMMAND = Pattern.compile("raftkvctl ([^;]+)");
     private static final int KEYS = 50;
 
@@ -88,7 +88,7 @@ final class DoctorIT {
         assertThat(down.path("since_millis").asLong()).isBetween(before, after);
         Await.that(
                 "status says since when",
-                FOUND_MAX,
+                TIMEOUT,
                 () -> program.succeed("status").out().contains("     since: "));
         assertThat(down.path("evidence").asText()).contains("the agent's last error: stopped by ");
         followRemedy(down);
@@ -103,14 +103,14 @@ final class DoctorIT {
         assertThat(program.ctl("doctor", "--fix", "--yes").err()).contains("undrain node3");
         awaitGone("NODE_DRAINED");
 
-        shouldIdentifyProcessHoldingNodePort();
+        assertPortConflictIsDiagnosed();
     }
 
-    private void shouldIdentifyProcessHoldingNodePort() throws Exception {
+    private void assertPortConflictIsDiagnosed() throws Exception {
         int port = URI.create(program.agents().get("node2")).getPort();
         program.succeed("playground", "kill", "node2");
         try (ServerSocket other = new ServerSocket()) {
-            Await.that("the port is free", FOUND_MAX, () -> {
+            Await.that("the port is free", TIMEOUT, () -> {
                 other.bind(new InetSocketAddress("127.0.0.1", port));
                 return true;
             });
@@ -152,21 +152,21 @@ final class DoctorIT {
     }
 
     private <T> T whileReading(Callable<T> action) throws Exception {
-        AtomicBoolean enough = new AtomicBoolean();
-        Thread reader = new Thread(() -> readUntil(enough), "reader");
+        AtomicBoolean stop = new AtomicBoolean();
+        Thread reader = new Thread(() -> readUntil(stop), "reader");
         reader.start();
         try {
             return action.call();
         } finally {
-            enough.set(true);
+            stop.set(true);
             reader.join();
         }
     }
 
-    private void readUntil(AtomicBoolean enough) {
+    private void readUntil(AtomicBoolean stop) {
         try (AgentClient client = AgentClient.of(
-                Context.of("reader", List.of(program.agents().get("node1"))), Optional.empty(), FOUND_MAX)) {
-            for (int i = 0; !enough.get(); i++) {
+                Context.of("reader", List.of(program.agents().get("node1"))), Optional.empty(), TIMEOUT)) {
+            for (int i = 0; !stop.get(); i++) {
                 client.read(("key" + i % KEYS).getBytes(StandardCharsets.UTF_8), false);
             }
         } catch (IOException e) {
@@ -176,7 +176,7 @@ final class DoctorIT {
 
     @Test
     @Tag("weekly-processes")
-    void shouldDetectDataLossAndRebuildNode() throws Exception {
+    void shouldRemedyFailingAndDamagedSnapshots() throws Exception {
         startPlayground();
         program.succeed("kv", "put", "kept", "value");
         try (SmallDisk full = SmallDisk.at(data("node3").resolve("snapshots"), 4)) {
@@ -194,7 +194,7 @@ final class DoctorIT {
         assertThat(program.succeed("kv", "get", "kept").out()).startsWith("value");
     }
 
-    /** Other bytes of the same length, in a file that the living state does not share. */
+    /** Flips a bit in a snapshot file that the live database does not share. */
     private void damageSnapshot(String node) throws IOException {
         try (Stream<Path> files = Files.walk(data(node).resolve("snapshots"))) {
             Path file = files.filter(path -> path.getFileName().toString().startsWith("OPTIONS"))
@@ -211,7 +211,7 @@ final class DoctorIT {
         return home.resolve(".local/state/raftkvctl/playgrounds/playground/" + node + "/data");
     }
 
-    /** An agent with certificates for clients and for members, and an operator with a token, all for a few days only. */
+    /** The client certificate, the member certificate and the operator's token all expire in three days. */
     @Test
     @Tag("weekly-processes")
     void shouldWarnBeforeCertificateOrTokenExpires() throws Exception {
@@ -227,27 +227,27 @@ final class DoctorIT {
                 url,
                 "--ca",
                 home.resolve("node.pem").toString());
-        certifyFor(3);
-        Process agent = secureAgent(ports);
+        issueCertificates(3);
+        Process agent = startSecuredAgent(ports);
         try {
             writeToken(token, 3);
-            Set<String> ending = Set.of(
+            Set<String> expiring = Set.of(
                     "your token", "the certificate " + home + "/node.pem", "the certificate " + home + "/member.pem");
             Await.that(
-                    "all of them end soon", FOUND_MAX, () -> endingSoon(token).equals(ending));
+                    "all of them end soon", TIMEOUT, () -> expiringSoon(token).equals(expiring));
 
-            certifyFor(300);
+            issueCertificates(300);
             writeToken(token, 300);
             agent.destroy();
             agent.waitFor();
-            agent = secureAgent(ports);
-            Await.that("nothing is wrong", FOUND_MAX, () -> doctor(token).code() == ExitCode.OK);
+            agent = startSecuredAgent(ports);
+            Await.that("nothing is wrong", TIMEOUT, () -> doctor(token).code() == ExitCode.OK);
         } finally {
             agent.destroyForcibly().waitFor();
         }
     }
 
-    private void certifyFor(int days) throws Exception {
+    private void issueCertificates(int days) throws Exception {
         CertificateGenerator maker = TestAuthority.days(-365, days);
         IssuedCertificate authority = maker.authority("CA");
         IssuedCertificate node = maker.issueNode(authority, "node", List.of("127.0.0.1"));
@@ -263,7 +263,7 @@ final class DoctorIT {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
 
-    private Process secureAgent(List<Integer> ports) throws IOException {
+    private Process startSecuredAgent(List<Integer> ports) throws IOException {
         Path configuration =
                 Files.writeString(home.resolve("config.yaml"), """
                 server: {http_addr: "127.0.0.1:%d"}
@@ -289,7 +289,7 @@ final class DoctorIT {
         return program.ctl("doctor", "--context", "secure", "--token-file", token.toString(), "-o", "json");
     }
 
-    private Set<String> endingSoon(Path token) throws IOException {
+    private Set<String> expiringSoon(Path token) throws IOException {
         return findings(doctor(token)).stream()
                 .map(finding -> finding.path("evidence").asText().replaceFirst(" expires in .*", ""))
                 .collect(Collectors.toSet());
@@ -313,7 +313,7 @@ final class DoctorIT {
 
     private JsonNode awaitFound(String code, String node) throws Exception {
         JsonNode[] found = {null};
-        Await.that(code + " is found", FOUND_MAX, () -> {
+        Await.that(code + " is found", TIMEOUT, () -> {
             found[0] = find(code).orElse(null);
             return found[0] != null;
         });
@@ -322,7 +322,7 @@ final class DoctorIT {
     }
 
     private void awaitGone(String code) throws Exception {
-        Await.that(code + " is gone", FOUND_MAX, () -> find(code).isEmpty());
+        Await.that(code + " is gone", TIMEOUT, () -> find(code).isEmpty());
     }
 
     private void followRemedy(JsonNode finding) {

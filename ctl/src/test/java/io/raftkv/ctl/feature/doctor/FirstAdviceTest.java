@@ -44,7 +44,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The first remedy of {@code status}, {@code health} and {@code doctor} fits all findings together. */
+/**
+ * Tests that the first remedy of {@code status}, {@code health} and {@code doctor} is safe and useful when several
+ * faults coincide. The agents and hosts are fakes.
+ */
 @Tag("slow")
 final class FirstAdviceTest {
     private static final String OPERATION = "9f2c";
@@ -200,7 +203,7 @@ final class FirstAdviceTest {
     }
 
     @Test
-    void shouldAdviseNoValueWhileAMemberIsDownOrTheChangeIsUnfinished() throws IOException {
+    void shouldAdviseNoConfigChangeWhileAMemberIsDownOrAChangeIsUnfinished() throws IOException {
         createCluster(3);
         IntStream.rangeClosed(1, 3)
                 .forEach(n -> cluster.node(n).configure("cache.max_size", n == 1 ? "5" : "7", "file", false));
@@ -467,7 +470,7 @@ final class FirstAdviceTest {
     }
 
     @Test
-    void shouldWarnUntilTheOldSecretIsRejected() throws IOException {
+    void shouldAdviseFinishingASecretRotation() throws IOException {
         createCluster(1);
         cluster.node(1).configure("auth.jwt_secret_also", "fingerprint", "environment", false);
 
@@ -486,6 +489,7 @@ final class FirstAdviceTest {
         }
     }
 
+    /** Stops the nodes and makes their hosts unreachable. */
     private void lose(int... nodes) throws IOException {
         for (int n : nodes) {
             cluster.node(n).stop();
@@ -493,6 +497,7 @@ final class FirstAdviceTest {
         }
     }
 
+    /** Stops the node and sets the start guard with which a restore keeps it from starting without data. */
     private void guard(int n) throws IOException {
         stop(n);
         NodeEntry entry = new NodeEntry(

@@ -36,11 +36,14 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Minutes are named by their age: 0 is the one that is under way. */
+/**
+ * Tests the checks that compare node2's recent metrics with its history. A sample is identified by its age in minutes,
+ * and 0 is the current minute.
+ */
 @Tag("seeded")
 class HistoryChecksTest {
     private static final Instant NOW = Instant.parse("2026-12-17T11:00:00Z");
-    private static final int NINE_TWELVE = 108;
+    private static final int AGE_AT_09_12 = 108;
     private static final int DAY = 24 * 60;
     private static final long MIB = 1L << 20;
     private static final Map<HistoryMetric, Long> ORDINARY = Map.of(
@@ -60,15 +63,15 @@ class HistoryChecksTest {
 
     @Test
     void shouldReportStartOfSlowPutsAndNodeWithSlowDisk() {
-        set(PUT_P99_MICROS, 120_000, age -> age <= NINE_TWELVE);
-        set(FORCE_P99_MICROS, 110_000, age -> age <= NINE_TWELVE);
+        set(PUT_P99_MICROS, 120_000, age -> age <= AGE_AT_09_12);
+        set(FORCE_P99_MICROS, 110_000, age -> age <= AGE_AT_09_12);
 
         assertThat(check().findings()).singleElement().satisfies(found -> {
             assertThat(found.code()).isEqualTo("PUTS_SLOWER");
             assertThat(found.evidence())
                     .isEqualTo("p99 put latency is 120 ms, up from 3 ms before 09:12 today; node2's disk has been"
                             + " slow since the same minute (110 ms, was 1 ms)");
-            assertThat(found.finding().sinceMillis()).isEqualTo(millis(NINE_TWELVE));
+            assertThat(found.finding().sinceMillis()).isEqualTo(millis(AGE_AT_09_12));
             assertThat(found.remedy()).isEqualTo("raftkvctl leader transfer");
         });
     }
@@ -93,25 +96,25 @@ class HistoryChecksTest {
 
     @Test
     void shouldAddStartTimeToThresholdFindingInsteadOfDuplicatingIt() {
-        set(PUT_P99_MICROS, 120_000, age -> age <= NINE_TWELVE);
+        set(PUT_P99_MICROS, 120_000, age -> age <= AGE_AT_09_12);
 
         HistoryCheckResult result =
                 check(DoctorFinding.warning(FindingCode.WRITE_LATENCY, "node2", "slow", null, null));
 
         assertThat(result.findings()).singleElement().satisfies(found -> {
             assertThat(found.evidence()).isEqualTo("slow; p99 put latency is 120 ms, up from 3 ms before 09:12 today");
-            assertThat(found.finding().sinceMillis()).isEqualTo(millis(NINE_TWELVE));
+            assertThat(found.finding().sinceMillis()).isEqualTo(millis(AGE_AT_09_12));
         });
     }
 
     @Test
     void shouldFindStartTimeDespiteHourlySpikesAndBriefRecovery() {
-        set(PUT_P99_MICROS, 60_000, age -> age <= NINE_TWELVE && (age < 40 || age > 50));
+        set(PUT_P99_MICROS, 60_000, age -> age <= AGE_AT_09_12 && (age < 40 || age > 50));
         set(PUT_P99_MICROS, 400_000, age -> age % 60 == 7);
 
         assertThat(check().findings())
                 .extracting(found -> found.finding().sinceMillis())
-                .containsExactly(millis(NINE_TWELVE));
+                .containsExactly(millis(AGE_AT_09_12));
     }
 
     @Test
@@ -124,7 +127,7 @@ class HistoryChecksTest {
     @Test
     void shouldIgnoreNightlyAndWeeklySlowdowns() {
         minutes = 8 * DAY;
-        // The clocks have changed since last night.
+        // Daylight saving time has shifted the nightly slowdown by an hour since last night.
         set(PUT_P99_MICROS, 120_000, age -> age < 20 || age > DAY && age % DAY >= 60 && age % DAY < 80);
         set(GET_P99_MICROS, 120_000, age -> age % (7 * DAY) < 20);
 
@@ -180,8 +183,8 @@ class HistoryChecksTest {
 
     @Test
     void shouldOnlyAddNoteWhenHistoryIsTooShort() {
-        set(PUT_P99_MICROS, 120_000, age -> age <= NINE_TWELVE);
-        minutes = NINE_TWELVE + 20;
+        set(PUT_P99_MICROS, 120_000, age -> age <= AGE_AT_09_12);
+        minutes = AGE_AT_09_12 + 20;
         assertThat(check()).isEqualTo(new HistoryCheckResult(List.of(), List.of()));
 
         minutes = DAY / 2;
@@ -208,14 +211,14 @@ class HistoryChecksTest {
 
     @Test
     void shouldWarnIfFullWithinAMonthAndOnlyNoteLaterDates() {
-        grow(age -> 512 + 10 * 24 + age, age -> 900 - age / 2);
+        setHourlyUsage(age -> 512 + 10 * 24 + age, age -> 900 - age / 2);
         assertThat(check().findings())
                 .extracting(found -> found.code() + ": " + found.evidence() + ": " + found.remedy())
                 .satisfiesExactly(
                         disk -> assertThat(disk).startsWith("DISK_FILLS: the disk will be full around 2026-12-27 (bet"),
                         heap -> assertThat(heap).contains("MEMORY_FILLS", "limits.memory=4096MiB --node node2"));
 
-        grow(age -> 512 + 100 * 24 + age, age -> 100);
+        setHourlyUsage(age -> 512 + 100 * 24 + age, age -> 100);
 
         assertThat(codes()).isEmpty();
         assertThat(check().remarks())
@@ -224,8 +227,8 @@ class HistoryChecksTest {
                 .startsWith("node2: the disk will be full around 2027-03-27");
     }
 
-    /** Both in MiB, by the age of the hour. */
-    private void grow(LongUnaryOperator free, LongUnaryOperator heap) {
+    /** Sets the free disk space and the used heap in MiB, as functions of a sample's age in hours. */
+    private void setHourlyUsage(LongUnaryOperator free, LongUnaryOperator heap) {
         hours = LongStream.iterate(20 * 24, age -> age >= 0, age -> age - 1)
                 .mapToObj(age -> HistorySample.of(
                         NOW.minusSeconds(3600 * age),
@@ -258,8 +261,8 @@ class HistoryChecksTest {
     }
 
     private HistoryCheckResult check(DoctorFinding... found) {
-        List<NodeHistory> pasts = new ArrayList<>(others);
-        pasts.add(NodeHistory.of(
+        List<NodeHistory> histories = new ArrayList<>(others);
+        histories.add(NodeHistory.of(
                 "node2",
                 IntStream.iterate(minutes - 1, age -> age >= 0, age -> age - 1)
                         .mapToObj(this::minute)
@@ -277,7 +280,7 @@ class HistoryChecksTest {
                 .toList();
         HistoryCheckResult result = HistoryChecks.of(
                 new ClusterFacts(SyntheticCluster.STATUS, nodes, Optional.empty(), List.of(), Map.of(), List.of()),
-                new NodeHistories(pasts, List.of(NodeHistory.of("node2", hours, List.of())), NOW),
+                new NodeHistories(histories, List.of(NodeHistory.of("node2", hours, List.of())), NOW),
                 List.of(found),
                 ZoneOffset.UTC);
         result.findings()

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** The true state of a cluster in {@link AdviceModelTest}, and what systemd and Raft make of it. */
+/** The true state of a cluster in {@link AdviceModelTest}, with a model of systemd's restarts and Raft's quorum. */
 final class ModelCluster {
+    /** The operation that is unfinished. */
     enum Work {
         NONE,
         /** Another administrator's process holds the lease. */
@@ -80,7 +81,7 @@ final class ModelCluster {
                 .findFirst();
     }
 
-    /** Lets the waiting period pass. */
+    /** Simulates the leader's swap of a failed voter with a spare, after the waiting period. */
     void swap() {
         if (leader().isEmpty()) {
             return;
@@ -102,11 +103,11 @@ final class ModelCluster {
     }
 
     /** Returns whether the node receives Raft requests from a leader or, if it is a voter, from a candidate. */
-    boolean calls(ModelNode node) {
+    boolean receivesRaftRequests(ModelNode node) {
         return node.role == Role.VOTER ? nodes.stream().anyMatch(ModelNode::votes) : leader().isPresent();
     }
 
-    boolean hasLosslessWay() {
+    boolean canRegainQuorumWithoutLoss() {
         return new Quorum(members(Role.VOTER).size())
                 .isReachedBy(members(Role.VOTER).stream()
                         .filter(ModelNode::keepsData)
@@ -128,7 +129,7 @@ final class ModelCluster {
                         || node.crash().isPresent()) {
                     continue;
                 }
-                ModeledStart.Result result = node.start(calls(node)).result();
+                ModeledStart.Result result = node.start(receivesRaftRequests(node)).result();
                 if (result == ModeledStart.Result.RESUMES || result == ModeledStart.Result.BOOTSTRAPS) {
                     node.service = Service.RUNNING;
                     node.restarted = true;

@@ -4,7 +4,7 @@ import io.raftkv.api.StopCause;
 import io.raftkv.node.bootstrap.ModeledStart;
 import java.util.Optional;
 
-/** One host in the model of {@link AdviceModelTest}. The fields are the truth, which raftkvctl sees only in part. */
+/** One host in {@link AdviceModelTest}. The fields are its true state, which raftkvctl sees only in part. */
 final class ModelNode {
     enum Role {
         VOTER,
@@ -26,7 +26,7 @@ final class ModelNode {
     }
 
     enum Data {
-        OWN,
+        INTACT,
         NONE,
         CORRUPT,
         STALE,
@@ -56,11 +56,11 @@ final class ModelNode {
 
     /** The initial conditions. */
     enum Condition {
-        HEALTHY(Data.OWN, Service.RUNNING),
-        STOPPED(Data.OWN, Service.STOPPED),
-        FROZEN(Data.OWN, Service.FROZEN),
-        POWERED_OFF(Data.OWN, Service.RESTARTING),
-        LOST(Data.OWN, Service.STOPPED),
+        HEALTHY(Data.INTACT, Service.RUNNING),
+        STOPPED(Data.INTACT, Service.STOPPED),
+        FROZEN(Data.INTACT, Service.FROZEN),
+        POWERED_OFF(Data.INTACT, Service.RESTARTING),
+        LOST(Data.INTACT, Service.STOPPED),
         DRAINED(Fault.DRAINED, Service.RUNNING),
         /** Only the workstation cannot connect. */
         HTTP_BLOCKED(Fault.HTTP_BLOCKED, Service.RUNNING),
@@ -75,7 +75,7 @@ final class ModelNode {
         CORRUPT(Data.CORRUPT, Service.RESTARTING),
         FENCED(Data.STALE, Service.RUNNING),
         COPIED(Data.COPIED, Service.RESTARTING),
-        CONFIG_LOST(Config.PACKAGED, Data.OWN, Service.STOPPED),
+        CONFIG_LOST(Config.PACKAGED, Data.INTACT, Service.STOPPED),
         UNINSTALLED(Config.NOT_INSTALLED, Data.NONE, Service.STOPPED),
         REINSTALLED(Config.PACKAGED, Data.NONE, Service.STOPPED),
         REINSTALLED_AND_ENABLED(Config.PACKAGED, Data.NONE, Service.RESTARTING),
@@ -97,7 +97,7 @@ final class ModelNode {
         }
 
         Condition(Fault fault, Service service) {
-            this(Config.MEMBER, Data.OWN, service, fault);
+            this(Config.MEMBER, Data.INTACT, service, fault);
         }
 
         Condition(Config config, Data data, Service service, Fault fault) {
@@ -146,7 +146,7 @@ final class ModelNode {
     }
 
     boolean replicates() {
-        return runs() && member && data == Data.OWN;
+        return runs() && member && data == Data.INTACT;
     }
 
     boolean responds() {
@@ -155,7 +155,7 @@ final class ModelNode {
 
     /** Returns whether the node can vote again without losing anything. */
     boolean keepsData() {
-        return member && data == Data.OWN && power != Power.LOST;
+        return member && data == Data.INTACT && power != Power.LOST;
     }
 
     /** Returns the cause with which the agent exits before it applies the start rules. */
@@ -171,16 +171,16 @@ final class ModelNode {
     }
 
     /** Applies the agent's start rules. The first node has {@code raft.bootstrap: true}. */
-    ModeledStart start(boolean called) {
+    ModeledStart start(boolean receivesRaftRequests) {
         boolean raftEnabled = config == Config.MEMBER;
         ModeledStart.Files files = switch (data) {
             case NONE -> ModeledStart.Files.NONE;
             case CORRUPT -> ModeledStart.Files.CORRUPT_LOG;
             case COPIED -> ModeledStart.Files.OTHER_IDENTITY;
-            case OWN, STALE -> raftEnabled ? ModeledStart.Files.INTACT : ModeledStart.Files.OTHER_IDENTITY;
+            case INTACT, STALE -> raftEnabled ? ModeledStart.Files.INTACT : ModeledStart.Files.OTHER_IDENTITY;
             case STANDALONE -> raftEnabled ? ModeledStart.Files.OTHER_IDENTITY_ALONE : ModeledStart.Files.INTACT;
         };
-        return ModeledStart.of(files, raftEnabled, raftEnabled && id.equals("node1"), called && member);
+        return ModeledStart.of(files, raftEnabled, raftEnabled && id.equals("node1"), receivesRaftRequests && member);
     }
 
     String http() {

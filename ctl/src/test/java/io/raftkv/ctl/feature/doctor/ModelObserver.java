@@ -62,7 +62,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Produces the responses of a {@link ModelCluster}'s agents and hosts, and passes them through the real diagnosis.
  *
- * @param unknownAt the node of which the {@code unknown} fact is missing
+ * @param unknownAt the node for which the {@code unknown} fact is missing
  */
 record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, String unknownAt) {
     enum Access {
@@ -266,7 +266,7 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
             case RUNNING, FROZEN -> new ServiceStatus(ServiceState.RUNNING, Optional.of(7L), "active");
         };
         Optional<ExitReason> exit = node.crash()
-                .or(() -> node.start(cluster.calls(node)).cause())
+                .or(() -> node.start(cluster.receivesRaftRequests(node)).cause())
                 .filter(cause -> node.service == Service.RESTARTING)
                 .map(cause -> new ExitReason(
                         cause,

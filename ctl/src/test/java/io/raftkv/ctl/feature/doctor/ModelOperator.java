@@ -42,7 +42,7 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
         }
     }
 
-    /** The operator knows which hosts will never return. */
+    /** Returns the action for lost hosts if all of those hosts are permanently lost, or else the first action. */
     Action choose(ClusterFinding finding) {
         Remedy remedy = finding.advice();
         require(remedy != null, "there is no remedy");
@@ -51,7 +51,7 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
         return lost ? remedy.ifLost().actions().get(0) : remedy.first();
     }
 
-    /** Returns false if the operator has found a fault that only the manual of containers or the agent's log can resolve. */
+    /** Returns false if the fault needs a manual repair that this model does not cover. */
     boolean apply(Action action, String findingNode) {
         ActionKind kind = action.kind();
         require(
@@ -132,7 +132,7 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
     }
 
     private static void fixConfiguration(ModelNode node) {
-        boolean lost = node.config != Config.MEMBER && node.data == Data.OWN;
+        boolean lost = node.config != Config.MEMBER && node.data == Data.INTACT;
         require(
                 lost || node.fault == Fault.SMALL_HEAP || node.fault == Fault.BAD_CONFIG,
                 "the configuration is not the cause");
@@ -143,7 +143,7 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
     /** The operator reads the log on the host, and repairs whatever needs no other node. */
     private boolean investigate(ModelNode node) {
         require(node.power == Power.ON && !(node.responds() && node.replicates()), "the log shows no fault");
-        if (node.data != Data.OWN) {
+        if (node.data != Data.INTACT) {
             return false;
         }
         node.become(Condition.HEALTHY);
@@ -193,7 +193,7 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
     }
 
     private void recoverQuorum() {
-        require(!cluster.hasLosslessWay(), "writes may be lost although a quorum has its data");
+        require(!cluster.canRegainQuorumWithoutLoss(), "writes may be lost although a quorum has its data");
         require(status.leader().isEmpty(), "refused: there is a leader");
         RecoveryRules rules = new RecoveryRules(
                 cluster.members().stream().map(node -> node.id).toList(), id -> cluster.node(id).role == Role.VOTER);
@@ -204,12 +204,12 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
             if (node.data == Data.STANDALONE) {
                 rules.addStandaloneData(node.id);
             } else {
-                rules.addMemberData(node.id, node.data == Data.OWN);
+                rules.addMemberData(node.id, node.data == Data.INTACT);
             }
         }
         ModelNode survivor = cluster.node(rules.selectSurvivor());
         require(
-                survivor.data == Data.OWN
+                survivor.data == Data.INTACT
                         && survivor.config == Config.MEMBER
                         && survivor.crash().isEmpty(),
                 "refused: the survivor cannot start");
@@ -242,22 +242,23 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
 
     /** A rolling restart needs every node. A rebuild needs a leader and its own node. */
     private void resume() {
-        ModelNode own = cluster.work == Work.REBUILD ? cluster.last() : cluster.nodes.get(1);
+        ModelNode target = cluster.work == Work.REBUILD ? cluster.last() : cluster.nodes.get(1);
         require(
-                own.power == Power.ON
-                        && own.config == Config.MEMBER
-                        && own.crash().isEmpty(),
+                target.power == Power.ON
+                        && target.config == Config.MEMBER
+                        && target.crash().isEmpty(),
                 "refused: the operation's node cannot start");
         if (cluster.work == Work.REBUILD) {
             require(cluster.leader().isPresent(), "refused: there is no leader");
-            MembershipRules.requireRebuildable(status, own.id);
-            join(own);
+            MembershipRules.requireRebuildable(status, target.id);
+            join(target);
         } else {
             require(
-                    own.service != Service.FROZEN && own.fault != Fault.HTTP_HUNG && own.fault != Fault.HTTP_BLOCKED,
+                    target.service != Service.FROZEN && target.fault != Fault.HTTP_HUNG
+                            && target.fault != Fault.HTTP_BLOCKED,
                     "refused: the operation's node does not respond");
-            own.fault = Fault.NONE;
-            start(own);
+            target.fault = Fault.NONE;
+            start(target);
             require(
                     cluster.nodes.stream().allMatch(node -> node.replicates() && node.responds()),
                     "refused: a node cannot be restarted safely");
@@ -270,7 +271,7 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
         require(
                 cluster.work == Work.REBUILD && cluster.last().power == Power.ON,
                 "refused: the data cannot be put back");
-        cluster.last().data = Data.OWN;
+        cluster.last().data = Data.INTACT;
         cluster.last().guarded = false;
         cluster.last().service = Service.RESTARTING;
         cluster.work = Work.NONE;

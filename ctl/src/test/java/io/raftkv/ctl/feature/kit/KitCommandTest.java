@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the recovery kit, an encrypted file with a cluster's context, CA, secrets and backup keys. */
 @Tag("slow")
 final class KitCommandTest {
     private static final String PASSPHRASE = "caf\u00e9 horse battery staple";
@@ -44,10 +45,10 @@ final class KitCommandTest {
     private Path home;
 
     @TempDir
-    private Path safe;
+    private Path kitDirectory;
 
     private CtlRun run(String passphrase, String... arguments) throws IOException {
-        Path file = Files.writeString(safe.resolve("passphrase"), passphrase);
+        Path file = Files.writeString(kitDirectory.resolve("passphrase"), passphrase);
         return CtlRun.with(home)
                 .environment("RAFTKVCTL_PASSPHRASE_FILE", file.toString())
                 .run(arguments);
@@ -150,7 +151,7 @@ final class KitCommandTest {
                     PASSPHRASE,
                     "kit",
                     "import",
-                    Files.write(safe.resolve("damaged.kit"), content).toString());
+                    Files.write(kitDirectory.resolve("damaged.kit"), content).toString());
 
             assertThat(imported.code()).as(imported.err()).isEqualTo(ExitCode.DAMAGED);
             assertThat(imported.err()).contains("use another copy");
@@ -187,9 +188,10 @@ final class KitCommandTest {
     @Test
     void shouldNotReplaceAnUnrelatedRepositoryOrContext() throws IOException {
         RecoveryKit kit = kit(authority(2020), BackupKey.generate());
-        NamedRepository own = new NamedRepository("main", new RepositoryAddress("/backup/staging"), Optional.empty());
+        NamedRepository unrelated =
+                new NamedRepository("main", new RepositoryAddress("/backup/staging"), Optional.empty());
         ContextFile.loadIfExists(local("config.yaml"))
-                .with(own)
+                .with(unrelated)
                 .with(Context.of("prod", List.of("http://127.0.0.1:2")))
                 .save();
 
@@ -199,15 +201,15 @@ final class KitCommandTest {
         contexts().without("prod").save();
         importKit(kit);
         assertThat(importKit(kit).warnings()).singleElement().asString().contains("--repo main-2");
-        assertThat(contexts().repositories()).hasSize(2).contains(own);
+        assertThat(contexts().repositories()).hasSize(2).contains(unrelated);
     }
 
     @Test
     void shouldRejectACommentAsANewPassphraseButOpenAnExistingKitWithIt() throws IOException {
         String comment = "# recovery kit passphrase";
         String commented = comment + "\nmaple window seven harbor lantern moss\n";
-        Path existing = safe.resolve("existing.kit");
-        Path created = safe.resolve("new.kit");
+        Path existing = kitDirectory.resolve("existing.kit");
+        Path created = kitDirectory.resolve("new.kit");
         new KitFile(existing).write(kit(authority(2020), BackupKey.generate()), comment.toCharArray());
 
         assertThat(run(commented, "kit", "import", existing.toString()).code()).isEqualTo(ExitCode.OK);
@@ -225,9 +227,9 @@ final class KitCommandTest {
     void shouldRejectAShortPassphraseAndNeverReplaceAnotherFile() throws IOException {
         RecoveryKit kit = kit(authority(2020), BackupKey.generate());
         importKit(kit);
-        Path other = Files.writeString(safe.resolve("backup.key"), "only copy");
+        Path other = Files.writeString(kitDirectory.resolve("backup.key"), "only copy");
 
-        assertThat(run("short", "kit", "create", safe.resolve("new.kit").toString())
+        assertThat(run("short", "kit", "create", kitDirectory.resolve("new.kit").toString())
                         .err())
                 .contains("at least 12 characters");
         assertThatThrownBy(() -> new KitFile(other).write(kit, PASSPHRASE.toCharArray()))

@@ -17,11 +17,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No command turns a key that should go away into one that stays, or the other way round, without saying so. */
+/** Tests that the {@code kv} commands never add or drop a key's TTL without saying so. */
 final class ExpiringKeysTest {
     private static final String PLAIN = "{'key':'plain','value':'1'}\n";
     private static final String TIMED = "{'key':'timed','value':'1','ttl_ms':5000}\n";
-    private static final String WAY_BACK = "a downgrade to version 1.1";
+    private static final String DOWNGRADE_WARNING = "a downgrade to version 1.1";
 
     @TempDir
     private Path home;
@@ -39,10 +39,10 @@ final class ExpiringKeysTest {
     }
 
     private CtlRun run(String line) {
-        return given("", line);
+        return runWithStdin("", line);
     }
 
-    private CtlRun given(String input, String line) {
+    private CtlRun runWithStdin(String input, String line) {
         return CtlRun.with(home)
                 .endpoints(cluster.endpoints())
                 .input(input.replace('\'', '"'))
@@ -57,8 +57,8 @@ final class ExpiringKeysTest {
 
     @Test
     void shouldPutKeyWithTtlAndWarnOnceThatItPreventsDowngrade() {
-        assertThat(run("kv put k v --ttl 2w --dry-run").out()).contains(WAY_BACK);
-        assertThat(run("kv put k v --ttl 2w").err()).contains(WAY_BACK);
+        assertThat(run("kv put k v --ttl 2w --dry-run").out()).contains(DOWNGRADE_WARNING);
+        assertThat(run("kv put k v --ttl 2w").err()).contains(DOWNGRADE_WARNING);
         CtlRun again = run("kv put k v --ttl 90s");
 
         assertThat(again.err()).isEmpty();
@@ -95,7 +95,7 @@ final class ExpiringKeysTest {
 
         CtlRun export = run("kv export");
         run("kv delete timed");
-        given(export.out(), "kv import");
+        runWithStdin(export.out(), "kv import");
 
         assertThat(export.out()).contains("\"ttl_ms\":29500").doesNotContain("lock");
         assertThat(export.err()).contains("exported 2 keys, 1 skipped (attached to sessions)");
@@ -121,13 +121,13 @@ final class ExpiringKeysTest {
             key,value,ttl_ms\\nb,1,\\na,1,7000                | 7000
             """)
     void shouldImportNearestValidTtl(String text, long millis) {
-        assertThat(given(text.translateEscapes(), "kv import").code()).isEqualTo(ExitCode.OK);
+        assertThat(runWithStdin(text.translateEscapes(), "kv import").code()).isEqualTo(ExitCode.OK);
         assertThat(cluster.life("a")).isEqualTo(new KeyTtl.Timed(millis));
     }
 
     @Test
     void shouldKeepTtlOfLargeUnbatchedValue() {
-        given("{'key':'a','ttl_ms':2000,'value':'" + "x".repeat(300_000) + "'}", "kv import");
+        runWithStdin("{'key':'a','ttl_ms':2000,'value':'" + "x".repeat(300_000) + "'}", "kv import");
 
         assertThat(cluster.life("a")).isEqualTo(new KeyTtl.Timed(2000));
     }
@@ -135,7 +135,7 @@ final class ExpiringKeysTest {
     @ParameterizedTest
     @ValueSource(strings = {"-1", "1.5", "'30s'", "true", "31700000000", "99999999999999999999", "5,'session':'58'"})
     void shouldRejectFileWithInvalidTtlWithoutWriting(String ttl) {
-        CtlRun run = given(PLAIN + "{'key':'a','value':'1','ttl_ms':" + ttl + "}", "kv import");
+        CtlRun run = runWithStdin(PLAIN + "{'key':'a','value':'1','ttl_ms':" + ttl + "}", "kv import");
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
         assertThat(run.err()).contains("stdin:2", "ttl_ms");
@@ -144,7 +144,7 @@ final class ExpiringKeysTest {
 
     @Test
     void shouldSkipSessionKeysOnImport() {
-        CtlRun run = given("{'key':'lock','value':'1','session':'58'}\n" + PLAIN, "kv import");
+        CtlRun run = runWithStdin("{'key':'lock','value':'1','session':'58'}\n" + PLAIN, "kv import");
 
         assertThat(run.err()).contains("1 key belongs to a session and is skipped");
         assertThat(cluster.value("lock")).isNull();
@@ -160,39 +160,39 @@ final class ExpiringKeysTest {
                         + "{'LockIndex':0,'Key':'b','Flags':0,'Value':'MQ==','CreateIndex':1}]"
             })
     void shouldExpireImportedLeasedKeysOnlyWithLeaseTtlOption(String export) {
-        assertThat(given(export, "kv import").err()).contains("nothing will expire; use --lease-ttl TIME");
+        assertThat(runWithStdin(export, "kv import").err()).contains("nothing will expire; use --lease-ttl TIME");
         assertThat(cluster.life("a")).isEqualTo(KeyTtl.PERMANENT);
 
-        assertThat(given(export, "kv import --lease-ttl 10m").err()).doesNotContain("warning");
+        assertThat(runWithStdin(export, "kv import --lease-ttl 10m").err()).doesNotContain("warning");
         assertThat(cluster.life("a")).isEqualTo(new KeyTtl.Timed(600_000));
         assertThat(cluster.life("b")).isEqualTo(KeyTtl.PERMANENT);
     }
 
     @Test
     void shouldShowInDryRunWhetherImportPreventsDowngrade() {
-        assertThat(given(PLAIN, "kv import --dry-run").out()).doesNotContain(WAY_BACK);
-        assertThat(given(TIMED, "kv import --dry-run").out()).contains(WAY_BACK);
+        assertThat(runWithStdin(PLAIN, "kv import --dry-run").out()).doesNotContain(DOWNGRADE_WARNING);
+        assertThat(runWithStdin(TIMED, "kv import --dry-run").out()).contains(DOWNGRADE_WARNING);
         assertThat(cluster.node(1).requests()).allMatch(request -> request.startsWith("GET"));
-        given(TIMED, "kv import");
+        runWithStdin(TIMED, "kv import");
 
-        assertThat(given(TIMED, "kv import --dry-run").out())
+        assertThat(runWithStdin(TIMED, "kv import --dry-run").out())
                 .contains("1 key gets a TTL")
-                .doesNotContain(WAY_BACK);
+                .doesNotContain(DOWNGRADE_WARNING);
     }
 
     @Test
     void shouldImportNothingAndReportOnceWhenAgentIsTooOld() {
         String keys = PLAIN + PLAIN.replace("plain", "other") + TIMED + TIMED.replace("timed", "more");
         cluster.node(1).failNext(ErrorCode.NOT_SUPPORTED);
-        CtlRun mixed = given(keys, "kv import");
+        CtlRun mixed = runWithStdin(keys, "kv import");
         cluster.withoutTtl();
-        CtlRun old = given(keys, "kv import");
+        CtlRun old = runWithStdin(keys, "kv import");
 
         assertThat(mixed.code()).isEqualTo(ExitCode.REFUSED);
         assertThat(mixed.err()).hasLineCount(1);
         assertThat(old.code()).isEqualTo(ExitCode.REFUSED);
         assertThat(old.err()).hasLineCount(1).contains("too old for keys with a TTL");
         assertThat(cluster.keyCount()).isZero();
-        assertThat(given(PLAIN, "kv import").code()).isEqualTo(ExitCode.OK);
+        assertThat(runWithStdin(PLAIN, "kv import").code()).isEqualTo(ExitCode.OK);
     }
 }

@@ -296,6 +296,7 @@ final class ImportedFileTest {
             // The first key is repeated, which makes the import write all earlier keys before it fails.
             lines.append("{\"key\":\"").append(i % 200).append("\",\"value\":\"1\"}\n");
         }
+        // The fake agent fails any batch with this key.
         lines.append("{\"key\":\"lost\",\"value\":\"1\"}\n");
 
         CtlRun run = CtlRun.with(home)
@@ -388,7 +389,7 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldImportOnlyEmptyValuesOnlyWithConsent() {
+    void shouldRequireAnOptionIfAllValuesAreEmpty() {
         String export = "{\"header\":{},\"kvs\":[{\"key\":\"YQ==\",\"mod_revision\":2}],\"count\":1}";
 
         CtlRun refused = runWithStdin(export, "kv", "import", "--from=etcd");

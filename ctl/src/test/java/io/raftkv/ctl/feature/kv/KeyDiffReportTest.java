@@ -19,7 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class KeyDiffReportTest {
-    private final KeyDiffReport diff = new KeyDiffReport(3, true);
+    private static final int LISTED_KEYS_MAX = 3;
+
+    private final KeyDiffReport diff = new KeyDiffReport(LISTED_KEYS_MAX, true);
 
     @Test
     void shouldShowUnifiedDiffs() {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands that copy keys preserve their flags, or warn that they cannot. */
+/** Commands that copy keys preserve their Consul flags (an unsigned 64-bit number), or warn that they cannot. */
 final class KeyFlagsTest {
     private static final String FLAGS_MAX = "18446744073709551615";
 
@@ -40,7 +40,7 @@ final class KeyFlagsTest {
         cluster.enableConsul();
         cluster.put(Bytes.utf8("a"), new byte[] {'1'});
 
-        CtlRun run = given("[{'key':'a','flags':" + flags + ",'value':'MQ=='}]", "kv import --from=consul");
+        CtlRun run = runWithStdin("[{'key':'a','flags':" + flags + ",'value':'MQ=='}]", "kv import --from=consul");
 
         assertThat(run.err()).isEmpty();
         assertThat(Long.toUnsignedString(cluster.flags("a"))).isEqualTo(flags);
@@ -50,7 +50,8 @@ final class KeyFlagsTest {
     void shouldImportFlagsOfLargestValuesAndOfLeasedKeys() {
         cluster.enableConsul();
 
-        given("{'key':'a','flags':'7','lease':5,'value':'" + "!".repeat(1 << 20) + "'}", "kv import --lease-ttl 5s");
+        runWithStdin(
+                "{'key':'a','flags':'7','lease':5,'value':'" + "!".repeat(1 << 20) + "'}", "kv import --lease-ttl 5s");
 
         assertThat(cluster.flags("a")).isEqualTo(7);
         assertThat(cluster.life("a")).isEqualTo(new KeyTtl.Timed(5000));
@@ -63,7 +64,7 @@ final class KeyFlagsTest {
             cluster.withoutTtl();
         }
 
-        CtlRun run = given("{'key':'a','value':'1'}{'key':'b','value':'2','flags':'7'}", "kv import");
+        CtlRun run = runWithStdin("{'key':'a','value':'1'}{'key':'b','value':'2','flags':'7'}", "kv import");
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
         assertThat(run.err()).contains("1 key has flags: flags are not imported", "raftkvctl consul enable");
@@ -76,7 +77,7 @@ final class KeyFlagsTest {
     void shouldWarnAboutInvalidFlagsInsteadOfGuessing(String flags) {
         cluster.enableConsul();
 
-        assertThat(given("{'key':'a','value':'1','flags':" + flags + "}", "kv import")
+        assertThat(runWithStdin("{'key':'a','value':'1','flags':" + flags + "}", "kv import")
                         .err())
                 .contains("1 key has invalid flags");
         assertThat(cluster.flags("a")).isZero();
@@ -86,9 +87,9 @@ final class KeyFlagsTest {
     void shouldExportHeldKeyWithFlagsAndWithoutHolder() {
         cluster.put(Bytes.utf8("a"), new byte[] {'1'}, new KeyTtl.Held("58"), -1);
 
-        assertThat(given("", "kv export").out().replace('"', '\''))
+        assertThat(runWithStdin("", "kv export").out().replace('"', '\''))
                 .isEqualTo("{'key':'a','value':'1','encoding':'utf8','revision':1,'flags':'" + FLAGS_MAX + "'}\n");
-        assertThat(given("", "kv export --dir " + home.resolve("tree")).err()).contains("1 key has flags");
+        assertThat(runWithStdin("", "kv export --dir " + home.resolve("tree")).err()).contains("1 key has flags");
     }
 
     @ParameterizedTest
@@ -96,7 +97,8 @@ final class KeyFlagsTest {
     void shouldShowFlagsAndHolder(String command) {
         cluster.put(Bytes.utf8("a"), new byte[] {'1'}, new KeyTtl.Held("58"), -1);
 
-        assertThat(given("", command).out()).contains(FLAGS_MAX).containsPattern("(held by session|holder)\\W+58");
+        assertThat(runWithStdin("", command).out())
+                .contains(FLAGS_MAX).containsPattern("(held by session|holder)\\W+58");
     }
 
     @Test
@@ -105,15 +107,15 @@ final class KeyFlagsTest {
         String keys = "{'key':'app/','value':''}{'key':'app/app/a','value':'1','flags':7}"
                 + "{'key':'app/b','value':'2'}{'key':'b','value':'3'}";
 
-        CtlRun run = given(keys, "kv import --strip-prefix app/");
+        CtlRun run = runWithStdin(keys, "kv import --strip-prefix app/");
 
         assertThat(run.err()).contains("'app/' is skipped", "1 key does not begin with 'app/'", "duplicate key b");
-        assertThat(given("", "kv list").outLines()).containsExactly("app/a", "b");
+        assertThat(runWithStdin("", "kv list").outLines()).containsExactly("app/a", "b");
         assertThat(cluster.flags("app/a")).isEqualTo(7);
-        assertThat(given("", "kv import --strip-prefix a --dir " + home).code()).isEqualTo(ExitCode.USAGE);
+        assertThat(runWithStdin("", "kv import --strip-prefix a --dir " + home).code()).isEqualTo(ExitCode.USAGE);
     }
 
-    private CtlRun given(String input, String line) {
+    private CtlRun runWithStdin(String input, String line) {
         return CtlRun.with(home)
                 .endpoints(cluster.endpoints())
                 .input(input.replace('\'', '"'))

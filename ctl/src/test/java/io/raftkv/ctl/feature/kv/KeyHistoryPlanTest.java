@@ -19,14 +19,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Which archives are read, and in which order. In these histories entry N was written in second N. */
+/** Tests which backups {@code kv history} reads, and in which order. Log entry N was written in second N. */
 final class KeyHistoryPlanTest {
     private static final DateTimeFormatter ID =
             DateTimeFormatter.ofPattern("'b-'yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
     private static final long SIZE = 1_000_000;
 
     private final Map<String, CatalogEntry> entries = new TreeMap<>();
-    private Optional<LiveWalRange> living = Optional.empty();
+    private Optional<LiveWalRange> liveWal = Optional.empty();
     private ArchiveTimes times;
 
     @Test
@@ -87,37 +87,37 @@ final class KeyHistoryPlanTest {
     private KeyHistoryPlan plan(long since, long until) {
         return new KeyHistoryPlan(
                 List.copyOf(entries.values()),
-                living,
+                liveWal,
                 Instant.ofEpochSecond(since),
                 OptionalLong.empty(),
                 Instant.ofEpochSecond(until));
     }
 
-    /** All parts, as if each was read to its end; the node's log is called {@code log}. */
-    private List<String> parts(KeyHistoryPlan plan) {
+    /** Returns the plan's segments, assuming that each is read to its end. {@code log} is the live node's WAL. */
+    private List<String> segments(KeyHistoryPlan plan) {
         List<String> read = new ArrayList<>();
         Optional<KeyHistoryPosition> known = Optional.empty();
         for (Optional<KeyHistorySegment> next = plan.next(known); next.isPresent(); next = plan.next(known)) {
-            KeyHistorySegment keyHistorySegment = next.get();
+            KeyHistorySegment segment = next.get();
             List<String> words = new ArrayList<>(
-                    keyHistorySegment.archives().stream().map(CatalogEntry::id).toList());
-            if (keyHistorySegment.fromLiveWal()) {
+                    segment.archives().stream().map(CatalogEntry::id).toList());
+            if (segment.fromLiveWal()) {
                 words.add("log");
             }
             read.add(words.stream().map(this::name).collect(Collectors.joining(" ")));
-            if (keyHistorySegment.last()) {
+            if (segment.last()) {
                 break;
             }
-            CatalogEntry end = keyHistorySegment
+            CatalogEntry end = segment
                     .archives()
-                    .get(keyHistorySegment.archives().size() - 1);
+                    .get(segment.archives().size() - 1);
             known = Optional.of(
-                    new KeyHistoryPosition(keyHistorySegment.epoch(), end.last().index(), end.lastStampMillis()));
+                    new KeyHistoryPosition(segment.epoch(), end.last().index(), end.lastStampMillis()));
         }
         return read;
     }
 
-    /** Full backups are called by where they begin and end, others by their end. */
+    /** Names a full backup by its snapshot's index and last index, and an incremental backup by its last index. */
     private String name(String id) {
         CatalogEntry entry = entries.get(id);
         if (entry == null) {
@@ -134,44 +134,44 @@ final class KeyHistoryPlanTest {
             last = incremental(last, to);
         }
         full(1, 950, 960);
-        living = Optional.of(new LiveWalRange(1, 250, SIZE));
+        liveWal = Optional.of(new LiveWalRange(1, 250, SIZE));
 
-        assertThat(parts(plan(150, 1000))).containsExactly("100-110 200 300 400 500 600 700 800 900 log");
+        assertThat(segments(plan(150, 1000))).containsExactly("100-110 200 300 400 500 600 700 800 900 log");
     }
 
     @Test
     void shouldSkipBackupsWhenNodeHasCompleteWal() {
         full(1, 100, 110);
-        living = Optional.of(new LiveWalRange(1, 1, SIZE / 2));
-        assertThat(parts(plan(150, 1000))).containsExactly("log");
-        assertThat(parts(plan(50, 1000))).containsExactly("log");
-        assertThat(parts(plan(50, 1000).withoutOlderStates())).containsExactly("100-110 log");
+        liveWal = Optional.of(new LiveWalRange(1, 1, SIZE / 2));
+        assertThat(segments(plan(150, 1000))).containsExactly("log");
+        assertThat(segments(plan(50, 1000))).containsExactly("log");
+        assertThat(segments(plan(50, 1000).withoutOlderStates())).containsExactly("100-110 log");
         entries.clear();
-        assertThat(parts(plan(50, 1000))).containsExactly("log");
+        assertThat(segments(plan(50, 1000))).containsExactly("log");
     }
 
-    /** Nobody logged what was written between daily full backups, but each shows what became of it. */
+    /** No log covers the time between the full backups, but each backup contains the resulting state. */
     @Test
     void shouldReadEachFullBackupWhenNoIncrementalsExist() {
         full(1, 100, 110);
         full(1, 200, 210);
         full(1, 300, 310);
-        living = Optional.of(new LiveWalRange(1, 305, SIZE));
-        assertThat(parts(plan(150, 1000))).containsExactly("100-110", "200-210", "300-310 log");
-        living = Optional.of(new LiveWalRange(1, 400, SIZE));
-        assertThat(parts(plan(250, 1000))).containsExactly("200-210", "300-310", "log");
-        living = Optional.empty();
-        assertThat(parts(plan(50, 1000))).containsExactly("100-110", "200-210", "300-310");
+        liveWal = Optional.of(new LiveWalRange(1, 305, SIZE));
+        assertThat(segments(plan(150, 1000))).containsExactly("100-110", "200-210", "300-310 log");
+        liveWal = Optional.of(new LiveWalRange(1, 400, SIZE));
+        assertThat(segments(plan(250, 1000))).containsExactly("200-210", "300-310", "log");
+        liveWal = Optional.empty();
+        assertThat(segments(plan(50, 1000))).containsExactly("100-110", "200-210", "300-310");
     }
 
     @Test
     void shouldReadOnlyArchivesThatCoverTimeRange() {
         incremental(incremental(incremental(full(1, 100, 110), 200), 300), 400);
         incremental(incremental(full(1, 350, 500), 600), 700);
-        assertThat(parts(plan(150, 250))).containsExactly("100-110 200 300");
-        assertThat(parts(plan(400, 550))).containsExactly("350-500 600");
-        assertThat(parts(plan(150, 450))).containsExactly("100-110 200 300 400", "350-500");
-        assertThat(parts(plan(20, 50))).isEmpty();
+        assertThat(segments(plan(150, 250))).containsExactly("100-110 200 300");
+        assertThat(segments(plan(400, 550))).containsExactly("350-500 600");
+        assertThat(segments(plan(150, 450))).containsExactly("100-110 200 300 400", "350-500");
+        assertThat(segments(plan(20, 50))).isEmpty();
     }
 
     @Test
@@ -180,19 +180,19 @@ final class KeyHistoryPlanTest {
         String damaged = incremental(full, 200);
         incremental(damaged, 300);
         full(1, 250, 400);
-        assertThat(parts(plan(105, 1000).without(entries.get(damaged)))).containsExactly("100-110", "250-400");
+        assertThat(segments(plan(105, 1000).without(entries.get(damaged)))).containsExactly("100-110", "250-400");
     }
 
-    /** After a restore the same indexes are given again; an epoch is called by the second in which it began. */
+    /** A restore reuses log indexes. The new epoch's number is the second in which it began. */
     @Test
     void shouldReadEpochsInOrder() {
         full(1, 100, 500);
         full(600, 300, 700);
-        living = Optional.of(new LiveWalRange(600, 650, SIZE));
-        assertThat(parts(plan(150, 1000))).containsExactly("100-500", "300-700 log");
-        assertThat(parts(plan(650, 1000))).containsExactly("300-700 log");
-        assertThat(parts(plan(150, 550))).containsExactly("100-500");
-        assertThat(parts(plan(150, 1000).withoutLiveLog())).containsExactly("100-500", "300-700");
+        liveWal = Optional.of(new LiveWalRange(600, 650, SIZE));
+        assertThat(segments(plan(150, 1000))).containsExactly("100-500", "300-700 log");
+        assertThat(segments(plan(650, 1000))).containsExactly("300-700 log");
+        assertThat(segments(plan(150, 550))).containsExactly("100-500");
+        assertThat(segments(plan(150, 1000).withoutLiveLog())).containsExactly("100-500", "300-700");
     }
 
     @Test
@@ -200,11 +200,11 @@ final class KeyHistoryPlanTest {
         for (long start = 100; start <= 900; start += 100) {
             incremental(full(1, start, start + 5), start + 102);
         }
-        living = Optional.of(new LiveWalRange(1, 1, 100 * SIZE));
+        liveWal = Optional.of(new LiveWalRange(1, 1, 100 * SIZE));
 
-        assertThat(parts(plan(950, 2000))).containsExactly("900-905 1002 log");
-        assertThat(parts(plan(850, 2000))).containsExactly("800-805 902", "900-905 1002 log");
-        assertThat(parts(plan(250, 350))).containsExactly("200-205 302", "300-305 402");
+        assertThat(segments(plan(950, 2000))).containsExactly("900-905 1002 log");
+        assertThat(segments(plan(850, 2000))).containsExactly("800-805 902", "900-905 1002 log");
+        assertThat(segments(plan(250, 350))).containsExactly("200-205 302", "300-305 402");
     }
 
     @Test
@@ -212,12 +212,12 @@ final class KeyHistoryPlanTest {
         full(1, 100, 200);
         CatalogEntry middle = entries.get(full(1, 200, 300));
         full(1, 290, 400);
-        living = Optional.of(new LiveWalRange(1, 400, SIZE));
+        liveWal = Optional.of(new LiveWalRange(1, 400, SIZE));
         KeyHistoryPosition position = new KeyHistoryPosition(1, 200, 0);
 
         assertThat(plan(150, 1000).continuesToLiveLog(position)).isTrue();
         assertThat(plan(150, 1000).without(middle).continuesToLiveLog(position)).isFalse();
-        living = Optional.of(new LiveWalRange(600, 1, SIZE));
+        liveWal = Optional.of(new LiveWalRange(600, 1, SIZE));
         assertThat(plan(150, 1000).continuesToLiveLog(position)).isFalse();
     }
 }

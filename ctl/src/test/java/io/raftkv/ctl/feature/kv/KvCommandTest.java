@@ -207,6 +207,12 @@ final class KvCommandTest {
         assertThat(setup().run("kv", "list", "--limit", "3").outLines()).containsExactly("k00", "k01", "k02");
         assertThat(setup().run("kv", "list", "k24", "--values").outLines())
                 .containsExactly("KEY  REVISION  SIZE", "k24        25    3B");
+
+        // A page has 1,000 keys.
+        for (int i = 0; i < 1000; i++) {
+            cluster.put(Bytes.utf8("z" + i), new byte[0]);
+        }
+        assertThat(setup().run("kv", "list").outLines()).hasSize(1025).isSorted();
     }
 
     @Test

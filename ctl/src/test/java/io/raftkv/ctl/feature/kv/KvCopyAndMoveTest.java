@@ -95,6 +95,7 @@ final class KvCopyAndMoveTest {
     @Test
     void shouldLoseNoKeyWhereverAMoveIsKilled() throws IOException {
         Map<String, String> values = Map.of("1", "x".repeat(500_000), "2", "y".repeat(900_000), "3", "z");
+        // The command is killed before and after each of its first six writes.
         for (int kill = 0; kill < 12; kill++) {
             try (InterceptedCluster killed = new InterceptedCluster(home)) {
                 values.forEach((name, value) -> killed.put("a/" + name, value));

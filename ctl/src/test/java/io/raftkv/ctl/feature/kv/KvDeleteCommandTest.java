@@ -77,7 +77,7 @@ final class KvDeleteCommandTest {
         assertThat(cluster.keyCount()).isEqualTo(4);
     }
 
-    /** A full cluster refuses every other write. */
+    /** A cluster with full disks accepts batches of deletions, but no other write. */
     @Test
     void shouldSendOnlyListingsAndBatchesAndSplitThoseThatAreTooLarge() {
         IntStream.range(0, 210).forEach(i -> put("long/" + i + "x".repeat(4000)));

@@ -154,7 +154,7 @@ final class KvTransferCommandTest {
     }
 
     @Test
-    void shouldStopWithResumeHintWhenOutcomeIsUnknown() {
+    void shouldStopOnAnUnknownOutcomeAndFinishWithSkipExisting() {
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < 2000; i++) {
             lines.append("{\"key\":\"k").append(i).append("\",\"value\":\"v\"}\n");
@@ -199,6 +199,7 @@ final class KvTransferCommandTest {
     void shouldFindExistingKeysInAnyOrder() {
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < 2000; i++) {
+            // This yields distinct numbers in scrambled order. Every fifth is a multiple of 5, whose key exists.
             int number = i * 7919 % 10_000;
             cluster.put(Bytes.utf8("k" + i * 5), new byte[] {'o'});
             lines.append("{\"key\":\"k").append(number).append("\",\"value\":\"new\"}\n");

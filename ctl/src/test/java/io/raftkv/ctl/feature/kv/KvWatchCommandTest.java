@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Against nodes that answer from a script. After its end they refuse the token, which ends the command. */
+/** Each fake node sends a list of scripted responses. It then rejects the token, which ends the command. */
 final class KvWatchCommandTest {
     private static final String PUT = "{'op':'put','key':'a/%s','value':'%s','revision':%d}";
     private static final String COMPACTED = "410 {'code':'COMPACTED','error':'too old'}";
@@ -30,7 +30,7 @@ final class KvWatchCommandTest {
     private Path home;
 
     private final List<HttpServer> nodes = new ArrayList<>();
-    private final List<String> asked = new CopyOnWriteArrayList<>();
+    private final List<String> queries = new CopyOnWriteArrayList<>();
 
     private volatile Runnable onRequest = () -> {};
 
@@ -42,15 +42,15 @@ final class KvWatchCommandTest {
     @Test
     void shouldResumeOnAnotherNodeWithoutPrintingPartialBatch() throws IOException {
         String batch = "{'changes':[" + PUT.formatted("b", "2", 12) + "]}\n";
-        node("200 {'revision':10}\n{'revision':11,'changes':[" + PUT.formatted("a", "1", 11) + "]}\n" + batch
+        startNode("200 {'revision':10}\n{'revision':11,'changes':[" + PUT.formatted("a", "1", 11) + "]}\n" + batch
                 + "{'revi");
-        node("404 {'code':'UNKNOWN_PATH','error':'version 1.1'}");
-        node("200 " + batch + "{'revision':13,'changes':[{'op':'delete','key':'a/a','revision':13}]}\n");
+        startNode("404 {'code':'UNKNOWN_PATH','error':'version 1.1'}");
+        startNode("200 " + batch + "{'revision':13,'changes':[{'op':'delete','key':'a/a','revision':13}]}\n");
 
         CtlRun run = watch("a/");
 
         assertThat(run.outLines()).containsExactly("11  put     a/a  1", "12  put     a/b  2", "13  delete  a/a");
-        assertThat(asked.subList(1, 4))
+        assertThat(queries.subList(1, 4))
                 .containsExactly(
                         "values=true&prefix=a/&after=11",
                         "values=true&prefix=a/&after=11",
@@ -60,7 +60,7 @@ final class KvWatchCommandTest {
 
     @Test
     void shouldShowCauseOfAutomaticDeletion() throws IOException {
-        node(
+        startNode(
                 "200 {'revision':10}\n{'revision':12,'changes':[{'op':'delete','key':'a/a','revision':11,'cause':'expired'},"
                         + "{'op':'delete','key':'a/b','revision':12,'cause':'session'}]}\n");
 
@@ -71,7 +71,7 @@ final class KvWatchCommandTest {
     @Test
     void shouldWaitWhileNoNodeServes() throws IOException {
         String noLeader = "503 {'code':'NO_LEADER','error':'no leader'}";
-        node(
+        startNode(
                 "200 {'revision':10}\n{'end':'NEW_IN_A_LATER_VERSION','error':'go away'}\n",
                 noLeader,
                 "200 {'revision':11,'changes':[" + PUT.formatted("a", "1", 11) + "]}\n");
@@ -85,7 +85,7 @@ final class KvWatchCommandTest {
 
     @Test
     void shouldPrintOneEscapedLinePerChange() throws IOException {
-        node("200 {'reset':true}\n{'revision':3,'changes':[" + PUT.formatted("a", "x\\n\\u001b[2J", 1)
+        startNode("200 {'reset':true}\n{'revision':3,'changes':[" + PUT.formatted("a", "x\\n\\u001b[2J", 1)
                 + ",{'op':'put','key':'/w==','key_encoding':'base64','omitted':true,'revision':2}]}\n");
 
         CtlRun run = CtlRun.with(home).endpoints(endpoints()).terminal().run("kv", "watch", "", "--initial");
@@ -95,13 +95,13 @@ final class KvWatchCommandTest {
                 .hasSize(3)
                 .startsWith("3  reset   current keys: 2")
                 .endsWith("2  put     base64:/w==  (too large to show; use kv get)");
-        assertThat(asked).startsWith("values=true&initial=true", "values=true&after=3&initial=true");
+        assertThat(queries).startsWith("values=true&initial=true", "values=true&after=3&initial=true");
     }
 
     @Test
     void shouldReportMissedChanges() throws IOException {
-        node("200 {'revision':10}\n", COMPACTED, COMPACTED);
-        node("503 {'code':'DRAINING','error':'drained'}", COMPACTED, "503 {'code':'DRAINING','error':'drained'}");
+        startNode("200 {'revision':10}\n", COMPACTED, COMPACTED);
+        startNode("503 {'code':'DRAINING','error':'drained'}", COMPACTED, "503 {'code':'DRAINING','error':'drained'}");
 
         CtlRun run = watch("a/");
 
@@ -111,14 +111,14 @@ final class KvWatchCommandTest {
 
     @Test
     void shouldReportThatOlderAgentsLackWatchSupport() throws IOException {
-        node("404 {'code':'UNKNOWN_PATH','error':'no such path'}");
+        startNode("404 {'code':'UNKNOWN_PATH','error':'no such path'}");
 
         assertThat(watch("a/").err()).contains("version 1.1 or older");
     }
 
     @Test
     void shouldRunOnlyCommandAfterDelimiter() throws IOException {
-        node("200 {'revision':10}\n");
+        startNode("200 {'revision':10}\n");
         Path made = home.resolve("made");
 
         CtlRun twoPrefixes = watch("a/", "touch", made.toString());
@@ -132,20 +132,20 @@ final class KvWatchCommandTest {
 
     @Test
     void shouldAcceptThePrefixOptionAndWarnAboutAGlob() throws IOException {
-        node("200 {'revision':10}\n");
+        startNode("200 {'revision':10}\n");
 
         assertThat(watch("--prefix", "a/*", "--", "no-such-program").err())
                 .contains("* is not a wildcard; did you mean 'a/'?", "cannot run no-such-program");
         watch("--prefix", "b/");
-        assertThat(asked).contains("values=true&prefix=b/");
+        assertThat(queries).contains("values=true&prefix=b/");
     }
 
     @Test
     void shouldResumeOnTheNewNodesOfItsOwnContext() throws IOException {
         String draining = "503 {'code':'DRAINING','error':'drained'}";
-        node("200 {'revision':10}\n", draining, draining);
-        node("200 {'revision':11,'changes':[" + PUT.formatted("a", "1", 11) + "]}\n");
-        node();
+        startNode("200 {'revision':10}\n", draining, draining);
+        startNode("200 {'revision':11,'changes':[" + PUT.formatted("a", "1", 11) + "]}\n");
+        startNode();
         useContext("prod", 0);
         onRequest = () -> {
             onRequest = () -> {};
@@ -156,7 +156,7 @@ final class KvWatchCommandTest {
         CtlRun run = CtlRun.with(home).run("kv", "watch", "a/", "--once");
 
         assertThat(run.outLines()).as(run.err()).containsExactly("11  put     a/a  1");
-        assertThat(asked).endsWith("values=true&prefix=a/&after=10");
+        assertThat(queries).endsWith("values=true&prefix=a/&after=10");
     }
 
     private void useContext(String name, int node) {
@@ -180,22 +180,22 @@ final class KvWatchCommandTest {
     }
 
     /** @param responses each a status, a space and a body with single quotation marks */
-    private void node(String... responses) throws IOException {
+    private void startNode(String... responses) throws IOException {
         Queue<String> script = new ConcurrentLinkedQueue<>(List.of(responses));
         HttpServer node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        node.createContext("/watch", exchange -> answer(exchange, script.poll()));
+        node.createContext("/watch", exchange -> respond(exchange, script.poll()));
         node.start();
         nodes.add(node);
     }
 
-    private void answer(HttpExchange exchange, String next) throws IOException {
-        String answer = next == null ? "401 {'code':'UNAUTHENTICATED','error':'the script is over'}" : next;
+    private void respond(HttpExchange exchange, String next) throws IOException {
+        String response = next == null ? "401 {'code':'UNAUTHENTICATED','error':'the script is over'}" : next;
         onRequest.run();
-        asked.add(exchange.getRequestURI().getQuery());
+        queries.add(exchange.getRequestURI().getQuery());
         try (exchange) {
-            exchange.sendResponseHeaders(Integer.parseInt(answer.substring(0, 3)), 0);
+            exchange.sendResponseHeaders(Integer.parseInt(response.substring(0, 3)), 0);
             exchange.getResponseBody()
-                    .write(answer.substring(4).replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+                    .write(response.substring(4).replace('\'', '"').getBytes(StandardCharsets.UTF_8));
         }
     }
 }

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real program follows real agents, and the one that it listens to is killed. */
+/** Runs {@code kv watch} against real agents, and kills the agent that it is connected to. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class KvWatchIT {
     private static final Duration SOON = Duration.ofSeconds(60);
-    /** Notes its process, and then takes as long as the test wants. */
+    /** Records its PID, context and revision, waits until the test creates the file {@code go}, and then fails. */
     private static final String SLOW =
             "echo $$ $RAFTKVCTL_CONTEXT $RAFTKVCTL_REVISION >>runs; until rm go 2>/dev/null; do sleep 0.1; done; exit 3";
 
@@ -83,7 +83,7 @@ final class KvWatchIT {
                 () -> ProcessHandle.of(command).isEmpty());
     }
 
-    /** @return the revision */
+    /** Returns the write's revision. */
     private String put(String key) {
         return program.succeed("kv", "put", key, "v").out().strip().replaceFirst(".* ", "");
     }

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests {@code kv import --prune}, which makes a prefix match its source. A change that fits one batch is atomic. */
 final class PruningImportTest {
     @TempDir
     private Path home;
@@ -37,9 +38,9 @@ final class PruningImportTest {
         cluster = new InterceptedCluster(home);
         tree = Files.createDirectory(home.resolve("tree"));
         List.of("app/same", "app/old", "app/gone", "apple/x").forEach(key -> cluster.put(key, "1"));
-        file("same", "1");
-        file("old", "2");
-        file("new", "3");
+        write("same", "1");
+        write("old", "2");
+        write("new", "3");
     }
 
     @AfterEach
@@ -47,7 +48,7 @@ final class PruningImportTest {
         cluster.close();
     }
 
-    private void file(String name, String content) throws IOException {
+    private void write(String name, String content) throws IOException {
         writeFile(tree, name, content);
     }
 
@@ -76,7 +77,7 @@ final class PruningImportTest {
     @Test
     void shouldWriteOnlyTheDifferencesInOneBatchAndPrintTheUndo() {
         long revision = cluster.revisions().get("app/same");
-        cluster.beforeFirstWrite(() -> cluster.fake.node(1).applied(1001));
+        cluster.beforeFirstWrite(() -> cluster.fake.node(1).applied(1001)); // one entry after the fake's 1000
 
         CtlRun run = sync("--yes");
 
@@ -143,7 +144,7 @@ final class PruningImportTest {
 
     @Test
     void shouldSkipOnlyTheConflictOfAChangeThatExceedsOneBatch() throws IOException {
-        file("large", "x".repeat(1_000_000));
+        write("large", "x".repeat(1_000_000));
         cluster.beforeFirstWrite(() -> cluster.put("app/gone", "theirs"));
 
         CtlRun run = sync("--yes");
@@ -173,14 +174,14 @@ final class PruningImportTest {
         cluster.put("app/lock.yaml", "me", new KeyTtl.OfSession("7"));
         cluster.put("app/held.yaml", "me", new KeyTtl.Held("7"));
         cluster.put("app/sub/stale.yaml", "1");
-        file("db.yaml", "2");
+        write("db.yaml", "2");
 
         assertThat(sync("--yes --include *.yaml").code()).isEqualTo(ExitCode.OK);
         assertThat(cluster.values())
                 .containsOnlyKeys(
                         "app/same", "app/old", "app/gone", "apple/x", "app/lock.yaml", "app/held.yaml", "app/db.yaml");
 
-        file("held.yaml", "other");
+        write("held.yaml", "other");
         assertThat(sync("--yes").code()).isEqualTo(ExitCode.PARTIAL);
         assertThat(cluster.values()).containsEntry("app/held.yaml", "me");
     }
@@ -188,9 +189,9 @@ final class PruningImportTest {
     @Test
     void shouldImportARealWorkingTree() throws IOException {
         for (String name : List.of(".git/config", "module/.git", "old~", ".old.swp", "#old#", ".DS_Store")) {
-            file(name, "skipped");
+            write(name, "skipped");
         }
-        file("my dir/größe 1", "a\r\nb\r\n");
+        write("my dir/größe 1", "a\r\nb\r\n");
         Files.createSymbolicLink(tree.resolve("my dir/link"), Path.of("../old"));
         Files.createSymbolicLink(tree.resolve(".#old"), Path.of("user@host.123"));
 
@@ -204,8 +205,8 @@ final class PruningImportTest {
     @ParameterizedTest
     @CsvSource({"../secret,is outside", ".git/config,is outside", "missing,does not exist", ".,is not a regular file"})
     void shouldRefuseALinkThatDoesNotLeadToAnImportedFile(String target, String cause) throws IOException {
-        file("../secret", "secret");
-        file(".git/config", "secret");
+        write("../secret", "secret");
+        write(".git/config", "secret");
         Files.createSymbolicLink(tree.resolve("gone"), Path.of(target));
 
         assertRefused(sync("--yes"), "gone is a symbolic link to " + target + ", which " + cause);
@@ -229,7 +230,7 @@ final class PruningImportTest {
         assertRefused(syncFile(""), "stdin has no keys");
         assertRefused(syncFile("key,value\n"), "stdin has no keys");
         assertRefused(syncFile("key,value\napp/a,1\napple/x,2\n"), "stdin:3: the key apple/x is outside");
-        file("huge", "x".repeat(2 << 20));
+        write("huge", "x".repeat(2 << 20));
         assertRefused(sync("--yes"), "limits.max_request_size");
     }
 

@@ -16,6 +16,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Maps a period's log indexes or times to the revisions before and after it. Each change and point lists its revision,
+ * log index and time, in that order.
+ */
 final class RevisionPeriodLocatorTest {
     private static final RevisionPoint OLDEST = new RevisionPoint(100, 10, 10_000);
     private static final RevisionPoint CURRENT = new RevisionPoint(120, 20, 20_000);

@@ -13,6 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Tests the undo commands that {@code kv history} suggests for bursts of changes. A burst can span pauses of up to ten
+ * seconds. The changes get consecutive log indexes, starting at 1.
+ */
 final class UndoHintsTest {
     private final KeyHistoryBuffer history = new KeyHistoryBuffer(3);
     private int index;

@@ -50,7 +50,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares {@code kv diff} and {@code kv undo} with a model: a list of changes, one for each log entry. */
+/**
+ * Compares {@code kv diff} and {@code kv undo} with a model: a list of changes, one for each log entry. An undo reverts
+ * the keys that a period changed, except for keys that were changed again later.
+ */
 @Tag("seeded")
 final class UndoPlanTest {
     private static final UUID CLUSTER = new UUID(1, 1);

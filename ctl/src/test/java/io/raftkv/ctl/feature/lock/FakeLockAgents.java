@@ -22,10 +22,10 @@ import java.util.stream.Collectors;
  * immediately, as if its wait had timed out.
  */
 final class FakeLockAgents implements AutoCloseable {
-    static final String OPEN = "POST /sessions";
+    static final String OPEN_SESSION = "POST /sessions";
     static final String RENEW = "PUT /sessions";
-    static final String CLOSE = "DELETE /sessions";
-    static final String TAKE = "PUT /keys/locks/job";
+    static final String CLOSE_SESSION = "DELETE /sessions";
+    static final String ACQUIRE = "PUT /keys/locks/job";
 
     private final List<HttpServer> nodes = new ArrayList<>();
     private final List<String> requests = new ArrayList<>();
@@ -63,7 +63,7 @@ final class FakeLockAgents implements AutoCloseable {
     }
 
     /** Drops the response to the next request of each kind: the request takes effect, and the connection is closed. */
-    synchronized void loseAnswers(String... kinds) {
+    synchronized void dropResponses(String... kinds) {
         responsesToDrop.addAll(List.of(kinds));
     }
 
@@ -80,7 +80,7 @@ final class FakeLockAgents implements AutoCloseable {
     }
 
     /** Simulates a lock handoff to a waiting request of the newest session, whose response was lost. */
-    synchronized void handOver(String value) {
+    synchronized void handOff(String value) {
         key = new Key(value, Collections.max(sessions), ++revision);
     }
 
@@ -137,7 +137,7 @@ final class FakeLockAgents implements AutoCloseable {
 
     private Response respond(String kind, HttpExchange exchange) throws IOException {
         String session = String.valueOf(exchange.getRequestURI().getQuery()).replaceFirst("session=(\\d+).*", "$1");
-        if (kind.equals(OPEN)) {
+        if (kind.equals(OPEN_SESSION)) {
             sessions.add(Long.toString(++revision));
             return new Response(201, "{\"session\":\"" + revision + "\"}");
         }
@@ -150,11 +150,11 @@ final class FakeLockAgents implements AutoCloseable {
         if (!sessions.contains(session)) {
             return Response.of(ErrorCode.SESSION_LOST);
         }
-        if (kind.equals(CLOSE)) {
+        if (kind.equals(CLOSE_SESSION)) {
             sessions.remove(session);
             key = key != null && key.session().equals(session) ? null : key;
         }
-        return kind.equals(TAKE) ? put(exchange, session) : new Response(200, "{}");
+        return kind.equals(ACQUIRE) ? put(exchange, session) : new Response(200, "{}");
     }
 
     private Response put(HttpExchange exchange, String session) throws IOException {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The real program holds locks of real agents, and it or they are killed and stopped. */
+/** Runs {@code lock} against real agents, and kills or suspends the lock's holder or an agent. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class LockCommandIT {
@@ -49,7 +49,7 @@ final class LockCommandIT {
         program = new KillableCtl(home, new Random(0));
         program.succeed("playground", "start");
         program.succeed("context", "use", "playground");
-        // The first session of a cluster takes longer than the short ones of these tests should.
+        // A cluster's first session is slow to open, which would exceed the short TTLs in these tests.
         program.succeed("lock", "first", "--", "true");
     }
 
@@ -177,14 +177,15 @@ final class LockCommandIT {
         Path seen = home.resolve("seen");
 
         KillableCtl.signal("STOP", holder);
-        String look = "for pid in $(cat \"$1\"); do grep -s '^State:.[^ZX]' /proc/$pid/status; done >\"$2\"; sleep 120";
+        String listSurvivors =
+                "for pid in $(cat \"$1\"); do grep -s '^State:.[^ZX]' /proc/$pid/status; done >\"$2\"; sleep 120";
         Process next = program.start(
                 "lock",
                 "stopped",
                 "--",
                 "sh",
                 "-c",
-                look,
+                listSurvivors,
                 "sh",
                 processTreeFixture.file("pids").toString(),
                 seen.toString());
@@ -200,7 +201,7 @@ final class LockCommandIT {
         assertThat(program.ctl("kv", "get", "locks/stopped").code()).isEqualTo(ExitCode.NOT_FOUND);
     }
 
-    /** Last, because the cluster stays without that node. */
+    /** Runs last, because it does not restart the node that it kills. */
     @Test
     @Order(Integer.MAX_VALUE)
     void shouldKeepLockWhenConnectedLeaderHangs() throws Exception {
@@ -209,7 +210,7 @@ final class LockCommandIT {
         String leader = Json.mapper().readTree(status.out()).findPath("leader").asText();
         String first = urls.remove(leader);
         String others = String.join(",", urls.values());
-        // Its next renewal goes to the node that hangs, and without one the command would be ended after seven seconds.
+        // The next renewal goes to the hung node. Without a renewal, the command is stopped after seven seconds.
         String script = "trap 'exit 42' INT; (sleep 7; touch \"$1/outlasted\") &";
         Process holder = hold("steady", "14s", script, "--endpoints", first + "," + others);
 
@@ -224,14 +225,14 @@ final class LockCommandIT {
                 .isEqualTo(ExitCode.LOCKED);
         KillableCtl.signal("INT", holder);
         assertThat(statusOf(holder)).as(program.output()).isEqualTo(42);
-        assertThat(processTreeFixture.living()).isEmpty();
+        assertThat(processTreeFixture.runningPids()).isEmpty();
     }
 
-    private Process hold(String name, String ttl, String first, String... options) throws Exception {
+    private Process hold(String name, String ttl, String prelude, String... options) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("lock", name, "--ttl", ttl));
         arguments.addAll(List.of(options));
         arguments.addAll(List.of("--", "sh"));
-        arguments.addAll(processTreeFixture.arguments(first));
+        arguments.addAll(processTreeFixture.arguments(prelude));
         Process holder = program.start(arguments.toArray(String[]::new));
         holders.add(holder);
         processTreeFixture.awaitStart();

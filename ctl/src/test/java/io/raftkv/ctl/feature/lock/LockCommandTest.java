@@ -1,9 +1,9 @@
 package io.raftkv.ctl.feature.lock;
 
-import static io.raftkv.ctl.feature.lock.FakeLockAgents.CLOSE;
-import static io.raftkv.ctl.feature.lock.FakeLockAgents.OPEN;
+import static io.raftkv.ctl.feature.lock.FakeLockAgents.CLOSE_SESSION;
+import static io.raftkv.ctl.feature.lock.FakeLockAgents.OPEN_SESSION;
 import static io.raftkv.ctl.feature.lock.FakeLockAgents.RENEW;
-import static io.raftkv.ctl.feature.lock.FakeLockAgents.TAKE;
+import static io.raftkv.ctl.feature.lock.FakeLockAgents.ACQUIRE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ErrorCode;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Real commands, and agents that fail on demand. */
+/** Tests {@code lock NAME -- COMMAND} with real child processes and fake agents that fail on demand. */
 @Timeout(60)
 @Tag("slow")
 final class LockCommandTest {
@@ -64,7 +64,7 @@ final class LockCommandTest {
 
     @Test
     void shouldAcquireAndReleaseLockWhenEachFirstResponseIsLost() {
-        agents.loseAnswers(OPEN, TAKE, CLOSE);
+        agents.dropResponses(OPEN_SESSION, ACQUIRE, CLOSE_SESSION);
         Path seen = home.resolve("seen");
 
         CtlRun run = lock("job", "--no-wait", "--", "sh", "-c", "echo $RAFTKV_LOCK_KEY $RAFTKV_LOCK_FENCE >" + seen);
@@ -92,7 +92,7 @@ final class LockCommandTest {
         assertThat(skipped.err()).isEmpty();
         assertThat(late.status()).isEqualTo(75);
         assertThat(late.err()).contains("'10.0.0.7:80' (session 7: ada@ops1 pid 4711)");
-        assertThat(agents.count(CLOSE)).isGreaterThanOrEqualTo(3);
+        assertThat(agents.count(CLOSE_SESSION)).isGreaterThanOrEqualTo(3);
     }
 
     @Test
@@ -116,7 +116,7 @@ final class LockCommandTest {
                 inBackground(List.of("job", "--ttl", "3s", "--", "sh", "-c", "echo $RAFTKV_LOCK_FENCE >" + seen));
         Await.until(() -> agents.count("wait=") > 0);
 
-        agents.handOver("me: sh, since 2001-01-01T00:00:00Z");
+        agents.handOff("me: sh, since 2001-01-01T00:00:00Z");
 
         assertThat(run.get().status()).isZero();
         assertThat(HolderInfo.acquiredAt(agents.lastValue()).orElseThrow()).isAfter("2020-01-01T00:00:00Z");
@@ -133,7 +133,7 @@ final class LockCommandTest {
         ProcessHandle.of(processTreeFixture.pid()).orElseThrow().destroyForcibly();
         Await.until(() -> !agents.isHeld());
 
-        assertThat(processTreeFixture.living()).isEmpty();
+        assertThat(processTreeFixture.runningPids()).isEmpty();
         assertThat(run.get().status()).isEqualTo(137);
         assertThat(run.get().err()).contains("stopping processes that sh left running");
     }
@@ -147,15 +147,15 @@ final class LockCommandTest {
         assertThat(run.get().code()).isEqualTo(ExitCode.LOCKED);
         assertThat(run.get().err()).contains("locks/job was lost: no renewal was confirmed", "NO_LEADER");
         assertThat(processTreeFixture.file("asked")).exists();
-        assertThat(processTreeFixture.living()).isEmpty();
+        assertThat(processTreeFixture.runningPids()).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"true, its session has ended", "false, it is now held by eva"})
-    void shouldKillCommandImmediatelyWhenLockIsLost(boolean withItsSession, String words) throws Exception {
+    void shouldKillCommandImmediatelyWhenLockIsLost(boolean sessionEnds, String words) throws Exception {
         Future<CtlRun> run = hold("4s", "trap 'touch asked' TERM");
 
-        if (withItsSession) {
+        if (sessionEnds) {
             agents.endSessions();
         } else {
             agents.holdByAnother("eva");
@@ -164,7 +164,7 @@ final class LockCommandTest {
         assertThat(run.get().code()).isEqualTo(ExitCode.LOCKED);
         assertThat(run.get().err()).contains(words);
         assertThat(processTreeFixture.file("asked")).doesNotExist();
-        assertThat(processTreeFixture.living()).isEmpty();
+        assertThat(processTreeFixture.runningPids()).isEmpty();
     }
 
     @Test
@@ -181,7 +181,7 @@ final class LockCommandTest {
 
     @Test
     void shouldReportThatOlderAgentsLackLockSupport() {
-        agents.refuse(OPEN, ErrorCode.UNKNOWN_PATH);
+        agents.refuse(OPEN_SESSION, ErrorCode.UNKNOWN_PATH);
 
         CtlRun run = lock("job", "--", "true");
 
@@ -191,7 +191,7 @@ final class LockCommandTest {
 
     @Test
     void shouldNotWaitWhenAccessIsDenied() {
-        agents.refuse(TAKE, ErrorCode.FORBIDDEN);
+        agents.refuse(ACQUIRE, ErrorCode.FORBIDDEN);
 
         assertThat(lock("job", "--", "true").code()).isEqualTo(ExitCode.ACCESS_DENIED);
     }
@@ -226,9 +226,9 @@ final class LockCommandTest {
         assertThat(agents.count("/")).isZero();
     }
 
-    private Future<CtlRun> hold(String ttl, String first) throws Exception {
+    private Future<CtlRun> hold(String ttl, String prelude) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("job", "--ttl", ttl, "--", "sh"));
-        arguments.addAll(processTreeFixture.arguments(first));
+        arguments.addAll(processTreeFixture.arguments(prelude));
         Future<CtlRun> run = inBackground(arguments);
         processTreeFixture.awaitStart();
         return run;

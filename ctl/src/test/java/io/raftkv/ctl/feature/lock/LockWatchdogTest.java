@@ -14,7 +14,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The guard alone: nobody else kills anything here. */
+/**
+ * Tests the watchdog process that kills a lock holder's command if raftkvctl dies or misses its deadline. The command
+ * starts only after the first deadline is set.
+ */
 final class LockWatchdogTest {
     private final String mark = UUID.randomUUID().toString();
     private ProcessTreeFixture processTreeFixture;
@@ -44,10 +47,10 @@ final class LockWatchdogTest {
 
     @Test
     void shouldKillProcessTreeAtDeadline() throws Exception {
-        allow(Duration.ofMinutes(5));
+        setDeadlineIn(Duration.ofMinutes(5));
         processTreeFixture.awaitStart();
 
-        allow(Duration.ZERO);
+        setDeadlineIn(Duration.ZERO);
 
         processTreeFixture.awaitEnd();
         Await.until(lockWatchdog::hasFired);
@@ -63,7 +66,7 @@ final class LockWatchdogTest {
 
     @Test
     void shouldRestartWatchdogWhenItIsKilled() throws Exception {
-        allow(Duration.ofMinutes(5));
+        setDeadlineIn(Duration.ofMinutes(5));
         processTreeFixture.awaitStart();
         ProcessHandle first = ProcessHandle.current()
                 .children()
@@ -73,14 +76,14 @@ final class LockWatchdogTest {
         first.destroyForcibly();
         Await.until(() -> !first.isAlive());
 
-        allow(Duration.ofMinutes(5));
-        assertThat(processTreeFixture.living()).hasSize(3);
+        setDeadlineIn(Duration.ofMinutes(5));
+        assertThat(processTreeFixture.runningPids()).hasSize(3);
         lockWatchdog.shutdown();
 
         processTreeFixture.awaitEnd();
     }
 
-    private void allow(Duration time) throws IOException {
+    private void setDeadlineIn(Duration time) throws IOException {
         lockWatchdog.allowUntil(processTree, System.nanoTime() + time.toNanos());
     }
 }

@@ -59,20 +59,20 @@ final class ProcessTreeFixture implements AutoCloseable {
         return processes.get(PROCESS_COUNT - 1).pid();
     }
 
-    List<Long> living() throws IOException {
-        List<Long> living = new ArrayList<>();
+    List<Long> runningPids() throws IOException {
+        List<Long> running = new ArrayList<>();
         for (ProcessIdentity process : processes) {
-            process.state().ifPresent(state -> living.add(process.pid()));
+            process.state().ifPresent(state -> running.add(process.pid()));
         }
-        return living;
+        return running;
     }
 
     void awaitEnd() throws InterruptedException {
-        Await.that("all processes of the command have exited", SOON, () -> living().isEmpty());
+        Await.that("all processes of the command have exited", SOON, () -> runningPids().isEmpty());
     }
 
     @Override
     public void close() throws IOException {
-        living().forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
+        runningPids().forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
     }
 }

@@ -12,6 +12,7 @@ final class CatchUpStepTest {
     @Test
     void shouldShowTheReceivedPartOfTheLeadersSnapshot() {
         SimulatedCluster cluster = SimulatedCluster.calm(1, 3);
+        // The 600-byte snapshot arrives in chunks of 200 bytes. Its size replaces the estimate of 2400 bytes.
         cluster.node("node3").receiveSnapshot(200);
         List<String> shown = new ArrayList<>();
 

@@ -29,7 +29,9 @@ final class ClusterCreateCommandTest {
                 .isInstanceOf(CtlException.class);
     }
 
-    /** A name for certificates shows which it is before any machine is asked: only a closed cluster takes one. */
+    /**
+     * Only a secured cluster accepts {@code --tls-name}, so the error reveals the mode before any host is contacted.
+     */
     @ParameterizedTest
     @CsvSource({
         "true, --dry-run, true",
@@ -42,14 +44,14 @@ final class ClusterCreateCommandTest {
         "false, --access=closed, true"
     })
     void shouldSecureClusterWhenInteractiveOrRequested(
-            boolean terminal, String option, boolean closed, @TempDir Path home) {
+            boolean terminal, String option, boolean secured, @TempDir Path home) {
         CtlRun.Setup setup = terminal ? CtlRun.with(home).terminal() : CtlRun.with(home);
         String missing = home.resolve("agent.deb").toString();
 
         CtlRun run = setup.run(
                 "cluster", "create", "localhost", "--name=prod", "--package", missing, "--tls-name=kv.test", option);
 
-        assertThat(run.err()).contains(closed ? missing : "--tls-name requires a secured cluster");
+        assertThat(run.err()).contains(secured ? missing : "--tls-name requires a secured cluster");
     }
 
     @Test

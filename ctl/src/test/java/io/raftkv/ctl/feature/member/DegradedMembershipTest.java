@@ -241,6 +241,7 @@ final class DegradedMembershipTest {
                 .doesNotContain("recover quorum");
     }
 
+    /** Simulates a quorum recovery that started epoch 2 without node4, whose agent still runs in epoch 1. */
     private void loseNode4(String host) {
         run(ExitCode.OK, "remove node4 --yes");
         run(ExitCode.OK, "context sync --yes");

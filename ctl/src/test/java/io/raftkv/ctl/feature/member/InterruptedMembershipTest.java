@@ -24,30 +24,33 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Changes of the members by processes that die anywhere: whoever goes on, or takes it back, ends where it should. */
+/**
+ * Interrupts membership changes on a simulated cluster at random points. Each change must then either complete when it
+ * is resumed, or roll back when it is aborted.
+ */
 @Tag("seeded")
 final class InterruptedMembershipTest {
-    private static final String ASIDE = "/var/lib/raftkv.removed.1";
+    private static final String SET_ASIDE = "/var/lib/raftkv.removed.1";
 
-    private static MemberLocation place(String id) {
+    private static MemberLocation location(String id) {
         return new MemberLocation(id, "http://" + id + ":8080", id, null, null, true);
     }
 
-    private static JoiningNode newcomer() {
-        AgentInstallSpec outfit =
+    private static JoiningNode newNode() {
+        AgentInstallSpec installation =
                 new AgentInstallSpec("1", "1.1.0", null, "node1", "/etc/raftkv/config.yaml", List.of());
-        return new JoiningNode(place("new"), "new:7000", "a1", null, false, false, false, 0, outfit);
+        return new JoiningNode(location("new"), "new:7000", "a1", null, false, false, false, 0, installation);
     }
 
-    private static JoiningNode comeback() {
-        return new JoiningNode(place("node2"), "node2:7000", "b2", ASIDE, true, false, true, 0, null);
+    private static JoiningNode rebuiltNode2() {
+        return new JoiningNode(location("node2"), "node2:7000", "b2", SET_ASIDE, true, false, true, 0, null);
     }
 
-    private static LeavingNode departure(boolean deletes) {
-        return new LeavingNode("node2", place("node2"), ASIDE, false, deletes);
+    private static LeavingNode leavingNode2(boolean deletes) {
+        return new LeavingNode("node2", location("node2"), SET_ASIDE, false, deletes);
     }
 
-    record Setup(SimulatedCluster cluster, String id, Set<String> configured) implements NodeProvisioner {
+    record FakeProvisioner(SimulatedCluster cluster, String id, Set<String> configured) implements NodeProvisioner {
         @Override
         public boolean isConfigured() {
             cluster.call(() -> {});
@@ -82,12 +85,12 @@ final class InterruptedMembershipTest {
 
     private final Set<String> configured = new HashSet<>();
 
-    private OperationSimulation life(long seed, List<JoiningNode> arrivals, List<LeavingNode> departures)
+    private OperationSimulation simulate(long seed, List<JoiningNode> arrivals, List<LeavingNode> departures)
             throws IOException {
         configured.clear();
         Random random = new Random(seed);
         SimulatedCluster cluster = SimulatedCluster.calm(random.nextLong(), 3);
-        if (departures.isEmpty()) { // A wiped host waits for nothing, so it has no start guard.
+        if (departures.isEmpty()) { // A wiped host has no start guard, so it could bootstrap.
             cluster.forbidBootstrap();
         }
         MemberChangeParameters change =
@@ -100,12 +103,12 @@ final class InterruptedMembershipTest {
                                         Json.mapper().valueToTree(change), MemberChangeParameters.class),
                                 "9f2c",
                                 cluster,
-                                arrival -> new Setup(cluster, arrival.id(), configured))
+                                arrival -> new FakeProvisioner(cluster, arrival.id(), configured))
                         .changeSteps());
     }
 
-    private static void requireVoter(OperationSimulation life, String id) {
-        SimulatedNode node = life.cluster.node(id);
+    private static void requireVoter(OperationSimulation simulation, String id) {
+        SimulatedNode node = simulation.cluster.node(id);
         assertThat(node.isVoter()).as("%s votes", id).isTrue();
         assertThat(node.data.content()).isEqualTo(Content.JOINED);
         assertThat(node.isUp() && node.startsAtBoot()).as("%s runs", id).isTrue();
@@ -114,10 +117,10 @@ final class InterruptedMembershipTest {
     @Test
     void shouldJoinNewHostDespiteRepeatedInterruptions() {
         Campaign.of("joins resumed", 300, 30_000).forEachSeed(seed -> {
-            OperationSimulation life = life(seed, List.of(newcomer()), List.of());
-            life.cluster.keepTolerance();
-            life.endAfterInterruptions();
-            requireVoter(life, "new");
+            OperationSimulation simulation = simulate(seed, List.of(newNode()), List.of());
+            simulation.cluster.keepTolerance();
+            simulation.endAfterInterruptions();
+            requireVoter(simulation, "new");
             assertThat(configured).containsExactly("new");
         });
     }
@@ -125,10 +128,10 @@ final class InterruptedMembershipTest {
     @Test
     void shouldRebuildNodeDespiteRepeatedInterruptions() {
         Campaign.of("nodes that begin anew", 300, 30_000).forEachSeed(seed -> {
-            OperationSimulation life = life(seed, List.of(comeback()), List.of());
-            life.endAfterInterruptions();
-            requireVoter(life, "node2");
-            assertThat(life.cluster.node("node2").data.isAside())
+            OperationSimulation simulation = simulate(seed, List.of(rebuiltNode2()), List.of());
+            simulation.endAfterInterruptions();
+            requireVoter(simulation, "node2");
+            assertThat(simulation.cluster.node("node2").data.isAside())
                     .as("old data is kept")
                     .isTrue();
         });
@@ -138,9 +141,9 @@ final class InterruptedMembershipTest {
     @ValueSource(booleans = {true, false})
     void shouldWipeRemovedNodeDespiteRepeatedInterruptions(boolean deletes) {
         Campaign.of("removals resumed", 300, 30_000).forEachSeed(seed -> {
-            OperationSimulation life = life(seed, List.of(), List.of(departure(deletes)));
-            life.endAfterInterruptions();
-            SimulatedNode node = life.cluster.node("node2");
+            OperationSimulation simulation = simulate(seed, List.of(), List.of(leavingNode2(deletes)));
+            simulation.endAfterInterruptions();
+            SimulatedNode node = simulation.cluster.node("node2");
             assertThat(node.isMember() || node.isUp() || node.startsAtBoot()).isFalse();
             assertThat(node.data.content()).isEqualTo(Content.NONE);
             assertThat(node.data.isAside()).isEqualTo(!deletes);
@@ -151,11 +154,11 @@ final class InterruptedMembershipTest {
     @Test
     void shouldReplaceHostWithoutReducingFaultTolerance() {
         Campaign.of("replacements", 300, 30_000).forEachSeed(seed -> {
-            OperationSimulation life = life(seed, List.of(newcomer()), List.of(departure(false)));
-            life.cluster.keepTolerance();
-            life.endAfterInterruptions();
-            requireVoter(life, "new");
-            assertThat(life.cluster.node("node2").isMember()).isFalse();
+            OperationSimulation simulation = simulate(seed, List.of(newNode()), List.of(leavingNode2(false)));
+            simulation.cluster.keepTolerance();
+            simulation.endAfterInterruptions();
+            requireVoter(simulation, "new");
+            assertThat(simulation.cluster.node("node2").isMember()).isFalse();
         });
     }
 
@@ -163,9 +166,9 @@ final class InterruptedMembershipTest {
     void shouldNameALostNewHostAndAdviseRemovingItsNode() throws IOException {
         SimulatedCluster cluster = SimulatedCluster.calm(1, 3);
         MemberChangeParameters change = new MemberChangeParameters(
-                "prod", SimulatedCluster.ID, List.of(newcomer()), List.of(departure(false)), List.of());
+                "prod", SimulatedCluster.ID, List.of(newNode()), List.of(leavingNode2(false)), List.of());
         List<Step> steps = new MemberChangeSteps(
-                        change, "9f2c", cluster, node -> new Setup(cluster, node.id(), configured))
+                        change, "9f2c", cluster, node -> new FakeProvisioner(cluster, node.id(), configured))
                 .changeSteps();
         Procedure procedure =
                 Procedure.ofContext("membership", "Replace", "prod", SimulatedCluster.ID, change, steps, List.of());
@@ -197,11 +200,11 @@ final class InterruptedMembershipTest {
     @Test
     void shouldFullyRollBackAbortedJoin() {
         Campaign.of("joins aborted", 300, 30_000).forEachSeed(seed -> {
-            OperationSimulation life = life(seed, List.of(newcomer()), List.of());
-            if (!life.abortsAfterInterruptions(MemberRemovalStep.class)) {
-                return; // was over before anything cut it short
+            OperationSimulation simulation = simulate(seed, List.of(newNode()), List.of());
+            if (!simulation.abortsAfterInterruptions(MemberRemovalStep.class)) {
+                return; // the join finished before it was interrupted
             }
-            SimulatedNode node = life.cluster.node("new");
+            SimulatedNode node = simulation.cluster.node("new");
             assertThat(node.isMember() || node.isUp() || node.startsAtBoot()).isFalse();
             assertThat(node.program()).isNull();
             assertThat(node.data.isMarked()).isFalse();
@@ -212,11 +215,11 @@ final class InterruptedMembershipTest {
     @Test
     void shouldRestoreOldDataOnAbortWhileNodeIsStillMember() {
         Campaign.of("nodes that keep their old life", 300, 30_000).forEachSeed(seed -> {
-            OperationSimulation life = life(seed, List.of(comeback()), List.of());
-            if (!life.abortsAfterInterruptions(MemberRemovalStep.class)) {
-                return; // was over, or too far, before anything cut it short
+            OperationSimulation simulation = simulate(seed, List.of(rebuiltNode2()), List.of());
+            if (!simulation.abortsAfterInterruptions(MemberRemovalStep.class)) {
+                return; // the rebuild had finished, or had begun to remove the member
             }
-            SimulatedNode node = life.cluster.node("node2");
+            SimulatedNode node = simulation.cluster.node("node2");
             assertThat(node.data.content()).isEqualTo(Content.OLD);
             assertThat(node.isUp() && node.isVoter()).isTrue();
         });

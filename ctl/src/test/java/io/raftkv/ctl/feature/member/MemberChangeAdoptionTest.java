@@ -31,7 +31,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A second administrator finishes membership changes on a simulated cluster. */
+/**
+ * A second administrator finishes a membership change from its record in the cluster, which may have been tampered
+ * with. A {@link Loss} interrupts the first administrator in a step, before or after that step's effect.
+ */
 final class MemberChangeAdoptionTest {
     private static final AgentInstallSpec INSTALLATION = new AgentInstallSpec(
             "1", "1.4.0", null, "node1", "/etc/raftkv/config.yaml", List.of(new ConfigEdit("raft.node_id", "new")));
@@ -44,7 +47,7 @@ final class MemberChangeAdoptionTest {
     private SimulatedCluster cluster;
     private MemberChangeParameters lastUsed;
 
-    private TwoAdministrators team() throws IOException {
+    private TwoAdministrators newTeam() throws IOException {
         cluster = SimulatedCluster.calm(1, 3);
         Set<String> configured = new HashSet<>();
         return new TwoAdministrators(
@@ -57,7 +60,8 @@ final class MemberChangeAdoptionTest {
                                             lastUsed,
                                             ID,
                                             cluster,
-                                            node -> new InterruptedMembershipTest.Setup(cluster, node.id(), configured))
+                                            node -> new InterruptedMembershipTest.FakeProvisioner(
+                                                    cluster, node.id(), configured))
                                     .changeSteps();
                         },
                         Optional.of(adoption(invocation, Optional.empty()))));
@@ -72,18 +76,18 @@ final class MemberChangeAdoptionTest {
                 node -> node.id() + ":7000");
     }
 
-    private void repeat(TwoAdministrators team) {
+    private void repeatReplace(TwoAdministrators team) {
         team.repeatAsSecond(
                 invocation -> adoption(invocation, Optional.of(MemberChangeRequest.replace("node2", HOST, true))));
     }
 
-    private static String aside(NodeEntry node) {
+    private static String setAsidePath(NodeEntry node) {
         return node.dataDirectory() + ".removed.20270101-030000";
     }
 
     private static MemberChangeParameters replacement(TwoAdministrators team) {
         NodeEntry old = team.inventory().get(1);
-        MemberLocation place = new MemberLocation(
+        MemberLocation location = new MemberLocation(
                 "new",
                 "http://new:8080",
                 "eva@new",
@@ -93,22 +97,23 @@ final class MemberChangeAdoptionTest {
         return new MemberChangeParameters(
                 FIRST,
                 SimulatedCluster.ID,
-                List.of(new JoiningNode(place, "new:7000", "a1", null, false, false, false, 0, INSTALLATION)),
-                List.of(new LeavingNode("node2", MemberLocation.of(old), aside(old), false, false)),
+                List.of(new JoiningNode(location, "new:7000", "a1", null, false, false, false, 0, INSTALLATION)),
+                List.of(new LeavingNode("node2", MemberLocation.of(old), setAsidePath(old), false, false)),
                 List.of());
     }
 
     private static MemberChangeParameters rebuild(TwoAdministrators team) {
         NodeEntry node = team.inventory().get(1);
         JoiningNode rebuilt =
-                new JoiningNode(MemberLocation.of(node), "node2:7000", "b2", aside(node), true, false, true, 0, null);
+                new JoiningNode(MemberLocation.of(node), "node2:7000", "b2",
+                        setAsidePath(node), true, false, true, 0, null);
         return new MemberChangeParameters(FIRST, SimulatedCluster.ID, List.of(rebuilt), List.of(), List.of());
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldNotStopAVoterThatTheQuorumHasComeToNeed(boolean abort) throws IOException {
-        try (TwoAdministrators team = team()) {
+    void shouldNotStopAVoterThatTheQuorumNowNeeds(boolean abort) throws IOException {
+        try (TwoAdministrators team = newTeam()) {
             team.interrupt(rebuild(team), new Loss(1, false));
             cluster.node("node3").down();
 
@@ -120,7 +125,7 @@ final class MemberChangeAdoptionTest {
 
     @Test
     void shouldNotPutBackADirectoryThatAnotherOperationSetAside() throws IOException {
-        try (TwoAdministrators team = team()) {
+        try (TwoAdministrators team = newTeam()) {
             team.interrupt(rebuild(team), new Loss(1, true));
             cluster.node("node2").setStartGuard(new StartGuard(StartGuard.Purpose.JOIN, "0a0a0a0a"));
 
@@ -130,7 +135,7 @@ final class MemberChangeAdoptionTest {
 
     @Test
     void shouldTakeARebuiltNodesAddressFromItsHost() throws IOException {
-        try (TwoAdministrators team = team()) {
+        try (TwoAdministrators team = newTeam()) {
             team.interrupt(rebuild(team), new Loss(1, false));
             team.alterRecord("node2:7000", "elsewhere:7000");
 
@@ -147,11 +152,11 @@ final class MemberChangeAdoptionTest {
     @Test
     void shouldFinishAReplacementAfterEachStep() {
         forEachLoss(9, loss -> {
-            try (TwoAdministrators team = team()) {
+            try (TwoAdministrators team = newTeam()) {
                 cluster.keepTolerance();
                 team.interrupt(replacement(team), loss);
 
-                repeat(team);
+                repeatReplace(team);
 
                 team.assertFinished(9);
                 assertThat(cluster.nodes())
@@ -166,7 +171,7 @@ final class MemberChangeAdoptionTest {
     @Test
     void shouldFinishARebuildAfterEachStep() {
         forEachLoss(5, loss -> {
-            try (TwoAdministrators team = team()) {
+            try (TwoAdministrators team = newTeam()) {
                 team.interrupt(rebuild(team), loss);
 
                 team.resumeAsSecond();
@@ -182,13 +187,13 @@ final class MemberChangeAdoptionTest {
     @Test
     void shouldFinishTheRebuildOfAReinstalledMemberAfterEachStep() {
         forEachLoss(7, loss -> {
-            try (TwoAdministrators team = team()) {
+            try (TwoAdministrators team = newTeam()) {
                 NodeEntry node = team.inventory().get(1);
                 JoiningNode reinstalled = new JoiningNode(
                         MemberLocation.of(node),
                         "node2:7000",
                         "b2",
-                        aside(node),
+                        setAsidePath(node),
                         false,
                         false,
                         true,
@@ -220,7 +225,7 @@ final class MemberChangeAdoptionTest {
                 "new\\u001b[2K | HOST"
             })
     void shouldAdviseASecondAdministratorToRepeatTheRealCommand(String address, String printed) throws IOException {
-        try (TwoAdministrators team = team()) {
+        try (TwoAdministrators team = newTeam()) {
             team.interrupt(replacement(team), new Loss(1, false));
             team.alterRecord("new:7000", address);
 
@@ -237,15 +242,15 @@ final class MemberChangeAdoptionTest {
     }
 
     @Test
-    void shouldTakeNoHostFileOrEditFromTheRecord() throws IOException {
-        try (TwoAdministrators team = team()) {
+    void shouldIgnoreTheRecordsHostFileAndConfigEdits() throws IOException {
+        try (TwoAdministrators team = newTeam()) {
             team.interrupt(replacement(team), new Loss(1, false));
             team.alterRecord("eva@new", "root@elsewhere");
             team.alterRecord("/etc/raftkv/config.yaml", "/etc/shadow");
             team.alterRecord("raft.node_id", "auth.enabled");
 
             assertThatThrownBy(team::resumeAsSecond).hasMessageContaining("name its inputs");
-            repeat(team);
+            repeatReplace(team);
 
             assertThat(lastUsed.arrivals().get(0).place().ssh()).isEqualTo("bob@new");
             assertThat(lastUsed.arrivals().get(0).outfit()).isEqualTo(INSTALLATION);
@@ -262,11 +267,11 @@ final class MemberChangeAdoptionTest {
         "\"place\", \"x\""
     })
     void shouldRefuseAnAlteredRecord(String original, String replacement) throws IOException {
-        try (TwoAdministrators team = team()) {
+        try (TwoAdministrators team = newTeam()) {
             team.interrupt(replacement(team), new Loss(1, false));
             team.alterRecord(original, replacement);
 
-            assertThatThrownBy(() -> repeat(team)).hasMessageContaining("does not match");
+            assertThatThrownBy(() -> repeatReplace(team)).hasMessageContaining("does not match");
             assertThat(cluster.node("new").program()).isNull();
         }
     }

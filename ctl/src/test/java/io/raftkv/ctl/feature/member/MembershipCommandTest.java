@@ -36,7 +36,7 @@ final class MembershipCommandTest {
         return CtlRun.with(home).endpoints(endpoints);
     }
 
-    private boolean removedByAnybody() {
+    private boolean removalWasRequested() {
         return java.util.stream.IntStream.rangeClosed(1, 3)
                 .anyMatch(number -> cluster.node(number).requests().contains("POST /cluster/remove"));
     }
@@ -47,7 +47,7 @@ final class MembershipCommandTest {
 
         assertThat(run.code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
         assertThat(run.err()).contains("Remove node3 from endpoints").contains("--yes");
-        assertThat(removedByAnybody()).isFalse();
+        assertThat(removalWasRequested()).isFalse();
     }
 
     @Test
@@ -60,7 +60,7 @@ final class MembershipCommandTest {
                 .contains(
                         "voters 3 → 2, quorum 2 → 2, tolerated failures 1 → 0 (2 voters tolerate no failure: quorum requires both");
         assertThat(run.err()).isEqualTo("DRY RUN: nothing changed\n");
-        assertThat(removedByAnybody()).isFalse();
+        assertThat(removalWasRequested()).isFalse();
     }
 
     @Test
@@ -92,14 +92,14 @@ final class MembershipCommandTest {
         assertThat(cluster.node(1).requests()).noneMatch(request -> request.startsWith("POST"));
     }
 
-    /** Nobody but the inventory knows how its machine is reached. */
+    /** Only the context's inventory records how to reach a node's host. */
     @Test
     void shouldRequireInventoryForHostChanges() {
         assertThat(setup().run("replace", "node3", "--yes").err()).contains("no node 'node3' in the inventory");
         assertThat(setup().run("remove", "node3", "--wipe", "--yes").code()).isEqualTo(ExitCode.NOT_FOUND);
         assertThat(setup().run("join", "node4", "node4", "--install", "--yes").err())
                 .contains("has no running member to copy the configuration from");
-        assertThat(removedByAnybody()).isFalse();
+        assertThat(removalWasRequested()).isFalse();
     }
 
     @Test
@@ -110,10 +110,10 @@ final class MembershipCommandTest {
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
         assertThat(run.err()).contains("2 of the 2 remaining voters must be reachable from the leader, and only 1 is");
-        assertThat(removedByAnybody()).isFalse();
+        assertThat(removalWasRequested()).isFalse();
     }
 
-    /** One of 1.0.0 cannot say that it is fenced, and still answers; the leader knows better. */
+    /** A fenced 1.0.0 agent still responds and does not report that it is fenced, so the leader's view counts. */
     @Test
     void shouldCountOnlyVotersReachableFromLeader() {
         cluster.node(2).vote().leaveUntold();
@@ -147,7 +147,7 @@ final class MembershipCommandTest {
         assertThat(bare.run("remove", "node3", "--yes").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
         assertThat(bare.run("kv", "put", "k", "v").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
         assertThat(bare.run("remove", "node3", "--confirm", "prd").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
-        assertThat(removedByAnybody()).isFalse();
+        assertThat(removalWasRequested()).isFalse();
         assertThat(CtlRun.with(home)
                         .terminal()
                         .input("prod\n")

@@ -22,7 +22,7 @@ public final class MembershipRules {
         });
     }
 
-    /** Returns the way past an unfinished rebuild of a node that had data and was running. */
+    /** Returns the remedy for an unfinished rebuild of a running node with data, if the {@code lost} nodes are gone. */
     public static Optional<Remedy> rebuildWithout(
             Operation operation, NodeEntry node, ClusterStatus status, List<String> lost) {
         JoiningNode rebuilt = new JoiningNode(MemberLocation.of(node), "", "", "aside", true, false, true, 0, null);

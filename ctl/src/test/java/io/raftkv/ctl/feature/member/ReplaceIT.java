@@ -19,11 +19,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The founder of a cluster loses its disk, and raftkvctl is killed while it helps: the hardest node to bring back. */
+/**
+ * Tests {@code replace} on real agents. The bootstrap node is the hardest case, because it must rejoin instead of
+ * bootstrapping a new cluster.
+ */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 @Tag("seeded")
 final class ReplaceIT {
-    /** Until the node is out of the cluster and about to come back: begun, and two steps with two records each. */
+    /** The journal records until the node has left the cluster: the initial record, and two for each of two steps. */
     private static final int RECORDS_MAX = 6;
 
     @TempDir
@@ -45,7 +48,7 @@ final class ReplaceIT {
         program.succeed("kv", "put", "before", "1", "--context", "playground");
         program.succeed("playground", "kill", "node1");
         new LocalDisk().deleteTree(home.resolve(".local/state/raftkvctl/playgrounds/playground/node1/data"));
-        // The hosts that the node was installed with are gone.
+        // Simulate that the node's original join addresses no longer exist.
         Path config = home.resolve(".local/state/raftkvctl/playgrounds/playground/node1/config.yaml");
         Files.writeString(
                 config,

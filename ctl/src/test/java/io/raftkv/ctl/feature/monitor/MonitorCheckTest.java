@@ -18,13 +18,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A Prometheus behind a password, which watches nothing, and a cluster that is down. */
+/** Uses a fake Prometheus that requires a password and has no targets, and a cluster that is down. */
 final class MonitorCheckTest {
     @TempDir
     private Path home;
 
     private HttpServer server;
-    private String place;
+    private String address;
 
     @BeforeEach
     void start() throws IOException {
@@ -39,7 +39,7 @@ final class MonitorCheckTest {
             }
         });
         server.start();
-        place = "127.0.0.1:" + server.getAddress().getPort();
+        address = "127.0.0.1:" + server.getAddress().getPort();
     }
 
     @AfterEach
@@ -58,8 +58,8 @@ final class MonitorCheckTest {
     void shouldReadCredentialsFromFileAndWarnAboutCredentialsInUrl() throws IOException {
         Path file = Files.writeString(home.resolve("login"), "me:100%\r\n");
 
-        CtlRun fromFile = check(place, "--login-file", file.toString());
-        CtlRun fromUrl = check("http://me:100%25@" + place);
+        CtlRun fromFile = check(address, "--login-file", file.toString());
+        CtlRun fromUrl = check("http://me:100%25@" + address);
 
         assertThat(fromFile.err()).isEmpty();
         assertThat(fromFile.out()).contains("no target was checked").isEqualTo(fromUrl.out());
@@ -71,22 +71,22 @@ final class MonitorCheckTest {
         Path file = Files.writeString(home.resolve("login"), "me:100%");
         String add = "context add prod --endpoints http://127.0.0.1:1 --prometheus ";
 
-        CtlRun inUrl = CtlRun.with(home).run((add + "http://me:hunter2@" + place).split(" "));
-        CtlRun.with(home).run((add + place + " --login-file " + file).split(" "));
+        CtlRun inUrl = CtlRun.with(home).run((add + "http://me:hunter2@" + address).split(" "));
+        CtlRun.with(home).run((add + address + " --login-file " + file).split(" "));
 
         assertThat(inUrl.code()).isEqualTo(ExitCode.USAGE);
         assertThat(inUrl.err()).doesNotContain("hunter2");
-        assertThat(CtlRun.with(home).run("monitor", "check").out()).contains(place, "no target was checked");
-        assertThat(check(place).err()).contains("requires authentication");
+        assertThat(CtlRun.with(home).run("monitor", "check").out()).contains(address, "no target was checked");
+        assertThat(check(address).err()).contains("requires authentication");
     }
 
     @Test
     void shouldNotSuggestAgentRemediesForPrometheusErrors() {
-        CtlRun refused = check(place);
+        CtlRun refused = check(address);
 
         assertThat(refused.code()).isEqualTo(ExitCode.ACCESS_DENIED);
         assertThat(refused.err()).contains("requires authentication", "--login-file");
-        assertThat(check(place + "/elsewhere").err()).contains("--prometheus").doesNotContain("agent");
+        assertThat(check(address + "/elsewhere").err()).contains("--prometheus").doesNotContain("agent");
         assertThat(check("127.0.0.1:1").err()).contains("--prometheus").doesNotContain("agent");
     }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
-/** Alerts, dashboards and runbook pages name each other, and metrics that exist. */
+/** Tests that alerts, dashboards and runbooks refer only to pages and metrics that exist. */
 final class MonitoringFilesTest {
     private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
     private static final Path MONITORING = PROJECT.resolve("packaging/monitoring");
@@ -98,12 +98,12 @@ final class MonitoringFilesTest {
                                 .asText())
                         .as(title)
                         .isNotEmpty();
-                JsonNode place = panel.path("gridPos");
-                assertThat(place.path("x").asInt() + place.path("w").asInt()).isLessThanOrEqualTo(COLUMNS);
-                for (int x = 0; x < place.path("w").asInt(); x++) {
-                    for (int y = 0; y < place.path("h").asInt(); y++) {
-                        String cell = (place.path("x").asInt() + x) + ","
-                                + (place.path("y").asInt() + y);
+                JsonNode position = panel.path("gridPos");
+                assertThat(position.path("x").asInt() + position.path("w").asInt()).isLessThanOrEqualTo(COLUMNS);
+                for (int x = 0; x < position.path("w").asInt(); x++) {
+                    for (int y = 0; y < position.path("h").asInt(); y++) {
+                        String cell = (position.path("x").asInt() + x) + ","
+                                + (position.path("y").asInt() + y);
                         assertThat(cells.add(cell)).as("%s overlaps", title).isTrue();
                     }
                 }

@@ -20,12 +20,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A real Prometheus on loopback. Its programs are taken from PATH, or from Debian's package, which is unpacked and not
- * installed: that would start a service.
+ * A real Prometheus on loopback. Its binaries come from PATH or from Debian's package, which is only unpacked, because
+ * installing it would start a service.
  */
 final class PrometheusServer implements AutoCloseable {
     private static final Path UNPACKED = Path.of("target/prometheus").toAbsolutePath();
-    /** A machine that has never asked for packages does not know of any. */
+    /** Updates the package lists if the download fails, as it does on a new machine. */
     private static final String UNPACK = """
             apt-get -qq download prometheus || { apt-get -qq update && apt-get -qq download prometheus; } &&
                 dpkg -x prometheus_*.deb . && rm prometheus_*.deb
@@ -54,11 +54,11 @@ final class PrometheusServer implements AutoCloseable {
                 .redirectOutput(directory.resolve("prometheus.log").toFile())
                 .start();
         PrometheusServer server = new PrometheusServer(process, url);
-        Await.that("Prometheus answers", START_MAX, server::answers);
+        Await.that("Prometheus answers", START_MAX, server::responds);
         return server;
     }
 
-    private boolean answers() {
+    private boolean responds() {
         try (PrometheusClient client = new PrometheusClient(url, ClientTlsFiles.NONE, Duration.ofSeconds(1))) {
             client.targets();
             return true;
@@ -67,7 +67,7 @@ final class PrometheusServer implements AutoCloseable {
         }
     }
 
-    /** Reads its configuration again. */
+    /** Reloads the configuration. */
     void reload() throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/-/reload"))
                 .POST(BodyPublishers.noBody())
@@ -82,7 +82,7 @@ final class PrometheusServer implements AutoCloseable {
         return url;
     }
 
-    /** @return what a tool of Prometheus printed */
+    /** Runs a Prometheus tool, requires the given exit status, and returns the output. */
     static String run(int status, Path input, String program, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(program(program)));
         command.addAll(List.of(arguments));

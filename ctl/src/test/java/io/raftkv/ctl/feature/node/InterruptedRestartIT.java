@@ -139,7 +139,7 @@ final class InterruptedRestartIT {
 
     @Test
     @Tag("weekly-processes")
-    void shouldStopAtNodeThatFailsToStartAndResumeAfterRepair() throws Exception {
+    void shouldStopAtNodeThatFailsToStartAndAbortAfterRepair() throws Exception {
         Path config = home.resolve(".local/state/raftkvctl/playgrounds/playground/node2/config.yaml");
         String validConfig = Files.readString(config);
         String leader = status().path("leader").asText();

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Agents that are faked, and hosts behind a program in the place of ssh that runs everything here. */
+/**
+ * Tests the {@code node} commands with fake agents and scripts for ssh, systemctl and journalctl. The files {@code
+ * refusal}, {@code error}, {@code state} and {@code log.HOST} control the scripts' responses.
+ */
 @Tag("slow")
 final class NodeCommandTest {
     private static final String SSH = """
@@ -201,9 +204,9 @@ final class NodeCommandTest {
         assertThat(run.err()).contains("node3 has not caught up within 3.0s").contains("raftkvctl node logs node3");
     }
 
-    /** Its port may be closed, or its start fail again and again: to start what runs, and wait, would change nothing. */
+    /** Starting a service that is already running or in a crash loop would have no effect. */
     @Test
-    void shouldStopUnresponsiveServiceBeforeRestartingIt() throws Exception {
+    void shouldRestartInsteadOfStartingAnUnresponsiveService() throws Exception {
         cluster.node(3).stop();
         for (String state : List.of("active", "activating")) {
             Files.writeString(home.resolve("state"), state + "\n");
@@ -235,8 +238,8 @@ final class NodeCommandTest {
 
     @Test
     void shouldRequireConfirmationToStop() throws Exception {
-        CtlRun unasked = run("node", "stop", "node3");
-        assertThat(unasked.code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
+        CtlRun unconfirmed = run("node", "stop", "node3");
+        assertThat(unconfirmed.code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
         assertThat(run("node", "stop", "node3", "--dry-run").out()).startsWith("PLAN  Stop node3 of prod\n");
         assertThat(calls()).doesNotContain("stop --");
 
@@ -280,11 +283,11 @@ final class NodeCommandTest {
         assertThat(run("node", "restart", "node2", "--yes").err())
                 .contains("without node2 the cluster would lose quorum");
         assertThat(run("node", "stop", "node3", "--dry-run").code())
-                .as("itself it is not needed")
+                .as("the fenced node can be stopped")
                 .isEqualTo(ExitCode.OK);
     }
 
-    /** A full disk makes a node degraded, and takes no vote away. */
+    /** A node with a full disk is degraded, but still votes. */
     @Test
     void shouldCountADegradedVoterThatVotes() {
         cluster.node(3).degrade("less than storage.reserve is free");
@@ -295,7 +298,7 @@ final class NodeCommandTest {
 
     @Test
     void shouldNotStopANodeWhileAnotherIsFarBehind() {
-        cluster.node(3).applied(520);
+        cluster.node(3).applied(520); // the leader is at 1000
 
         assertThat(run("node", "stop", "node2", "--yes").err()).contains("(node3 is 480 entries behind)");
         cluster.node(3).applied(900);

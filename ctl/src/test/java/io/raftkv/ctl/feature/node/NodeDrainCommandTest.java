@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node is taken out of service and let in again; and what a restart plans and refuses. */
+/** Tests {@code node drain} and {@code node undrain}, and the plans and refusals of {@code node restart}. */
 final class NodeDrainCommandTest {
     @TempDir
     private Path home;
@@ -24,10 +24,10 @@ final class NodeDrainCommandTest {
 
     @BeforeEach
     void start() throws Exception {
-        use(3);
+        startCluster(3);
     }
 
-    private void use(int nodes) throws Exception {
+    private void startCluster(int nodes) throws Exception {
         cluster = FakeCluster.of(nodes);
         List<String> add = new ArrayList<>(List.of("context", "add", "prod", "--replace"));
         for (int i = 1; i <= nodes; i++) {
@@ -136,14 +136,14 @@ final class NodeDrainCommandTest {
         assertThat(run("node", "drain", "node2").code()).isEqualTo(ExitCode.LOCKED);
         assertThat(cluster.node(2).isDraining()).isFalse();
         assertThat(run("node", "undrain", "node2").code())
-                .as("it takes nothing from anybody")
+                .as("undraining needs no lease")
                 .isEqualTo(ExitCode.OK);
     }
 
     @Test
     void shouldPlanRestartWithNonvotersFirstAndLeaderLast() throws Exception {
         cluster.node(3).nonvoter();
-        use(4);
+        startCluster(4);
         cluster.node(3).nonvoter();
         cluster.leader("node2");
 
@@ -170,13 +170,13 @@ final class NodeDrainCommandTest {
         assertThat(run.err())
                 .contains("without node2 the cluster would lose quorum", "only 1 would be left (node3 is down)");
         assertThat(run("node", "restart", "--all", "--dry-run").outLines())
-                .as("what is down comes first")
+                .as("a node that is down comes first")
                 .contains("  1. node3: start service raftkv on host3, which is down, wait for the node to catch up");
     }
 
     @Test
     void shouldRequireContextNameWhenRestartCausesOutage() throws Exception {
-        use(2);
+        startCluster(2);
 
         assertThat(run("node", "restart", "--all", "--dry-run").out()).contains("OUTAGE: prod has too few voters");
         assertThat(run("node", "restart", "--all", "--yes").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
@@ -200,8 +200,8 @@ final class NodeDrainCommandTest {
                                 "id=node1,http=" + cluster.node(1).url())
                         .code())
                 .isEqualTo(ExitCode.OK);
-        CtlRun stranger = run("node", "restart", "--all", "--yes");
-        assertThat(stranger.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(stranger.err()).contains("not in the inventory of context prod");
+        CtlRun unmanaged = run("node", "restart", "--all", "--yes");
+        assertThat(unmanaged.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(unmanaged.err()).contains("not in the inventory of context prod");
     }
 }

@@ -27,8 +27,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two operators on one real cluster, each with a real raftkvctl: one works, the other is told who does. Every test
- * leaves the cluster as the next one needs it, three voters and no lease.
+ * Runs two raftkvctl processes against one real cluster. Only the holder of the operation lease may proceed, and the
+ * other process must name that holder. A proxy holds back the change, so that the lease stays held. Each test leaves
+ * three voters and no lease.
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class ConflictingOperationsIT {
@@ -39,7 +40,7 @@ final class ConflictingOperationsIT {
     private static final String TIMEOUT = "3m";
     private static final long STEP_SECONDS_MAX = 120;
     /** A second cluster, of one node. */
-    private static final String ALONE = "alone";
+    private static final String SINGLE_NODE = "alone";
 
     private static final int LOCKED = ExitCode.LOCKED.value();
     /** Leaves a busy machine enough time to observe a killed process's lease. */
@@ -52,8 +53,8 @@ final class ConflictingOperationsIT {
 
     private static int started;
     private GatedProxy proxy;
-    /** Before {@link #ALONE}. */
-    private GatedProxy other;
+    /** The proxy in front of {@link #SINGLE_NODE}. */
+    private GatedProxy secondProxy;
 
     @BeforeAll
     static void startCluster() {
@@ -63,19 +64,19 @@ final class ConflictingOperationsIT {
     @AfterAll
     static void stopCluster() {
         ctl("playground", "stop");
-        ctl("playground", "stop", "--name", ALONE);
+        ctl("playground", "stop", "--name", SINGLE_NODE);
     }
 
     @BeforeEach
     void start() throws IOException {
         proxy = new GatedProxy();
-        other = new GatedProxy();
+        secondProxy = new GatedProxy();
     }
 
     @AfterEach
     void stop() {
         proxy.close();
-        other.close();
+        secondProxy.close();
     }
 
     @Test
@@ -83,60 +84,60 @@ final class ConflictingOperationsIT {
         int rounds = Campaign.scaled(2, 50);
         long begun = System.nanoTime();
         for (int round = 0; round < rounds; round++) {
-            proxy.close(leader("playground"));
+            proxy.close(leaderUrl("playground"));
             List<Running> both = List.of(
-                    behindTheGate(proxy, List.of("leader", "transfer", "--to", otherThan(leaderId()))),
-                    behindTheGate(proxy, List.of("leader", "transfer")));
+                    startVia(proxy, List.of("leader", "transfer", "--to", otherThan(leaderId()))),
+                    startVia(proxy, List.of("leader", "transfer")));
 
             assertThat(proxy.awaitAChange(STEP_SECONDS_MAX))
                     .as("round %s", round)
                     .isTrue();
-            Running refused = awaitFirstEnd(both);
-            Running works = refused == both.get(0) ? both.get(1) : both.get(0);
+            Running refused = awaitFirstExit(both);
+            Running holder = refused == both.get(0) ? both.get(1) : both.get(0);
             assertThat(refused.process.exitValue()).as(refused.output()).isEqualTo(LOCKED);
-            assertThat(refused.output()).contains("pid " + works.process.pid() + " holds lease");
-            assertThat(works.process.isAlive()).isTrue();
+            assertThat(refused.output()).contains("pid " + holder.process.pid() + " holds lease");
+            assertThat(holder.process.isAlive()).isTrue();
             proxy.open();
-            assertThat(works.end()).as(works.output()).isZero();
+            assertThat(holder.awaitExit()).as(holder.output()).isZero();
         }
         System.out.printf(
                 "conflicting operations: %d rounds, each with one that ran and one that was refused, in %d s%n",
                 rounds, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun));
     }
 
-    /** Each lease is of a cluster of its own, so that both expire at the same time. */
+    /** Uses two clusters, so that both leases expire during the same wait. */
     @Test
     @Tag("weekly-processes")
     void shouldAllowNextOperationAfterLeaseOfKilledOrSuspendedProcessExpires() throws Exception {
-        succeed("playground", "start", "--name", ALONE, "--nodes", "1");
-        Running killed = killWithALeaseOf(ALONE, other);
+        succeed("playground", "start", "--name", SINGLE_NODE, "--nodes", "1");
+        Running killed = killLeaseHolder(SINGLE_NODE, secondProxy);
         String before = leaderId();
-        proxy.close(leader("playground"));
-        Running slept = behindTheGate(proxy, List.of("leader", "transfer", "--to", otherThan(before)));
+        proxy.close(leaderUrl("playground"));
+        Running suspended = startVia(proxy, List.of("leader", "transfer", "--to", otherThan(before)));
         assertThat(proxy.awaitAChange(STEP_SECONDS_MAX)).isTrue();
-        signal("STOP", slept.process);
+        signal("STOP", suspended.process);
 
         awaitSuccessOf("node", "drain", otherThan(before), "--context", "playground");
         succeed("node", "undrain", otherThan(before), "--context", "playground");
-        awaitSuccessOf("consul", "enable", "--yes", "--context", ALONE);
+        awaitSuccessOf("consul", "enable", "--yes", "--context", SINGLE_NODE);
 
-        signal("CONT", slept.process);
+        signal("CONT", suspended.process);
         proxy.open();
-        assertThat(slept.end()).as(slept.output()).isEqualTo(LOCKED);
-        assertThat(slept.output()).contains("is no longer valid");
+        assertThat(suspended.awaitExit()).as(suspended.output()).isEqualTo(LOCKED);
+        assertThat(suspended.output()).contains("is no longer valid");
         assertThat(leaderId()).isEqualTo(before);
         assertThat(succeed("audit", "list", "--cluster", "--context", "playground")
                         .out())
                 .contains("LEASE_LOST");
-        assertThat(succeed("audit", "list", "--local", "--context", ALONE).out())
+        assertThat(succeed("audit", "list", "--local", "--context", SINGLE_NODE).out())
                 .as("of pid %s", killed.process.pid())
                 .contains("not ended");
     }
 
-    /** The next one is told who holds the lease, although nobody does any more. */
-    private static Running killWithALeaseOf(String cluster, GatedProxy gate) throws Exception {
-        gate.close(leader(cluster));
-        Running killed = behindTheGate(gate, List.of("leader", "transfer"));
+    /** Kills a process that holds the lease, and asserts that its lease still blocks the next operation. */
+    private static Running killLeaseHolder(String cluster, GatedProxy gate) throws Exception {
+        gate.close(leaderUrl(cluster));
+        Running killed = startVia(gate, List.of("leader", "transfer"));
         assertThat(gate.awaitAChange(STEP_SECONDS_MAX)).isTrue();
         killed.process.destroyForcibly().waitFor();
 
@@ -147,7 +148,7 @@ final class ConflictingOperationsIT {
         return killed;
     }
 
-    /** A transfer to the node that leads is over before it asks for a lease. */
+    /** A transfer to the current leader would return without acquiring the lease. */
     private static String otherThan(String leader) {
         return leader.equals("node1") ? "node2" : "node1";
     }
@@ -165,7 +166,7 @@ final class ConflictingOperationsIT {
             return Files.readString(output, StandardCharsets.UTF_8);
         }
 
-        int end() throws Exception {
+        int awaitExit() throws Exception {
             assertThat(process.waitFor(STEP_SECONDS_MAX, TimeUnit.SECONDS))
                     .as(output())
                     .isTrue();
@@ -173,7 +174,7 @@ final class ConflictingOperationsIT {
         }
     }
 
-    private static Running awaitFirstEnd(List<Running> both) throws Exception {
+    private static Running awaitFirstExit(List<Running> both) throws Exception {
         java.util.concurrent.CompletableFuture.anyOf(
                         both.get(0).process.onExit(), both.get(1).process.onExit())
                 .get(STEP_SECONDS_MAX, TimeUnit.SECONDS);
@@ -188,7 +189,7 @@ final class ConflictingOperationsIT {
         });
     }
 
-    private static String leader(String cluster) throws IOException {
+    private static String leaderUrl(String cluster) throws IOException {
         succeed("wait", "--for=leader", "--timeout", "1m", "--context", cluster);
         return Json.mapper()
                 .readTree(succeed("leader", "show", "-o", "json", "--context", cluster)
@@ -203,7 +204,7 @@ final class ConflictingOperationsIT {
                 .strip();
     }
 
-    private static Running behindTheGate(GatedProxy gate, List<String> arguments) throws IOException {
+    private static Running startVia(GatedProxy gate, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(PROGRAM, "--endpoints", gate.url()));
         command.addAll(arguments);
         Path output = home.resolve("said" + ++started);

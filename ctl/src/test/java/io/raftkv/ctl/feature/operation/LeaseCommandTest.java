@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the commands for the operation lease, the cluster-wide lock that allows only one operation at a time. */
 final class LeaseCommandTest {
     private static final String ALICE = "alice@ops1 pid 4711";
 
@@ -55,9 +56,9 @@ final class LeaseCommandTest {
     void shouldRequireHolderNameToBreakLease() {
         cluster.lease().heldBy(ALICE, "upgrade run");
 
-        CtlRun unasked = run("lease", "break", "--yes");
-        assertThat(unasked.code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
-        assertThat(unasked.err()).contains("--confirm " + ALICE);
+        CtlRun unconfirmed = run("lease", "break", "--yes");
+        assertThat(unconfirmed.code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
+        assertThat(unconfirmed.err()).contains("--confirm " + ALICE);
         assertThat(run("lease", "break", "--confirm", "bob@ops1 pid 4711").code())
                 .isEqualTo(ExitCode.CONFIRMATION_NEEDED);
         assertThat(run("lease", "break", "--dry-run").out()).contains("revoke lease 1 for 'upgrade run'");
@@ -68,7 +69,7 @@ final class LeaseCommandTest {
         assertThat(broken.code()).as(broken.err()).isEqualTo(ExitCode.OK);
         assertThat(cluster.lease().isHeld()).isFalse();
         assertThat(cluster.lease().number())
-                .as("alice's number is worth nothing now")
+                .as("alice's fencing token is outdated")
                 .isGreaterThan(1);
     }
 

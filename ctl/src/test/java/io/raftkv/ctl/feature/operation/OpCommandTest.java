@@ -30,7 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Operations of a kind that this version does not know: it can show them, and end them as they stand. */
+/**
+ * Tests the {@code op} commands on local journals, without a cluster. Most journals have a kind that this version does
+ * not support, so they can be shown and abandoned, but not resumed or rolled back.
+ */
 final class OpCommandTest {
     private static final OperatorIdentity EVA = new OperatorIdentity("eva", null, "ops1", "192.0.2.7");
     private static final String ID = "9f2c";
@@ -41,17 +44,17 @@ final class OpCommandTest {
     private Path ops;
     private OperationStore store;
 
-    private String nobody;
+    private String unusedEndpoint;
 
     @BeforeEach
     void makeStore() throws IOException {
-        nobody = "http://127.0.0.1:" + FreePortFinder.choose(1).get(0);
+        unusedEndpoint = "http://127.0.0.1:" + FreePortFinder.choose(1).get(0);
         ops = home.resolve(".local/state/raftkvctl/ops");
         store = new OperationStore(new LocalDisk(), ops, Clock.systemUTC(), JournalRetention.DEFAULT);
     }
 
     private CtlRun run(String... arguments) {
-        return CtlRun.with(home).endpoints(nobody).run(arguments);
+        return CtlRun.with(home).endpoints(unusedEndpoint).run(arguments);
     }
 
     private LockedOperation begin(String id) throws IOException {
@@ -70,8 +73,8 @@ final class OpCommandTest {
         return store.begin(procedure, id, context, EVA, "raftkvctl 1.9.0");
     }
 
-    /** The first step is done, the second one may have had an effect. */
-    private void interrupted() throws IOException {
+    /** The first step is done, and the second step may have had an effect. */
+    private void writeInterruptedJournal() throws IOException {
         try (LockedOperation open = begin(ID)) {
             open.append(new JournalRecord.Intended(1, 1000));
             open.append(new JournalRecord.Done(1, false, 4000));
@@ -79,7 +82,7 @@ final class OpCommandTest {
         }
     }
 
-    private void ended(String id, OperationOutcome as) throws IOException {
+    private void writeEndedJournal(String id, OperationOutcome as) throws IOException {
         try (LockedOperation open = begin(id)) {
             open.append(new JournalRecord.Ended(as, "because", System.currentTimeMillis()));
         }
@@ -111,8 +114,8 @@ final class OpCommandTest {
 
     @Test
     void shouldListUnfinishedAndFinishedOperations() throws IOException {
-        ended("aaaa", OperationOutcome.DONE);
-        interrupted();
+        writeEndedJournal("aaaa", OperationOutcome.DONE);
+        writeInterruptedJournal();
 
         CtlRun run = run("op", "list");
 
@@ -132,8 +135,8 @@ final class OpCommandTest {
 
     @Test
     void shouldWarnAboutDamagedJournalAndListOthers() throws IOException {
-        interrupted();
-        ended("aaaa", OperationOutcome.DONE);
+        writeInterruptedJournal();
+        writeEndedJournal("aaaa", OperationOutcome.DONE);
         try (var files = Files.list(ops)) {
             Path journal = files.filter(file -> file.getFileName().toString().startsWith("aaaa")
                             && !file.toString().endsWith(".lock"))
@@ -154,7 +157,7 @@ final class OpCommandTest {
 
     @Test
     void shouldShowProgressAndResumeHint() throws IOException {
-        interrupted();
+        writeInterruptedJournal();
 
         CtlRun run = run("op", "show", ID);
 
@@ -206,7 +209,7 @@ final class OpCommandTest {
 
     @Test
     void shouldNotSuggestResumingFinishedOperation() throws IOException {
-        ended(ID, OperationOutcome.ABORTED);
+        writeEndedJournal(ID, OperationOutcome.ABORTED);
         assertThat(run("op", "show", ID).out()).contains("aborted, because").doesNotContain("op resume");
     }
 
@@ -237,7 +240,7 @@ final class OpCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"resume", "abort"})
     void shouldRefuseUnknownOperationKind(String verb) throws IOException {
-        interrupted();
+        writeInterruptedJournal();
         byte[] before = journal();
 
         CtlRun run = run("op", verb, ID, "--yes");
@@ -251,7 +254,7 @@ final class OpCommandTest {
 
     @Test
     void shouldAbandonOperationWithoutRollbackWhenConfirmed() throws IOException {
-        interrupted();
+        writeInterruptedJournal();
         byte[] before = journal();
         assertThat(run("op", "abort", ID, "--as-it-stands").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
         CtlRun plan = run("op", "abort", ID, "--as-it-stands", "--dry-run");
@@ -273,7 +276,7 @@ final class OpCommandTest {
 
     @Test
     void shouldNotAbandonCompletedOperation() throws IOException {
-        ended(ID, OperationOutcome.DONE);
+        writeEndedJournal(ID, OperationOutcome.DONE);
 
         CtlRun run = run("op", "abort", ID, "--as-it-stands", "--yes");
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code data} on what a real agent wrote: refused while it runs, then all of it, then what damage leaves of it. */
+/** Runs the offline {@code data} commands and {@code compact} on a real agent's data directory. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class DataIT {
     private static final Path AGENT =
@@ -42,16 +42,16 @@ final class DataIT {
         succeed("playground", "kill", "node1");
 
         assertThat(data("verify").out()).contains("everything is intact");
-        String whole = json(data("hash", "-o", "json")).path("state_hash").asText();
+        String intactHash = json(data("hash", "-o", "json")).path("state_hash").asText();
         CtlRun dump = data("wal-dump", "--values");
         assertThat(dump.out()).contains("put key3  7 bytes  value 3");
         Path saved = home.resolve("saved");
         assertThat(json(data("repair", "-o", "json", "--to", saved.toString()))
                         .path("state_hash")
                         .asText())
-                .isEqualTo(whole);
+                .isEqualTo(intactHash);
 
-        flip(offsetOf("put key3", dump.outLines()));
+        corruptWalRecord(offsetOf("put key3", dump.outLines()));
         assertThat(data("verify").code()).isEqualTo(ExitCode.DAMAGED);
         Path rest = home.resolve("rest");
         CtlRun repaired = data("repair", "--to", rest.toString());
@@ -96,7 +96,7 @@ final class DataIT {
         throw new AssertionError("no " + change + " in " + dump);
     }
 
-    private void flip(long recordOffset) throws IOException {
+    private void corruptWalRecord(long recordOffset) throws IOException {
         try (Stream<Path> files = Files.walk(home.resolve(".local"));
                 RandomAccessFile segment = new RandomAccessFile(
                         files.filter(file -> file.toString().endsWith(".wal"))
@@ -104,6 +104,7 @@ final class DataIT {
                                 .orElseThrow()
                                 .toFile(),
                         "rw")) {
+            // The record's header has 40 bytes, so this byte is in its payload.
             segment.seek(recordOffset + 45);
             int before = segment.read();
             segment.seek(recordOffset + 45);

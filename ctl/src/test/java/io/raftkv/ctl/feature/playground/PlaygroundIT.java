@@ -44,7 +44,7 @@ final class PlaygroundIT {
         succeed("playground", "start", "--nodes", "3");
         assertThat(succeed("cluster", "nodes", "-o", "json", "--context", "playground")
                         .out())
-                .as("all vote, or the cluster could not lose one")
+                .as("all nodes must vote to tolerate a failure")
                 .doesNotContain("Nonvoter");
         succeed("kv", "put", "before", "1", "--context", "playground");
         String leader = leader();
@@ -177,7 +177,7 @@ final class PlaygroundIT {
                 .run(arguments);
     }
 
-    /** @return the command lines of processes that have the directory in one of their arguments */
+    /** Returns the command lines of the processes whose arguments contain the directory. */
     static List<String> processesThatMention(Path directory) throws Exception {
         List<String> found = new ArrayList<>();
         try (Stream<Path> processes = Files.list(Path.of("/proc"))) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The process part, with a program in the agent's place that does nothing but run. */
+/** Tests how a playground, a disposable local cluster, manages its processes. The agent is a script that sleeps. */
 final class PlaygroundTest {
     @TempDir
     Path temporary;
@@ -229,9 +229,9 @@ final class PlaygroundTest {
 
     @Test
     void shouldNeverSignalProcessWithReusedPid() throws Exception {
-        Process stranger = new ProcessBuilder("sleep", "600").start();
+        Process unrelated = new ProcessBuilder("sleep", "600").start();
         try {
-            ProcessIdentity real = ProcessIdentity.of(stranger.pid()).orElseThrow();
+            ProcessIdentity real = ProcessIdentity.of(unrelated.pid()).orElseThrow();
             playground
                     .filesOf(playground.node("node1"))
                     .record(new ProcessIdentity(real.pid(), real.startTicks() - 1, real.bootId()));
@@ -239,9 +239,9 @@ final class PlaygroundTest {
             playground.kill(playground.node("node1"));
             playground.stop(playground.nodes());
 
-            assertThat(stranger.isAlive()).isTrue();
+            assertThat(unrelated.isAlive()).isTrue();
         } finally {
-            stranger.destroyForcibly().waitFor();
+            unrelated.destroyForcibly().waitFor();
         }
     }
 
@@ -258,7 +258,7 @@ final class PlaygroundTest {
                 .contains("bootstrap: false", "join_addr: [\"" + first.url() + "\", ");
     }
 
-    /** It is never ready, however long anybody waits. */
+    /** A fenced node never becomes ready. */
     @Test
     void shouldNotWaitForFencedNode() throws Exception {
         startAll();

@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The facts of a well-kept cluster of three nodes, for a test to spoil. */
+/** The report data of a healthy three-node cluster. A test changes the fields to introduce a problem. */
 final class ClusterReportFixture {
     static final Instant NOW = Instant.parse("2026-04-10T07:20:00Z");
     static final List<String> NODES = List.of("node1", "node2", "node3");
@@ -41,10 +41,10 @@ final class ClusterReportFixture {
     Duration period = Duration.ofDays(30);
     Duration age = Duration.ofDays(70);
     ZoneId zone = ZoneId.of("Europe/Berlin");
-    /** Changes the figures of an hour; an hour whose figures it clears is left out. */
-    Spoiler spoiler = (node, time, stats) -> {};
+    /** Changes an hour's metrics. An hour whose metrics are cleared is omitted. */
+    StatsEditor statsEditor = (node, time, stats) -> {};
 
-    final Map<String, String> silent = new HashMap<>();
+    final Map<String, String> historyErrors = new HashMap<>();
     final Map<String, List<HistoryEvent>> events = new HashMap<>();
     final List<ClusterFinding> findings = new ArrayList<>();
     final List<ReportedAuditEntry> requests = new ArrayList<>();
@@ -53,33 +53,34 @@ final class ClusterReportFixture {
     final Map<ChecklistItem, SignOff> signOffs = new EnumMap<>(ChecklistItem.class);
     PartialResult<FiredAlert> alerts = PartialResult.of(List.of());
     PartialResult<TokenUsageSummary> tokens = PartialResult.of(List.of(token("ada", 40, 325)));
-    PartialResult<ClusterBackupSummary> shelves = shelf(ago(5), Optional.of(daysAgo(9)), Optional.empty());
+    PartialResult<ClusterBackupSummary> repositories =
+            repository(hoursAgo(5), Optional.of(daysAgo(9)), Optional.empty());
     List<StalledBackup> stalledBackups = List.of();
     SecurityMode securityMode = SecurityMode.SECURED;
     KitStatus kit = new KitStatus(KitState.CURRENT, "the recovery kit is current");
     Instant certificateEnd = daysAgo(-300);
     /** A fresh 24-hour certificate, which is never due and must not hide the other certificate. */
-    final CertificateExpiry shortLived = new CertificateExpiry("member.pem", ago(1), ago(-23));
+    final CertificateExpiry shortLived = new CertificateExpiry("member.pem", hoursAgo(1), hoursAgo(-23));
 
-    Instant snapshot = ago(2);
+    Instant snapshot = hoursAgo(2);
 
-    interface Spoiler {
-        void spoil(String node, Instant time, Map<HistoryMetric, Long> stats);
+    interface StatsEditor {
+        void edit(String node, Instant time, Map<HistoryMetric, Long> stats);
     }
 
-    static Instant ago(long hours) {
+    static Instant hoursAgo(long hours) {
         return NOW.minus(Duration.ofHours(hours));
     }
 
     static Instant daysAgo(long days) {
-        return ago(24 * days);
+        return hoursAgo(24 * days);
     }
 
     static TokenUsageSummary token(String name, int daysOld, int daysLeft) {
         return new TokenUsageSummary(name, daysAgo(daysOld), Optional.of(daysAgo(-daysLeft)), true, true, false);
     }
 
-    static PartialResult<ClusterBackupSummary> shelf(
+    static PartialResult<ClusterBackupSummary> repository(
             Instant newest, Optional<Instant> goodDrill, Optional<Instant> failedDrill) {
         List<ReportedBackup> backups =
                 List.of(new ReportedBackup(daysAgo(28), 400 << 20, true), new ReportedBackup(newest, 440 << 20, true));
@@ -104,12 +105,12 @@ final class ClusterReportFixture {
         signOffs.put(checklistItem, new SignOff(time.toEpochMilli(), "ada"));
     }
 
-    MaintenanceReport review() {
+    MaintenanceReport report() {
         return MaintenanceReport.of(facts(), "");
     }
 
     ChecklistResult item(ChecklistItem checklistItem) {
-        return review().items().get(checklistItem.ordinal());
+        return report().items().get(checklistItem.ordinal());
     }
 
     String html() throws IOException {
@@ -121,8 +122,9 @@ final class ClusterReportFixture {
         SortedMap<String, PartialResult<NodeHistory>> reported = new TreeMap<>();
         NODES.forEach(id -> reported.put(
                 id,
-                silent.containsKey(id) ? PartialResult.absent(silent.get(id)) : PartialResult.of(List.of(past(id)))));
-        PartialResult<NodeHistory> pasts = PartialResult.ofNodes(reported);
+                historyErrors.containsKey(id)
+                        ? PartialResult.absent(historyErrors.get(id)) : PartialResult.of(List.of(history(id)))));
+        PartialResult<NodeHistory> histories = PartialResult.ofNodes(reported);
         return new ReportData(
                 new TimeRange(NOW.minus(period), NOW),
                 zone,
@@ -137,9 +139,9 @@ final class ClusterReportFixture {
                         1,
                         NODES.stream().map(ClusterReportFixture::status).toList(),
                         findings),
-                pasts,
+                histories,
                 ClusterEventLog.EMPTY,
-                ClusterMetricsHistory.of(HistoryResolution.HOUR, pasts.found()),
+                ClusterMetricsHistory.of(HistoryResolution.HOUR, histories.found()),
                 alerts,
                 PartialResult.of(requests),
                 new AggregatedRequests(deletions, List.of(), List.of()),
@@ -154,7 +156,7 @@ final class ClusterReportFixture {
                                 List.of(shortLived, new CertificateExpiry("node.pem", daysAgo(400), certificateEnd))))
                         .toList()),
                 tokens,
-                shelves,
+                repositories,
                 PartialResult.of(stalledBackups),
                 kit,
                 signOffs);
@@ -189,10 +191,10 @@ final class ClusterReportFixture {
     }
 
     List<NodeHistory> histories() {
-        return NODES.stream().map(this::past).toList();
+        return NODES.stream().map(this::history).toList();
     }
 
-    private NodeHistory past(String id) {
+    private NodeHistory history(String id) {
         List<HistorySample> hours = new ArrayList<>();
         for (Instant time = HistoryResolution.HOUR.startOf(NOW.minus(age));
                 time.isBefore(NOW);
@@ -215,7 +217,7 @@ final class ClusterReportFixture {
                     GIB / 4,
                     HistoryMetric.HEAP_MAX_BYTES,
                     2 * GIB));
-            spoiler.spoil(id, time, stats);
+            statsEditor.edit(id, time, stats);
             if (!stats.isEmpty()) {
                 hours.add(HistorySample.of(time, stats));
             }

@@ -33,7 +33,7 @@ final class HtmlReportRendererTest {
         cluster.age = Duration.ofDays(730);
         cluster.period = cluster.age;
         Instant hour = HistoryResolution.HOUR.startOf(daysAgo(400));
-        cluster.spoiler = (node, time, stats) -> {
+        cluster.statsEditor = (node, time, stats) -> {
             stats.put(HistoryMetric.CPU_PERCENT, time.equals(hour) && node.equals("node1") ? 200L : 10L);
             if (time.equals(hour) && node.equals("node2")) {
                 stats.clear();
@@ -45,6 +45,7 @@ final class HtmlReportRendererTest {
         List<String> nodes = lines(html, "CPU usage");
         assertThat(html.length()).isLessThan(200_000);
         assertThat(nodes.get(0)).as("touches the top").containsOnlyOnce(" 0.0");
+        // Each M starts a segment of an SVG path, so node2's gap splits its line in two.
         assertThat(nodes).extracting(line -> line.split("M").length - 1).containsExactly(1, 2, 1);
     }
 
@@ -62,7 +63,7 @@ final class HtmlReportRendererTest {
 
     @Test
     void shouldExplainMissingPlots() throws IOException {
-        ClusterReportFixture.NODES.forEach(node -> cluster.silent.put(node, NodeHistory.TOO_OLD));
+        ClusterReportFixture.NODES.forEach(node -> cluster.historyErrors.put(node, NodeHistory.TOO_OLD));
 
         assertThat(cluster.html())
                 .contains("node1, node2, node3: node history requires version 1.2 or later")

@@ -2,8 +2,8 @@ package io.raftkv.ctl.feature.report;
 
 import static io.raftkv.ctl.feature.report.ClusterReportFixture.GIB;
 import static io.raftkv.ctl.feature.report.ClusterReportFixture.NOW;
-import static io.raftkv.ctl.feature.report.ClusterReportFixture.ago;
 import static io.raftkv.ctl.feature.report.ClusterReportFixture.daysAgo;
+import static io.raftkv.ctl.feature.report.ClusterReportFixture.hoursAgo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
@@ -31,6 +31,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests when the items of the maintenance checklist in {@code raftkvctl report} become due. An event keeps an item due
+ * for the item's interval (1, 7, 31 or 92 days), or until an operator signs the item off.
+ */
 final class MaintenanceReportTest {
     private final ClusterReportFixture cluster = new ClusterReportFixture();
 
@@ -39,14 +43,14 @@ final class MaintenanceReportTest {
     }
 
     private List<ChecklistItem> due() {
-        return cluster.review().itemsWith(ChecklistVerdict.DUE).stream()
+        return cluster.report().itemsWith(ChecklistVerdict.DUE).stream()
                 .map(ChecklistResult::id)
                 .toList();
     }
 
     @Test
     void shouldListAllChecklistItemsWithNoneDueInHealthyCluster() {
-        MaintenanceReport maintenanceReport = cluster.review();
+        MaintenanceReport maintenanceReport = cluster.report();
 
         assertThat(maintenanceReport.items()).extracting(ChecklistResult::id).containsExactly(ChecklistItem.values());
         assertThat(Stream.of(Cadence.values())
@@ -69,7 +73,7 @@ final class MaintenanceReportTest {
     @Test
     void shouldShowNoDueItemsOrTrendsForNewCluster() {
         cluster.age = Duration.ofHours(1);
-        cluster.shelves = ClusterReportFixture.shelf(ago(1), Optional.empty(), Optional.empty());
+        cluster.repositories = ClusterReportFixture.repository(hoursAgo(1), Optional.empty(), Optional.empty());
 
         assertThat(due()).isEmpty();
         assertThat(cluster.item(ChecklistItem.SPEED).trend()).isNull();
@@ -80,11 +84,11 @@ final class MaintenanceReportTest {
 
     @Test
     void shouldNotRateItemAsGoodWithoutData() {
-        cluster.silent.put("node2", NodeHistory.TOO_OLD);
-        cluster.shelves = PartialResult.absent("no repository was given");
+        cluster.historyErrors.put("node2", NodeHistory.TOO_OLD);
+        cluster.repositories = PartialResult.absent("no repository was given");
         cluster.alerts = PartialResult.absent("no Prometheus");
 
-        assertThat(cluster.review().itemsWith(ChecklistVerdict.UNKNOWN))
+        assertThat(cluster.report().itemsWith(ChecklistVerdict.UNKNOWN))
                 .extracting(ChecklistResult::id)
                 .contains(
                         ChecklistItem.ALERTS,
@@ -95,36 +99,37 @@ final class MaintenanceReportTest {
                         ChecklistItem.CAPACITY);
         assertThat(cluster.item(ChecklistItem.ERRORS).notSeen())
                 .containsExactly("node2: node history requires version 1.2 or later");
-        assertThat(cluster.review().exitCode()).isEqualTo(ExitCode.OK);
+        assertThat(cluster.report().exitCode()).isEqualTo(ExitCode.OK);
 
         cluster.tokens = PartialResult.failure("forbidden");
-        assertThat(cluster.review().exitCode()).isEqualTo(ExitCode.PARTIAL);
+        assertThat(cluster.report().exitCode()).isEqualTo(ExitCode.PARTIAL);
     }
 
     @Test
     void shouldKeepACrashDueForADayOrUntilItIsSignedOff() {
-        cluster.event("node2", ago(25), HistoryEvent.VANISHED);
+        cluster.event("node2", hoursAgo(25), HistoryEvent.VANISHED);
         assertThat(verdict(ChecklistItem.ERRORS)).isEqualTo(ChecklistVerdict.NOTE);
 
-        cluster.event("node2", ago(5), HistoryEvent.VANISHED);
-        cluster.signOff(ChecklistItem.ERRORS, ago(6));
+        cluster.event("node2", hoursAgo(5), HistoryEvent.VANISHED);
+        cluster.signOff(ChecklistItem.ERRORS, hoursAgo(6));
         assertThat(cluster.item(ChecklistItem.ERRORS).reasons())
                 .containsExactly("node2 terminated unexpectedly 2 times, most recently on 2026-04-10 04:20");
-        assertThat(cluster.review().exitCode()).isEqualTo(ExitCode.UNHEALTHY);
+        assertThat(cluster.report().exitCode()).isEqualTo(ExitCode.UNHEALTHY);
 
-        cluster.signOff(ChecklistItem.ERRORS, ago(4));
+        cluster.signOff(ChecklistItem.ERRORS, hoursAgo(4));
         assertThat(due()).isEmpty();
     }
 
     @Test
     void shouldIgnoreSignOffForOngoingProblem() {
         cluster.alerts = PartialResult.of(List.of(new FiredAlert("FollowerLag", "warning", "node3", daysAgo(3), null)));
-        cluster.shelves = ClusterReportFixture.shelf(ago(27), Optional.of(daysAgo(9)), Optional.of(daysAgo(2)));
+        cluster.repositories =
+                ClusterReportFixture.repository(hoursAgo(27), Optional.of(daysAgo(9)), Optional.of(daysAgo(2)));
         cluster.certificateEnd = daysAgo(-13);
         cluster.tokens = PartialResult.of(List.of(ClusterReportFixture.token("billing", 352, 13)));
         cluster.findings.add(
                 new ClusterFinding(FindingSeverity.FAILURE, FindingCode.DISK_RESERVE, "node1", "no room", null));
-        cluster.event("node3", ago(1), HistoryEvent.SNAPSHOT_FAILED);
+        cluster.event("node3", hoursAgo(1), HistoryEvent.SNAPSHOT_FAILED);
         Stream.of(ChecklistItem.values()).forEach(checklistItem -> cluster.signOff(checklistItem, NOW));
 
         assertThat(due())
@@ -169,8 +174,8 @@ final class MaintenanceReportTest {
 
     @Test
     void shouldCompareWithPreviousPeriod() {
-        cluster.spoiler = (node, time, stats) -> {
-            if (time.isAfter(ago(30 * 24 + 1))) {
+        cluster.statsEditor = (node, time, stats) -> {
+            if (time.isAfter(hoursAgo(30 * 24 + 1))) {
                 stats.putAll(Map.of(HistoryMetric.GETS, 1500L, HistoryMetric.PUT_P99_MICROS, 150_000L));
             }
         };
@@ -179,20 +184,21 @@ final class MaintenanceReportTest {
         assertThat(due()).containsExactly(ChecklistItem.SPEED);
     }
 
+    /** Each node serves 1,000 requests per hour. An outage needs at least 100 failures and an error rate above 5%. */
     @Test
     void shouldDistinguishOutageFromLeaderChange() {
-        Instant hour = HistoryResolution.HOUR.startOf(ago(3));
-        cluster.spoiler = (node, time, stats) -> stats.put(HistoryMetric.REFUSALS, time.equals(hour) ? 10L : 0);
+        Instant hour = HistoryResolution.HOUR.startOf(hoursAgo(3));
+        cluster.statsEditor = (node, time, stats) -> stats.put(HistoryMetric.REFUSALS, time.equals(hour) ? 10L : 0);
         assertThat(verdict(ChecklistItem.ERRORS)).isEqualTo(ChecklistVerdict.GOOD);
 
-        cluster.spoiler = (node, time, stats) -> stats.put(HistoryMetric.REFUSALS, time.equals(hour) ? 400L : 0);
+        cluster.statsEditor = (node, time, stats) -> stats.put(HistoryMetric.REFUSALS, time.equals(hour) ? 400L : 0);
         assertThat(cluster.item(ChecklistItem.ERRORS).reasons())
                 .containsExactly("1,200 requests failed or were rejected in the hour starting 2026-04-10 06:00");
     }
 
     @Test
     void shouldMakeCapacityDueAMonthBeforeADiskIsFull() {
-        cluster.spoiler = (node, time, stats) -> {
+        cluster.statsEditor = (node, time, stats) -> {
             if (node.equals("node2")) {
                 stats.put(
                         HistoryMetric.FREE_BYTES,
@@ -240,9 +246,9 @@ final class MaintenanceReportTest {
 
     @Test
     void shouldCountAQuorumLossAsOneIncidentAndNotAsARehearsal() {
-        cluster.event("node1", ago(3), HistoryEvent.NO_LEADER, "silent", "node8,node9,");
-        cluster.event("node1", ago(2), HistoryEvent.STARTED, "epoch", "" + ago(2).getEpochSecond());
-        cluster.commands.add(new CompletedCommand(ago(2), "recover quorum", true));
+        cluster.event("node1", hoursAgo(3), HistoryEvent.NO_LEADER, "silent", "node8,node9,");
+        cluster.event("node1", hoursAgo(2), HistoryEvent.STARTED, "epoch", "" + hoursAgo(2).getEpochSecond());
+        cluster.commands.add(new CompletedCommand(hoursAgo(2), "recover quorum", true));
 
         assertThat(due()).containsExactly(ChecklistItem.ERRORS);
         assertThat(verdict(ChecklistItem.RECOVERY)).isEqualTo(ChecklistVerdict.LATER);
@@ -257,8 +263,8 @@ final class MaintenanceReportTest {
     @Test
     void shouldGiveVerdictsThatFollowFromTheSummaryOnAYoungCluster() {
         cluster.age = Duration.ofHours(1);
-        cluster.spoiler = (node, time, stats) -> stats.put(HistoryMetric.PUT_P99_MICROS, 475_000L);
-        cluster.event("node2", ago(1), HistoryEvent.DISK_SPACE_LOW);
+        cluster.statsEditor = (node, time, stats) -> stats.put(HistoryMetric.PUT_P99_MICROS, 475_000L);
+        cluster.event("node2", hoursAgo(1), HistoryEvent.DISK_SPACE_LOW);
 
         assertThat(verdict(ChecklistItem.SPEED)).isEqualTo(ChecklistVerdict.UNKNOWN);
         assertThat(cluster.item(ChecklistItem.DISK).figure()).startsWith("node2 fell below its disk reserve on");
@@ -266,8 +272,10 @@ final class MaintenanceReportTest {
 
     @Test
     void shouldNoteAMassDeletionButNotASteadyWorkload() {
-        cluster.deletions.add(new MassChange("queue", "10.0.0.1", new AuditSummary(ago(9), ago(1), 9000, 9000, 0)));
-        cluster.deletions.add(new MassChange("billing", "10.0.0.9", new AuditSummary(ago(2), ago(2), 1, 200, 0)));
+        cluster.deletions.add(
+                new MassChange("queue", "10.0.0.1", new AuditSummary(hoursAgo(9), hoursAgo(1), 9000, 9000, 0)));
+        cluster.deletions.add(
+                new MassChange("billing", "10.0.0.9", new AuditSummary(hoursAgo(2), hoursAgo(2), 1, 200, 0)));
 
         assertThat(cluster.item(ChecklistItem.AUDIT).reasons())
                 .containsExactly("billing at 10.0.0.9 deleted 200 keys on 2026-04-10 07:20");

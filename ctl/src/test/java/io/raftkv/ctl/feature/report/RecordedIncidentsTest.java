@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.report;
 
-import static io.raftkv.ctl.feature.report.ClusterReportFixture.ago;
+import static io.raftkv.ctl.feature.report.ClusterReportFixture.hoursAgo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Json;
@@ -18,22 +18,22 @@ final class RecordedIncidentsTest {
     private final ClusterReportFixture cluster = new ClusterReportFixture();
 
     private ChecklistResult errorsAfterRemoval() {
-        cluster.event("node3", ago(9), HistoryEvent.STARTED);
-        cluster.event("node1", ago(2), HistoryEvent.MEMBER_REMOVED, "member", "node3");
-        cluster.event("node2", ago(2).plusSeconds(1), HistoryEvent.MEMBER_REMOVED, "member", "node3");
+        cluster.event("node3", hoursAgo(9), HistoryEvent.STARTED);
+        cluster.event("node1", hoursAgo(2), HistoryEvent.MEMBER_REMOVED, "member", "node3");
+        cluster.event("node2", hoursAgo(2).plusSeconds(1), HistoryEvent.MEMBER_REMOVED, "member", "node3");
         return cluster.item(ChecklistItem.ERRORS);
     }
 
     @Test
     void shouldCountAnOutageThatAnElectionEndedOnceButNotAnIsolatedFollower() {
-        cluster.event("node3", ago(5), HistoryEvent.LEADER_WON);
-        cluster.event("node1", ago(4), HistoryEvent.NO_LEADER, "silent", "node2,node3,");
-        cluster.event("node1", ago(4).plusSeconds(80), HistoryEvent.LEADER_FOUND);
+        cluster.event("node3", hoursAgo(5), HistoryEvent.LEADER_WON);
+        cluster.event("node1", hoursAgo(4), HistoryEvent.NO_LEADER, "silent", "node2,node3,");
+        cluster.event("node1", hoursAgo(4).plusSeconds(80), HistoryEvent.LEADER_FOUND);
         for (String node : List.of("node1", "node2")) {
-            cluster.event(node, ago(2), HistoryEvent.NO_LEADER, "silent", "node3,");
-            cluster.event(node, ago(2).plusSeconds(80), HistoryEvent.LEADER_FOUND);
+            cluster.event(node, hoursAgo(2), HistoryEvent.NO_LEADER, "silent", "node3,");
+            cluster.event(node, hoursAgo(2).plusSeconds(80), HistoryEvent.LEADER_FOUND);
         }
-        cluster.event("node1", ago(2).plusSeconds(80), HistoryEvent.LEADER_WON);
+        cluster.event("node1", hoursAgo(2).plusSeconds(80), HistoryEvent.LEADER_WON);
 
         assertThat(cluster.item(ChecklistItem.ERRORS).toString()).containsOnlyOnce("the cluster had no leader");
         assertThat(cluster.item(ChecklistItem.SPEED).toString()).contains("1 leader change");
@@ -41,7 +41,7 @@ final class RecordedIncidentsTest {
 
     @Test
     void shouldDateACrashByTheLeadersLastContact() {
-        Instant crash = ago(3);
+        Instant crash = hoursAgo(3);
         cluster.event("node3", crash.minusSeconds(55), HistoryEvent.VANISHED);
         cluster.event("node1", crash, HistoryEvent.MEMBER_SILENT, "member", "node3");
 
@@ -53,32 +53,32 @@ final class RecordedIncidentsTest {
 
     @Test
     void shouldNotCountAPlannedRemovalAsAFailure() {
-        cluster.event("node3", ago(2), HistoryEvent.FENCED, "problem", "REMOVED");
+        cluster.event("node3", hoursAgo(2), HistoryEvent.FENCED, "problem", "REMOVED");
 
         assertThat(errorsAfterRemoval().toString()).doesNotContain("failure");
     }
 
     @Test
     void shouldNotCountANodeThatWasStoppedBeforeItsRemoval() {
-        cluster.event("node3", ago(3), HistoryEvent.STOPPED);
-        cluster.event("node1", ago(3).plusSeconds(1), HistoryEvent.MEMBER_SILENT, "member", "node3");
+        cluster.event("node3", hoursAgo(3), HistoryEvent.STOPPED);
+        cluster.event("node1", hoursAgo(3).plusSeconds(1), HistoryEvent.MEMBER_SILENT, "member", "node3");
 
         assertThat(errorsAfterRemoval().toString()).doesNotContain("failure");
     }
 
     @Test
     void shouldCountANodeThatDiedAndWasRemoved() {
-        cluster.event("node1", ago(3), HistoryEvent.MEMBER_SILENT, "member", "node3");
+        cluster.event("node1", hoursAgo(3), HistoryEvent.MEMBER_SILENT, "member", "node3");
 
         assertThat(errorsAfterRemoval().toString()).contains("1 node or cluster failure", "node3 stopped responding");
     }
 
     @Test
     void shouldCountAFreezeButNotABriefPause() {
-        cluster.event("node1", ago(4), HistoryEvent.MEMBER_SILENT, "member", "node2");
-        cluster.event("node1", ago(4).plusSeconds(6), HistoryEvent.MEMBER_BACK, "member", "node2");
-        cluster.event("node1", ago(3), HistoryEvent.MEMBER_SILENT, "member", "node3");
-        cluster.event("node1", ago(3).plusSeconds(145), HistoryEvent.MEMBER_BACK, "member", "node3");
+        cluster.event("node1", hoursAgo(4), HistoryEvent.MEMBER_SILENT, "member", "node2");
+        cluster.event("node1", hoursAgo(4).plusSeconds(6), HistoryEvent.MEMBER_BACK, "member", "node2");
+        cluster.event("node1", hoursAgo(3), HistoryEvent.MEMBER_SILENT, "member", "node3");
+        cluster.event("node1", hoursAgo(3).plusSeconds(145), HistoryEvent.MEMBER_BACK, "member", "node3");
 
         assertThat(cluster.item(ChecklistItem.ERRORS).toString())
                 .contains("1 node or cluster failure", "node3 stopped responding");
@@ -86,16 +86,16 @@ final class RecordedIncidentsTest {
 
     @Test
     void shouldCountAStalledDiskOnceWithItsCause() {
-        cluster.event("node1", ago(3), HistoryEvent.MEMBER_SILENT, "member", "node3");
-        cluster.event("node3", ago(3).plusSeconds(4), HistoryEvent.PROBLEM_BEGAN, "problem", "DISK_STALLED");
+        cluster.event("node1", hoursAgo(3), HistoryEvent.MEMBER_SILENT, "member", "node3");
+        cluster.event("node3", hoursAgo(3).plusSeconds(4), HistoryEvent.PROBLEM_BEGAN, "problem", "DISK_STALLED");
 
         assertThat(errorsAfterRemoval().toString()).contains("1 node or cluster failure", "node3 had a stalled disk");
     }
 
     @Test
     void shouldNameCorruptionAfterTheNodeHasRepairedItself() {
-        cluster.event("node3", ago(3), HistoryEvent.FAILED, "reason", "read failed: block checksum mismatch");
-        cluster.event("node3", ago(3).plusSeconds(5), HistoryEvent.STARTED);
+        cluster.event("node3", hoursAgo(3), HistoryEvent.FAILED, "reason", "read failed: block checksum mismatch");
+        cluster.event("node3", hoursAgo(3).plusSeconds(5), HistoryEvent.STARTED);
 
         assertThat(cluster.item(ChecklistItem.ERRORS).toString())
                 .contains("node3 exited because of a corrupt data file (its disk may be failing)");
@@ -106,10 +106,10 @@ final class RecordedIncidentsTest {
     void shouldBeDueAfterATotalLossButNotAfterRestoringARunningCluster(boolean wasRunning, ChecklistVerdict verdict) {
         cluster.event(
                 "node1",
-                ago(1),
+                hoursAgo(1),
                 HistoryEvent.RESTORED,
                 "state_ms",
-                ago(2).toEpochMilli(),
+                hoursAgo(2).toEpochMilli(),
                 "events_preserved",
                 wasRunning);
 
@@ -126,7 +126,7 @@ final class RecordedIncidentsTest {
                 request(7, "remove", "node4"),
                 request(9, "join", "node4"));
 
-        assertThat(AggregatedRequests.of(requests, List.of(), ago(9)).membershipChanges())
+        assertThat(AggregatedRequests.of(requests, List.of(), hoursAgo(9)).membershipChanges())
                 .extracting(MaintenanceCause::description)
                 .containsExactly("a node joined", "a node joined", "a node was removed", "a node joined");
     }
@@ -136,7 +136,7 @@ final class RecordedIncidentsTest {
                 .convertValue(
                         Map.of(
                                 "time",
-                                ago(1).plusSeconds(second).toString(),
+                                hoursAgo(1).plusSeconds(second).toString(),
                                 "action",
                                 "POST /cluster/" + route,
                                 "status",

@@ -25,6 +25,7 @@ final class BackupDeadlineTest {
         assertThat(isExpiredAfter(5)).isTrue();
     }
 
+    /** The upload reports no progress, so the 5 minutes are extended by 17 minutes: 1 GiB at 1 MiB/s. */
     @Test
     void shouldAllowForTheUploadOfALargeArchive() {
         deadline.progress(GIB, GIB);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class HostUnpackerTest {
-    /** Writes down its arguments, and whether its input has ended: 124 when it still waits for that. */
+    /** Records its arguments, and whether its standard input is still open, in which case timeout exits with 124. */
     private static final String AGENT = """
             #!/bin/sh
             echo "$*" >"%1$s/arguments"
@@ -36,7 +36,8 @@ final class HostUnpackerTest {
     private Path home;
 
     /**
-     * A killed raftkvctl closes the input of the program that it started, here or behind ssh; nothing else tells it.
+     * With {@code --throwaway}, the agent exits when its standard input closes. That is its only sign that raftkvctl
+     * was killed, locally or over SSH.
      */
     @Test
     void shouldUnpackInProcessThatExitsWithItsParent() throws Exception {

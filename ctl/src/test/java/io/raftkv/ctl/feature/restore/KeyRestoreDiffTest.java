@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whatever was there before and is there now: keys come back as they were, and none that changed meanwhile. */
+/** Tests that {@code restore keys} copies the selected keys from a backup, and skips keys that change concurrently. */
 @Tag("seeded")
 final class KeyRestoreDiffTest {
     private static final int KEYS = 700;
@@ -42,7 +42,7 @@ final class KeyRestoreDiffTest {
         Campaign.of("keys brought back", 6, 200).forEachSeed(this::run);
     }
 
-    /** Lists come from spreadsheets, from Windows, and out of other commands. */
+    /** Key lists often come from spreadsheets, Windows files or other commands. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             app/a\\r      | app/a
@@ -58,17 +58,17 @@ final class KeyRestoreDiffTest {
             """)
     void shouldSuggestSimilarKeyForMissingKey(String escaped, String meant) throws Exception {
         String key = escaped.translateEscapes();
-        try (FakeCluster past = FakeCluster.of(1);
-                FakeCluster present = FakeCluster.of(1);
-                AgentClient then = client(past);
-                AgentClient now = client(present)) {
-            put(then, "app/a", 1);
-            put(then, "app/gr\u00FCn", 1);
-            put(now, "app/now", 1);
+        try (FakeCluster backup = FakeCluster.of(1);
+                FakeCluster live = FakeCluster.of(1);
+                AgentClient backupClient = client(backup);
+                AgentClient liveClient = client(live)) {
+            put(backupClient, "app/a", 1);
+            put(backupClient, "app/gr\u00FCn", 1);
+            put(liveClient, "app/now", 1);
 
             KeyRestoreDiff changes = KeyRestoreDiff.compare(
-                    new AgentKeyState(then),
-                    new AgentKeyState(now),
+                    new AgentKeyState(backupClient),
+                    new AgentKeyState(liveClient),
                     List.of("app/n", "nowhere/"),
                     List.of("app/a", key),
                     directory.resolve("changes"));
@@ -84,68 +84,68 @@ final class KeyRestoreDiffTest {
     @Test
     void shouldSkipKeysAttachedToSessionInBackupOrLiveCluster() throws Exception {
         KeyTtl bound = new KeyTtl.OfSession("58");
-        try (FakeCluster past = FakeCluster.of(1);
-                FakeCluster present = FakeCluster.of(1);
-                AgentClient then = client(past);
-                AgentClient now = client(present)) {
-            put(past, "l/released", "then", bound);
-            put(present, "l/taken", "now", bound);
-            put(past, "l/was-plain", "then", KeyTtl.PERMANENT);
-            put(present, "l/was-plain", "now", bound);
-            put(past, "l/is-plain", "then", bound);
-            put(present, "l/is-plain", "now", KeyTtl.PERMANENT);
-            put(past, "l/plain", "then", KeyTtl.PERMANENT);
-            put(present, "named", "now", bound);
+        try (FakeCluster backup = FakeCluster.of(1);
+                FakeCluster live = FakeCluster.of(1);
+                AgentClient backupClient = client(backup);
+                AgentClient liveClient = client(live)) {
+            put(backup, "l/released", "then", bound);
+            put(live, "l/taken", "now", bound);
+            put(backup, "l/was-plain", "then", KeyTtl.PERMANENT);
+            put(live, "l/was-plain", "now", bound);
+            put(backup, "l/is-plain", "then", bound);
+            put(live, "l/is-plain", "now", KeyTtl.PERMANENT);
+            put(backup, "l/plain", "then", KeyTtl.PERMANENT);
+            put(live, "named", "now", bound);
 
             KeyRestoreDiff changes = KeyRestoreDiff.compare(
-                    new AgentKeyState(then),
-                    new AgentKeyState(now),
+                    new AgentKeyState(backupClient),
+                    new AgentKeyState(liveClient),
                     List.of("l/"),
                     List.of("named"),
                     directory.resolve("changes"));
-            KeyWriteResult result = changes.writes().write(now, kind -> true, written -> {});
+            KeyWriteResult result = changes.writes().write(liveClient, kind -> true, written -> {});
 
             assertThat(result.count()).isEqualTo(1);
-            assertThat(present.value("l/plain")).isEqualTo("then");
-            assertThat(present.value("l/released")).isNull();
+            assertThat(live.value("l/plain")).isEqualTo("then");
+            assertThat(live.value("l/released")).isNull();
             assertThat(List.of("l/taken", "l/was-plain", "l/is-plain", "named"))
-                    .allSatisfy(key -> assertThat(present.value(key)).isEqualTo("now"));
+                    .allSatisfy(key -> assertThat(live.value(key)).isEqualTo("now"));
             assertThat(changes.writes().sessionKeys().count()).isEqualTo(5);
             assertThat(changes.absent()).isEmpty();
         }
     }
 
-    /** Several keys travel in a batch, a single one as a put. */
+    /** Several keys are written as a batch, and a single key as a put. */
     @ParameterizedTest
     @CsvSource({"t/, 4", "t/gone, 1"})
     void shouldRestoreKeysWithRemainingTtl(String prefix, int count) throws Exception {
-        try (FakeCluster past = FakeCluster.of(1);
-                FakeCluster present = FakeCluster.of(1);
-                AgentClient then = client(past);
-                AgentClient now = client(present)) {
-            put(past, "t/gone", "v", new KeyTtl.Timed(90_500));
-            put(past, "t/due", "v", new KeyTtl.Timed(0));
-            put(past, "t/older", "v", new KeyTtl.Timed(9_000));
-            put(present, "t/older", "v", new KeyTtl.Timed(4_000));
-            put(past, "t/got-ttl", "v", KeyTtl.PERMANENT);
-            put(present, "t/got-ttl", "v", new KeyTtl.Timed(4_000));
-            put(present, "t/new", "v", new KeyTtl.Timed(4_000));
+        try (FakeCluster backup = FakeCluster.of(1);
+                FakeCluster live = FakeCluster.of(1);
+                AgentClient backupClient = client(backup);
+                AgentClient liveClient = client(live)) {
+            put(backup, "t/gone", "v", new KeyTtl.Timed(90_500));
+            put(backup, "t/due", "v", new KeyTtl.Timed(0));
+            put(backup, "t/older", "v", new KeyTtl.Timed(9_000));
+            put(live, "t/older", "v", new KeyTtl.Timed(4_000));
+            put(backup, "t/got-ttl", "v", KeyTtl.PERMANENT);
+            put(live, "t/got-ttl", "v", new KeyTtl.Timed(4_000));
+            put(live, "t/new", "v", new KeyTtl.Timed(4_000));
 
             KeyRestoreDiff changes = KeyRestoreDiff.compare(
-                    new AgentKeyState(then),
-                    new AgentKeyState(now),
+                    new AgentKeyState(backupClient),
+                    new AgentKeyState(liveClient),
                     List.of(prefix),
                     List.of(),
                     directory.resolve("changes"));
 
-            assertThat(changes.writes().write(now, kind -> true, written -> {}).count())
+            assertThat(changes.writes().write(liveClient, kind -> true, written -> {}).count())
                     .isEqualTo(count);
-            assertThat(present.life("t/gone")).isEqualTo(new KeyTtl.Timed(90_500));
-            assertThat(present.life("t/older")).isEqualTo(new KeyTtl.Timed(4_000));
+            assertThat(live.life("t/gone")).isEqualTo(new KeyTtl.Timed(90_500));
+            assertThat(live.life("t/older")).isEqualTo(new KeyTtl.Timed(4_000));
             if (count > 1) {
-                assertThat(present.life("t/due")).isEqualTo(new KeyTtl.Timed(1_000));
-                assertThat(present.life("t/got-ttl")).isEqualTo(KeyTtl.PERMANENT);
-                assertThat(present.value("t/new")).isNull();
+                assertThat(live.life("t/due")).isEqualTo(new KeyTtl.Timed(1_000));
+                assertThat(live.life("t/got-ttl")).isEqualTo(KeyTtl.PERMANENT);
+                assertThat(live.value("t/new")).isNull();
             }
         }
     }
@@ -154,21 +154,21 @@ final class KeyRestoreDiffTest {
     @CsvSource({"f/, 2", "f/flags-only, 1"})
     void shouldRestoreFlagsAndSkipOnlyKeysThatAreHeldNow(String prefix, int count) throws Exception {
         KeyTtl held = new KeyTtl.Held("58");
-        try (FakeCluster past = FakeCluster.of(1);
-                FakeCluster present = FakeCluster.of(1);
-                AgentClient then = client(past);
-                AgentClient now = client(present)) {
-            present.enableConsul();
-            past.put(Bytes.utf8("f/flags-only"), new byte[] {'v'}, KeyTtl.PERMANENT, -1);
-            put(present, "f/flags-only", "v", KeyTtl.PERMANENT);
-            put(past, "f/was-held", "then", held);
-            put(past, "f/is-held", "then", KeyTtl.PERMANENT);
-            put(present, "f/is-held", "now", held);
-            put(present, "named", "now", held);
+        try (FakeCluster backup = FakeCluster.of(1);
+                FakeCluster live = FakeCluster.of(1);
+                AgentClient backupClient = client(backup);
+                AgentClient liveClient = client(live)) {
+            live.enableConsul();
+            backup.put(Bytes.utf8("f/flags-only"), new byte[] {'v'}, KeyTtl.PERMANENT, -1);
+            put(live, "f/flags-only", "v", KeyTtl.PERMANENT);
+            put(backup, "f/was-held", "then", held);
+            put(backup, "f/is-held", "then", KeyTtl.PERMANENT);
+            put(live, "f/is-held", "now", held);
+            put(live, "named", "now", held);
 
             KeyRestoreDiff changes = KeyRestoreDiff.compare(
-                    new AgentKeyState(then),
-                    new AgentKeyState(now),
+                    new AgentKeyState(backupClient),
+                    new AgentKeyState(liveClient),
                     List.of(prefix),
                     List.of("named"),
                     directory.resolve("changes"));
@@ -177,26 +177,26 @@ final class KeyRestoreDiffTest {
                     .isTrue();
             assertThat(changes.writes().anyKeyWithFlags(KeyDiffKind.DELETED::equals))
                     .isFalse();
-            assertThat(changes.writes().write(now, kind -> true, written -> {}).count())
+            assertThat(changes.writes().write(liveClient, kind -> true, written -> {}).count())
                     .isEqualTo(count);
-            assertThat(present.flags("f/flags-only")).isEqualTo(-1);
-            assertThat(present.life("f/is-held")).isEqualTo(held);
-            assertThat(present.life("named")).isEqualTo(held);
+            assertThat(live.flags("f/flags-only")).isEqualTo(-1);
+            assertThat(live.life("f/is-held")).isEqualTo(held);
+            assertThat(live.life("named")).isEqualTo(held);
         }
     }
 
     private void run(long seed) throws Exception {
         Random random = new Random(seed);
-        try (FakeCluster past = FakeCluster.of(1);
-                FakeCluster present = FakeCluster.of(1);
-                AgentClient then = client(past);
-                AgentClient now = client(present)) {
+        try (FakeCluster backup = FakeCluster.of(1);
+                FakeCluster live = FakeCluster.of(1);
+                AgentClient backupClient = client(backup);
+                AgentClient liveClient = client(live)) {
             for (int i = 0; i < KEYS; i++) {
                 int before = random.nextInt(3);
-                put(then, key(i), before);
-                put(now, key(i), random.nextBoolean() ? before : random.nextInt(3));
+                put(backupClient, key(i), before);
+                put(liveClient, key(i), random.nextBoolean() ? before : random.nextInt(3));
             }
-            put(now, "other", 1);
+            put(liveClient, "other", 1);
             Set<KeyDiffKind> wanted = EnumSet.of(KeyDiffKind.DELETED);
             for (KeyDiffKind kind : List.of(KeyDiffKind.CHANGED, KeyDiffKind.CREATED)) {
                 if (random.nextBoolean()) {
@@ -205,23 +205,23 @@ final class KeyRestoreDiffTest {
             }
 
             KeyRestoreDiff changes = KeyRestoreDiff.compare(
-                    new AgentKeyState(then),
-                    new AgentKeyState(now),
+                    new AgentKeyState(backupClient),
+                    new AgentKeyState(liveClient),
                     List.of(PREFIX),
                     List.of(),
                     directory.resolve("changes" + seed));
-            Set<String> meanwhile = new TreeSet<>();
+            Set<String> concurrent = new TreeSet<>();
             for (int i = 0; i < random.nextInt(4); i++) {
-                meanwhile.add(key(random.nextInt(KEYS)));
+                concurrent.add(key(random.nextInt(KEYS)));
             }
-            meanwhile.forEach(key -> put(now, key, 9));
-            KeyWriteResult result = changes.writes().write(now, wanted::contains, written -> {});
+            concurrent.forEach(key -> put(liveClient, key, 9));
+            KeyWriteResult result = changes.writes().write(liveClient, wanted::contains, written -> {});
 
-            assertThat(meanwhile).containsAll(result.leftAlone().shown());
+            assertThat(concurrent).containsAll(result.leftAlone().shown());
             for (int i = 0; i < KEYS; i++) {
-                int before = value(then, key(i));
-                int after = value(now, key(i));
-                if (meanwhile.contains(key(i))) {
+                int before = value(backupClient, key(i));
+                int after = value(liveClient, key(i));
+                if (concurrent.contains(key(i))) {
                     assertThat(after).as(key(i)).isEqualTo(9);
                 } else if (before != after) {
                     KeyDiffKind left =
@@ -229,7 +229,7 @@ final class KeyRestoreDiffTest {
                     assertThat(wanted).as(key(i)).doesNotContain(left);
                 }
             }
-            assertThat(value(now, "other")).isEqualTo(1);
+            assertThat(value(liveClient, "other")).isEqualTo(1);
         }
     }
 
@@ -242,8 +242,8 @@ final class KeyRestoreDiffTest {
         return PREFIX + number;
     }
 
-    private static void put(FakeCluster cluster, String key, String value, KeyTtl life) {
-        cluster.put(Bytes.utf8(key), value.getBytes(StandardCharsets.UTF_8), life);
+    private static void put(FakeCluster cluster, String key, String value, KeyTtl ttl) {
+        cluster.put(Bytes.utf8(key), value.getBytes(StandardCharsets.UTF_8), ttl);
     }
 
     /** @param value 0 for none */

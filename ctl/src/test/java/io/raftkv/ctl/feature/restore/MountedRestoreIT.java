@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Restores of a real cluster whose data directories are mount points, each killed once on its way. Needs root. */
+/** Restores a real cluster whose data directories are mount points, and kills each restore once. Needs root. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 @Tag("weekly-processes")
 @Tag("seeded")
@@ -60,7 +60,7 @@ final class MountedRestoreIT {
         return home.resolve(".local/state/raftkvctl/playgrounds/playground/node" + node + "/data");
     }
 
-    private String killedRestore() throws Exception {
+    private String startAndKillRestore() throws Exception {
         Process process = program.start("restore", "run", archive.toString(), "--context", "playground", "--yes");
         String id = program.awaitOperation(process);
         assertThat(program.killAfterRecords(process, id, 4 + random.nextInt(6))).isTrue();
@@ -80,11 +80,11 @@ final class MountedRestoreIT {
 
     @Test
     void shouldRestoreAndRollBackWithinMountedVolumes() throws Exception {
-        program.succeed("op", "abort", killedRestore(), "--yes");
+        program.succeed("op", "abort", startAndKillRestore(), "--yes");
         program.succeed("wait", "--for=healthy", "--context", "playground");
         assertThat(keys()).containsExactly("backed-up", "later");
 
-        program.succeed("op", "resume", killedRestore());
+        program.succeed("op", "resume", startAndKillRestore());
         program.succeed("wait", "--for=healthy", "--context", "playground");
 
         assertThat(keys()).containsExactly("backed-up");

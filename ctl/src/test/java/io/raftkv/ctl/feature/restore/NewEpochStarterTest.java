@@ -31,27 +31,28 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests how a restored cluster starts: node1 bootstraps the new epoch, and the other nodes join it. */
 final class NewEpochStarterTest {
-    private static final Duration ENOUGH = Duration.ofSeconds(20);
-    /** Much less than all looks together take. */
-    private static final Duration WITHOUT_PROGRESS = Duration.ofMillis(100);
+    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(20);
+    /** Much shorter than all polls together, so a wait succeeds only if progress extends it. */
+    private static final Duration STALL_TIMEOUT = Duration.ofMillis(100);
 
-    private static final int LOOKS = 12;
+    private static final int POLLS = 12;
 
     @TempDir
     private Path directory;
 
     private final List<String> events = Collections.synchronizedList(new ArrayList<>());
-    private int looksUntilReady;
+    private int pollsUntilReady;
     private boolean replays = true;
     private boolean startFails;
     private boolean receiving;
     private long joinerEpoch = 1;
 
-    private final class Noted implements ManagedNode, HostService {
+    private final class RecordingNode implements ManagedNode, HostService {
         private final String id;
 
-        Noted(String id) {
+        RecordingNode(String id) {
             this.id = id;
         }
 
@@ -87,14 +88,14 @@ final class NewEpochStarterTest {
 
         @Override
         public boolean isReady() {
-            events.add("look at " + id);
-            return receiving ? id.equals("node1") : --looksUntilReady < 0;
+            events.add("poll " + id);
+            return receiving ? id.equals("node1") : --pollsUntilReady < 0;
         }
 
         @Override
         public Optional<NodeProgress> progress() {
-            long applied = replays ? LOOKS - looksUntilReady : 1;
-            return Optional.of(new NodeProgress(Optional.of(id.equals("node1") ? 1 : joinerEpoch), applied, LOOKS, 0));
+            long applied = replays ? POLLS - pollsUntilReady : 1;
+            return Optional.of(new NodeProgress(Optional.of(id.equals("node1") ? 1 : joinerEpoch), applied, POLLS, 0));
         }
 
         @Override
@@ -127,53 +128,54 @@ final class NewEpochStarterTest {
         public void log(LogQuery query, Consumer<String> lines) {}
     }
 
-    private NewEpochStarter ofThree() throws IOException {
+    private NewEpochStarter newStarter() throws IOException {
         List<ManagedNode> nodes = new ArrayList<>();
-        List<DataLocation> places = new ArrayList<>();
+        List<DataLocation> locations = new ArrayList<>();
         for (String id : List.of("node1", "node2", "node3")) {
             Path aside = directory.resolve(id + ".backup.1");
             Files.createDirectories(aside);
-            nodes.add(new Noted(id));
-            places.add(new DataLocation(directory.resolve(id), Optional.of(aside), "9f2c"));
+            nodes.add(new RecordingNode(id));
+            locations.add(new DataLocation(directory.resolve(id), Optional.of(aside), "9f2c"));
         }
         Timeouts timeouts =
-                new Timeouts(ENOUGH, ENOUGH, WITHOUT_PROGRESS, ENOUGH, WITHOUT_PROGRESS.dividedBy(3), false);
+                new Timeouts(LONG_TIMEOUT, LONG_TIMEOUT, STALL_TIMEOUT, LONG_TIMEOUT,
+                        STALL_TIMEOUT.dividedBy(3), false);
         return new NewEpochStarter(
                 new NodeGroup(SimulatedCluster.calm(1, 3).withPatience(timeouts), nodes),
-                places,
+                locations,
                 StartGuard.Purpose.RESTORE,
                 index -> {});
     }
 
-    private static void start(NewEpochStarter epoch, int node, ProgressListener listener) throws IOException {
-        new StartInNewEpochStep("start", epoch, node).execute(listener);
+    private static void start(NewEpochStarter starter, int node, ProgressListener listener) throws IOException {
+        new StartInNewEpochStep("start", starter, node).execute(listener);
     }
 
     @Test
     void shouldBootstrapOneNodeAndJoinOthers() throws IOException {
-        NewEpochStarter epoch = ofThree();
-        start(epoch, NewEpochStarter.BOOTSTRAP_INDEX, ProgressListener.NONE);
-        start(epoch, 1, ProgressListener.NONE);
-        assertThat(events).containsExactly("start node1", "look at node1", "start node2", "look at node2");
+        NewEpochStarter starter = newStarter();
+        start(starter, NewEpochStarter.BOOTSTRAP_INDEX, ProgressListener.NONE);
+        start(starter, 1, ProgressListener.NONE);
+        assertThat(events).containsExactly("start node1", "poll node1", "start node2", "poll node2");
         assertThat(directory.resolve("node2")).isEmptyDirectory();
     }
 
-    /** Gone on with after a power cut: a founder that waits alone for a vote that is off never serves. */
+    /** When a restore is resumed after a power cut, the bootstrap node needs the votes of nodes that have joined. */
     @Test
     void shouldStartExistingVotersTogetherWithBootstrapNode() throws IOException {
-        NewEpochStarter epoch = ofThree();
+        NewEpochStarter starter = newStarter();
         Files.createDirectories(directory.resolve("node2/raft"));
-        start(epoch, NewEpochStarter.BOOTSTRAP_INDEX, ProgressListener.NONE);
+        start(starter, NewEpochStarter.BOOTSTRAP_INDEX, ProgressListener.NONE);
         assertThat(events)
-                .containsExactlyInAnyOrder("start node1", "start node2", "look at node1")
-                .endsWith("look at node1");
+                .containsExactlyInAnyOrder("start node1", "start node2", "poll node1")
+                .endsWith("poll node1");
     }
 
     @Test
     void shouldWaitWhileBootstrapNodeReplaysLog() throws IOException {
         List<String> notes = new ArrayList<>();
-        looksUntilReady = LOOKS;
-        start(ofThree(), NewEpochStarter.BOOTSTRAP_INDEX, new ProgressListener() {
+        pollsUntilReady = POLLS;
+        start(newStarter(), NewEpochStarter.BOOTSTRAP_INDEX, new ProgressListener() {
             @Override
             public void bytes(long doneBytes, long totalBytes) {}
 
@@ -182,15 +184,15 @@ final class NewEpochStarterTest {
                 notes.add(words);
             }
         });
-        assertThat(notes).hasSize(LOOKS).startsWith("applying log entry 1 of " + LOOKS);
+        assertThat(notes).hasSize(POLLS).startsWith("applying log entry 1 of " + POLLS);
     }
 
     @Test
     void shouldTimeOutWhenBootstrapNodeMakesNoProgress() throws IOException {
-        looksUntilReady = Integer.MAX_VALUE;
+        pollsUntilReady = Integer.MAX_VALUE;
         replays = false;
-        NewEpochStarter epoch = ofThree();
-        assertThatThrownBy(() -> start(epoch, NewEpochStarter.BOOTSTRAP_INDEX, ProgressListener.NONE))
+        NewEpochStarter starter = newStarter();
+        assertThatThrownBy(() -> start(starter, NewEpochStarter.BOOTSTRAP_INDEX, ProgressListener.NONE))
                 .isInstanceOfSatisfying(CtlException.class, e -> {
                     assertThat(e.exitCode()).isEqualTo(ExitCode.TIMEOUT);
                     assertThat(e.remedy().orElseThrow()).contains("--timeout");
@@ -199,35 +201,35 @@ final class NewEpochStarterTest {
 
     @Test
     void shouldStopWaitingForAJoiningNodeWhileTheBootstrapNodeIsNotReady() throws IOException {
-        looksUntilReady = Integer.MAX_VALUE;
-        NewEpochStarter epoch = ofThree();
+        pollsUntilReady = Integer.MAX_VALUE;
+        NewEpochStarter starter = newStarter();
 
-        assertThatThrownBy(() -> start(epoch, 1, ProgressListener.NONE)).hasMessageContaining("waiting for node1");
+        assertThatThrownBy(() -> start(starter, 1, ProgressListener.NONE)).hasMessageContaining("waiting for node1");
     }
 
     @Test
     void shouldReportAFailedStartWhileSystemdWaitsToRetry() throws IOException {
-        NewEpochStarter epoch = ofThree();
+        NewEpochStarter starter = newStarter();
         startFails = true;
 
-        assertThatThrownBy(() -> start(epoch, NewEpochStarter.BOOTSTRAP_INDEX, ProgressListener.NONE))
+        assertThatThrownBy(() -> start(starter, NewEpochStarter.BOOTSTRAP_INDEX, ProgressListener.NONE))
                 .hasMessageContaining("too many open files");
     }
 
     @Test
     void shouldStartTheNextNodeWhileTheFirstReceivesTheData() throws IOException {
-        NewEpochStarter epoch = ofThree();
+        NewEpochStarter starter = newStarter();
         receiving = true;
 
         for (int node : List.of(1, 2)) {
-            StartInNewEpochStep step = RestoreSteps.joinStep(epoch, node);
+            StartInNewEpochStep step = RestoreSteps.joinStep(starter, node);
             step.execute(ProgressListener.NONE);
             assertThat(step.isComplete()).isTrue();
         }
 
         assertThat(events).contains("start node2", "start node3");
         joinerEpoch = 0;
-        assertThat(RestoreSteps.joinStep(epoch, 1).isComplete())
+        assertThat(RestoreSteps.joinStep(starter, 1).isComplete())
                 .as("a node in the old epoch")
                 .isFalse();
     }

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * All machines of a cluster are lost, and the new ones have founded one of their own by the time its backup is
- * restored. The context still names the lost one.
+ * All hosts of a cluster are lost, and their replacements bootstrap a new cluster before the backup is restored. The
+ * context still has the lost cluster's ID.
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 @Tag("weekly-processes")
@@ -42,33 +42,33 @@ final class OtherClusterRestoreIT {
         program.succeed("kv", "put", "lost", "1", "--context", "playground");
         String archive = home.resolve("lost.tar.gz").toString();
         program.succeed("backup", "create", archive, "--context", "playground");
-        String lost = cluster();
+        String lost = clusterId();
         program.succeed("playground", "stop");
         program.succeed("playground", "start", "--nodes", "2");
         program.succeed("kv", "put", "new", "1", "--context", "playground");
-        String there = cluster();
-        nameInContext(lost);
+        String newClusterId = clusterId();
+        setClusterIdInContext(lost);
 
-        CtlRun byHabit = program.ctl("restore", "run", archive, "--context", "playground", "--yes");
-        program.succeed("restore", "run", archive, "--context", "playground", "--confirm", there);
+        CtlRun unconfirmed = program.ctl("restore", "run", archive, "--context", "playground", "--yes");
+        program.succeed("restore", "run", archive, "--context", "playground", "--confirm", newClusterId);
 
-        assertThat(byHabit.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(byHabit.err()).contains("--confirm " + there);
+        assertThat(unconfirmed.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(unconfirmed.err()).contains("--confirm " + newClusterId);
         program.succeed("wait", "--for=healthy", "--context", "playground");
-        assertThat(cluster()).isEqualTo(lost);
+        assertThat(clusterId()).isEqualTo(lost);
         assertThat(program.succeed("kv", "list", "-o", "name", "--context", "playground")
                         .outLines())
                 .containsExactly("lost");
     }
 
-    private String cluster() throws IOException {
+    private String clusterId() throws IOException {
         JsonNode status = Json.mapper()
                 .readTree(program.ctl("status", "--context", "playground", "-o", "json")
                         .out());
         return status.path("cluster_id").asText();
     }
 
-    private void nameInContext(String cluster) throws IOException {
+    private void setClusterIdInContext(String cluster) throws IOException {
         Path file = home.resolve("config/raftkvctl/config.yaml");
         String context = "- name: playground\n";
         Files.writeString(file, Files.readString(file).replace(context, context + "  cluster_id: " + cluster + "\n"));

@@ -29,8 +29,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Backups of a cluster under load that continue each other, restored to random indexes and times. Each state is
- * compared with what the agent said of it when it was the present, and the last one, of the whole cluster, key by key.
+ * Backs up a cluster under load, and restores it to random indexes and times. Each result must match a {@link Mark},
+ * the state that the writer recorded at that instant. The backups are a chain of five, then a gap in the log, and then
+ * another full backup.
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 @Tag("seeded")
@@ -78,15 +79,15 @@ final class PointInTimeRestoreIT {
                 .filter(mark -> mark.state().index()
                         < last.path("snapshot").path("index").asLong())
                 .toList();
-        // Between the end of the chain and the full backup after it lies what no archive has.
+        // No archive covers the entries between the chain's end and the next full backup.
         long chainEnd = backups.get(1).path("last").path("index").asLong();
         List<Mark> inChain =
                 covered.stream().filter(mark -> mark.state().index() < chainEnd).toList();
         assertThat(inChain).hasSizeGreaterThan(40);
 
-        campaign.forEachSeed(seed -> restore(inChain.get(new Random(seed).nextInt(inChain.size())), seed));
+        campaign.forEachSeed(seed -> assertRestores(inChain.get(new Random(seed).nextInt(inChain.size())), seed));
 
-        refuse(covered.get(covered.size() - 1), chainEnd);
+        assertUncoveredTargetsAreRefused(covered.get(covered.size() - 1), chainEnd);
         bringDeletedKeysBack(inChain.get(random.nextInt(inChain.size())));
         restoreCluster(inChain.get(random.nextInt(inChain.size())));
     }
@@ -96,12 +97,12 @@ final class PointInTimeRestoreIT {
         assertThat(made.path("entry").path("parent").asText().isEmpty()).isEqualTo(number == 0);
     }
 
-    private void restore(Mark mark, long seed) throws IOException {
+    private void assertRestores(Mark mark, long seed) throws IOException {
         String directory = home.resolve("restored-" + seed).toString();
         boolean byTime = seed % 2 == 0;
         JsonNode restored = byTime
-                ? restored("--to-time", Instant.ofEpochMilli(mark.atMillis()).toString(), directory)
-                : restored("--to-index", String.valueOf(mark.state().index()), directory);
+                ? restoreTo("--to-time", Instant.ofEpochMilli(mark.atMillis()).toString(), directory)
+                : restoreTo("--to-index", String.valueOf(mark.state().index()), directory);
         JsonNode state = json("data", "hash", directory);
 
         String description = (byTime ? "at " + Instant.ofEpochMilli(mark.atMillis()) : "at index") + " " + mark.state();
@@ -116,11 +117,11 @@ final class PointInTimeRestoreIT {
                 .isEqualTo(mark.state().keyCount());
     }
 
-    private JsonNode restored(String option, String value, String directory) throws IOException {
+    private JsonNode restoreTo(String option, String value, String directory) throws IOException {
         return json("restore", "run", option, value, "--repo", repository, "--data-dir", directory, "--yes");
     }
 
-    private void refuse(Mark gap, long chainEnd) {
+    private void assertUncoveredTargetsAreRefused(Mark gap, long chainEnd) {
         for (String[] target : new String[][] {
             {"--to-index", String.valueOf(gap.state().index())},
             {"--to-time", Instant.ofEpochMilli(gap.atMillis()).toString()},
@@ -138,7 +139,7 @@ final class PointInTimeRestoreIT {
         assertThat(home.resolve("no")).doesNotExist();
     }
 
-    /** While it serves: what it has written since is told, and set aside. */
+    /** Restores the running cluster in place, and compares every key. */
     private void restoreCluster(Mark mark) throws IOException {
         String time = Instant.ofEpochMilli(mark.atMillis()).toString();
         CtlRun run = program.succeed(
@@ -148,7 +149,7 @@ final class PointInTimeRestoreIT {
         assertThat(contents()).isEqualTo(writer.contents(mark));
     }
 
-    /** The past runs as a cluster of its own, and the keys are copied. */
+    /** Restores the backup as a separate cluster, and copies its keys into the running cluster. */
     private void bringDeletedKeysBack(Mark mark) throws Exception {
         String time = Instant.ofEpochMilli(mark.atMillis()).toString();
         String past = home.resolve("then/data").toString();
@@ -197,16 +198,16 @@ final class PointInTimeRestoreIT {
     }
 
     private Map<String, String> contents() {
-        Map<String, String> there = new TreeMap<>();
+        Map<String, String> values = new TreeMap<>();
         for (String key : program.succeed("kv", "list", "-o", "name", "--context", "playground")
                 .outLines()) {
-            there.put(
+            values.put(
                     key,
                     program.succeed("kv", "get", key, "--context", "playground")
                             .out()
                             .strip());
         }
-        return there;
+        return values;
     }
 
     private JsonNode json(String... arguments) throws IOException {

@@ -77,8 +77,8 @@ final class RecoverCommandTest {
         return hosts.data(node);
     }
 
-    /** Creates a stopped member on a reachable host. */
-    private void survives(int node, long term, long index, String fields) throws IOException {
+    /** Creates a stopped member on a reachable host. {@code fields} is extra JSON for its offline inspection. */
+    private void addSurvivor(int node, long term, long index, String fields) throws IOException {
         cluster.node(node).stop();
         hosts.start(node, "inactive");
         String members = """
@@ -91,7 +91,8 @@ final class RecoverCommandTest {
         Files.writeString(data(node).resolve("check"), "{\"findings\":[]}");
     }
 
-    private void isGone(int node) {
+    /** Stops the agent. Its host is unreachable, because no fake host was created for it. */
+    private void lose(int node) {
         cluster.node(node).stop();
     }
 
@@ -101,9 +102,9 @@ final class RecoverCommandTest {
 
     @Test
     void shouldShowWhatWouldBeKeptAndLostAndChangeNothing() throws Exception {
-        survives(1, 4, 120, "");
-        isGone(2);
-        isGone(3);
+        addSurvivor(1, 4, 120, "");
+        lose(2);
+        lose(3);
 
         CtlRun run = run("recover", "quorum", "--dry-run");
 
@@ -122,9 +123,9 @@ final class RecoverCommandTest {
     @Test
     void shouldRecoverSupersededSurvivorsOnlyOnRequestAndNeverAdviseARestoreInstead() throws Exception {
         String superseded = "\"fenced\":\"superseded by epoch 9\",\"superseded_by\":9,\"higher_epoch\":9,";
-        survives(1, 4, 120, superseded);
-        survives(2, 4, 125, superseded);
-        survives(3, 4, 130, "\"fenced\":\"an old copy\",\"higher_epoch\":12,");
+        addSurvivor(1, 4, 120, superseded);
+        addSurvivor(2, 4, 125, superseded);
+        addSurvivor(3, 4, 130, "\"fenced\":\"an old copy\",\"higher_epoch\":12,");
 
         CtlRun refused = run("recover", "quorum", "--dry-run");
         assertThat(refused.code()).isEqualTo(ExitCode.REFUSED);
@@ -143,9 +144,9 @@ final class RecoverCommandTest {
 
     @Test
     void shouldRequireLostNodesAndClusterIdAsConfirmation() throws Exception {
-        survives(1, 4, 120, "");
-        isGone(2);
-        isGone(3);
+        addSurvivor(1, 4, 120, "");
+        lose(2);
+        lose(3);
 
         CtlRun silent = run("recover", "quorum", "--yes");
         CtlRun half = run("recover", "quorum", "--yes", "--lost", "node3", "--accept-data-loss=" + CLUSTER);
@@ -165,9 +166,9 @@ final class RecoverCommandTest {
 
     @Test
     void shouldShowDataLossEvenWhenPreconfirmed() throws Exception {
-        survives(1, 4, 120, "");
-        isGone(2);
-        isGone(3);
+        addSurvivor(1, 4, 120, "");
+        lose(2);
+        lose(3);
 
         // The recovery fails early, because the fakes cannot open a new epoch.
         CtlRun run = run("recover", "quorum", "--yes", "--lost", "node2,node3", "--accept-data-loss=" + CLUSTER);
@@ -177,9 +178,9 @@ final class RecoverCommandTest {
 
     @Test
     void shouldCheckEveryNamedRepositoryAndReportOnlyAnUnavailableOne() throws Exception {
-        survives(1, 4, 120, "");
-        isGone(2);
-        isGone(3);
+        addSurvivor(1, 4, 120, "");
+        lose(2);
+        lose(3);
         for (String name : new String[] {"main", "second"}) {
             run("repo", "init", home.resolve(name).toString(), "--name", name);
         }
@@ -192,12 +193,12 @@ final class RecoverCommandTest {
 
     @Test
     void shouldRollBackIfALostMemberReturnsBeforeTheSurvivorStarts() throws Exception {
-        survives(1, 4, 120, "");
-        survives(2, 4, 130, "");
+        addSurvivor(1, 4, 120, "");
+        addSurvivor(2, 4, 130, "");
         Files.writeString(
                 Files.createDirectories(data(2).resolve("raft")).resolve("identity"), "{\"identity\":{\"epoch\":1}}");
         Files.move(home.resolve("host2"), home.resolve("off"));
-        isGone(3);
+        lose(3);
         Files.writeString(data(1).resolve("recover"), "{}");
         hosts.program("bin/members", AGENT);
         hosts.program("bin/raftkv-agent", """
@@ -226,11 +227,11 @@ final class RecoverCommandTest {
         cluster.leader("node1");
         run("repo", "init", home.resolve("repo").toString(), "--name", "main");
         assertThat(run("backup", "create").code()).isEqualTo(ExitCode.OK);
-        survives(1, 0, 10, "");
+        addSurvivor(1, 0, 10, "");
         Path inspection = data(1).resolve("inspect");
         Files.writeString(inspection, Files.readString(inspection).replace("\"chosen\":true", "\"chosen\":false"));
-        isGone(2);
-        isGone(3);
+        lose(2);
+        lose(3);
 
         String advice = run("recover", "quorum", "--dry-run").out();
         CtlRun plan = run(advice.replaceFirst("(?s).*To restore it instead: raftkvctl ([^;\n]+).*", "$1")
@@ -241,8 +242,8 @@ final class RecoverCommandTest {
     }
 
     @Test
-    void shouldNotResumeAfterAFailedStartWhileTheLostMembersAreServing() throws Exception {
-        survives(1, 4, 120, "");
+    void shouldDetectThatTheLostMembersAreServingWithALeader() throws Exception {
+        addSurvivor(1, 4, 120, "");
         cluster.leader("node2");
         Path contexts = home.resolve("returned.yaml");
         run("context", "add", "returned", "--config", contexts.toString(), "--endpoints", cluster.endpoints());
@@ -269,7 +270,7 @@ final class RecoverCommandTest {
     @Test
     void shouldRefuseWhenLeaderIsReachableOnlyFromFollowers() throws Exception {
         cluster.leader("node1");
-        isGone(1);
+        lose(1);
         for (int node = 2; node <= 3; node++) {
             hosts.start(node, "active");
         }
@@ -287,8 +288,8 @@ final class RecoverCommandTest {
     void shouldNotTreatNodeWithoutKnownPeersAsMajority() throws Exception {
         hosts.start(1, "active");
         cluster.node(1).startedAgain();
-        isGone(2);
-        isGone(3);
+        lose(2);
+        lose(3);
 
         CtlRun run = run("recover", "quorum", "--dry-run");
 
@@ -304,8 +305,8 @@ final class RecoverCommandTest {
         }
         hosts.start(1, "active");
         cluster.node(1).replaying(1000, 1003);
-        isGone(2);
-        isGone(3);
+        lose(2);
+        lose(3);
 
         CtlRun run = run("recover", "quorum", "--dry-run");
 
@@ -314,9 +315,9 @@ final class RecoverCommandTest {
 
     @Test
     void shouldSuggestStartingNodesWhenMajorityIsIntact() throws Exception {
-        survives(1, 4, 120, "");
-        survives(3, 4, 119, "");
-        isGone(2);
+        addSurvivor(1, 4, 120, "");
+        addSurvivor(3, 4, 119, "");
+        lose(2);
 
         CtlRun run = run("recover", "quorum", "--lost", "node2", "--accept-data-loss=" + CLUSTER, "--yes");
 
@@ -328,9 +329,9 @@ final class RecoverCommandTest {
 
     @Test
     void shouldSkipDamagedMemberAndReportResultingDataLoss() throws Exception {
-        survives(1, 4, 120, "");
-        survives(3, 4, 150, "");
-        isGone(2);
+        addSurvivor(1, 4, 120, "");
+        addSurvivor(3, 4, 150, "");
+        lose(2);
         Files.writeString(data(3).resolve("check"), """
                 {"findings":[{"severity":"DAMAGE","file":"0001.wal","problem":"bad checksum"}]}""");
 
@@ -355,7 +356,7 @@ final class RecoverCommandTest {
         hosts.start(1, "active");
         cluster.node(1).startedAgain();
         for (int old = 2; old <= 3; old++) {
-            survives(old, 4, 110, "\"fenced\":\"an old copy, reported by node1\",");
+            addSurvivor(old, 4, 110, "\"fenced\":\"an old copy, reported by node1\",");
             hosts.start(old, "activating");
         }
 
@@ -384,7 +385,7 @@ final class RecoverCommandTest {
             hosts.start(starting, "activating");
             cluster.node(starting).stop();
         }
-        isGone(3);
+        lose(3);
 
         CtlRun run = run("recover", "quorum", "--dry-run", "--timeout", "1s");
 
@@ -414,9 +415,9 @@ final class RecoverCommandTest {
 
     @Test
     void shouldRejectMemberFromSupersededEpoch() throws Exception {
-        survives(1, 4, 120, "\"fenced\":\"superseded by epoch 9, told by node3\",\"superseded_by\":9,");
-        isGone(2);
-        isGone(3);
+        addSurvivor(1, 4, 120, "\"fenced\":\"superseded by epoch 9, told by node3\",\"superseded_by\":9,");
+        lose(2);
+        lose(3);
 
         CtlRun run = run("recover", "quorum", "--dry-run");
 
@@ -427,9 +428,9 @@ final class RecoverCommandTest {
 
     @Test
     void shouldSuggestRestoreWhenNoNodeSurvives() throws Exception {
-        isGone(1);
-        isGone(2);
-        isGone(3);
+        lose(1);
+        lose(2);
+        lose(3);
 
         CtlRun run = run("recover", "quorum", "--dry-run");
 
@@ -452,9 +453,9 @@ final class RecoverCommandTest {
 
     @Test
     void shouldNotAddARemovedNodeThatStillHasItsData() throws Exception {
-        survives(1, 4, 120, "");
-        survives(3, 3, 110, "");
-        isGone(2);
+        addSurvivor(1, 4, 120, "");
+        addSurvivor(3, 3, 110, "");
+        lose(2);
         Path inspection = data(1).resolve("inspect");
         Files.writeString(inspection, Files.readString(inspection).replace("node3", "node4"));
 
