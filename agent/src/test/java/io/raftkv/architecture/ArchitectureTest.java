@@ -24,7 +24,7 @@ final class ArchitectureTest {
 
     @Test
     void shouldUseOnlyAllowedPackageDependencies() {
-        classes().should(PackageDependencies.areKept()).check(AGENT);
+        classes().should(PackageDependencies.useOnlyAllowedPackages()).check(AGENT);
     }
 
     /** Includes subpackages, which the table of allowed dependencies does not distinguish. */

@@ -14,17 +14,17 @@ import org.junit.jupiter.api.Test;
 
 /** Checks all modules against the "Code style" section of {@code .github/DEVELOPMENT.md}. */
 final class CodeStyleTest {
-    private static final Pattern MISSING_NOUN = Pattern.compile(".*(Utils?|Manager|Helper|Impl)\\.java");
+    private static final Pattern GENERIC_CLASS_NAME = Pattern.compile(".*(Utils?|Manager|Helper|Impl)\\.java");
 
     private static final Pattern SEEDED = Pattern.compile("Campaign\\.of\\(");
 
-    // Put together here, so that this file does not find itself.
-    private static final Pattern UNFINISHED = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|X" + "XX)\\b");
+    // The markers are concatenated so that this file does not match the pattern.
+    private static final Pattern TODO_MARKER = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|X" + "XX)\\b");
 
     @Test
     void shouldHaveNoGenericClassNames() throws IOException {
         assertThat(sources()
-                        .filter(file -> MISSING_NOUN.matcher(file.toString()).matches()))
+                        .filter(file -> GENERIC_CLASS_NAME.matcher(file.toString()).matches()))
                 .isEmpty();
     }
 
@@ -32,11 +32,11 @@ final class CodeStyleTest {
     void shouldHaveNoTodoMarkers() throws IOException {
         assertThat(sources()
                         .filter(file -> lines(file).stream()
-                                .anyMatch(line -> UNFINISHED.matcher(line).find())))
+                                .anyMatch(line -> TODO_MARKER.matcher(line).find())))
                 .isEmpty();
     }
 
-    /** The weekly tier repeats only the tagged tests with a fresh seed. */
+    /** A {@code Campaign} runs a test with many random seeds. The weekly run uses fresh seeds only for tagged tests. */
     @Test
     void shouldTagEverySeededTest() throws IOException {
         assertThat(sources()

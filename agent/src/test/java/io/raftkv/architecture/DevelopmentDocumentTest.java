@@ -32,7 +32,7 @@ class DevelopmentDocumentTest {
 
     private static Set<String> existing() throws IOException {
         Set<String> names = new TreeSet<>();
-        // The document is about both programs.
+        // The guide covers both the agent and raftkvctl.
         for (Path tests :
                 List.of(Path.of("core/src/test/java"), Path.of("src/test/java"), Path.of("../ctl/src/test/java"))) {
             try (Stream<Path> files = Files.walk(tests)) {

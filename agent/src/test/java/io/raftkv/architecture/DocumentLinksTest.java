@@ -24,18 +24,18 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Readers follow links between the pages of the project, and find a page only through them. */
+/** Checks that every relative link in the Markdown files resolves, and that every page is reachable from the README. */
 final class DocumentLinksTest {
     private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
-    private static final Path FIRST_PAGE = PROJECT.resolve("README.md");
-    private static final Set<String> NOT_OURS = Set.of("target", ".git");
+    private static final Path README = PROJECT.resolve("README.md");
+    private static final Set<String> SKIPPED_DIRECTORIES = Set.of("target", ".git");
     private static final Pattern CODE = Pattern.compile("`[^`]*`");
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
-    private static final Pattern ELSEWHERE = Pattern.compile("[a-z]+:.*");
+    private static final Pattern EXTERNAL_LINK = Pattern.compile("[a-z]+:.*");
 
     private static final Map<Path, Page> PAGES = new TreeMap<>();
 
-    /** @param anchors of its headings, as GitHub makes them */
+    /** @param anchors the anchors that GitHub generates for the page's headings */
     private record Page(Path file, List<String> links, Set<String> anchors) {
         static Page read(Path file) throws IOException {
             Page page = new Page(file, new ArrayList<>(), new HashSet<>());
@@ -78,7 +78,7 @@ final class DocumentLinksTest {
         Files.walkFileTree(PROJECT, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-                return NOT_OURS.contains(directory.getFileName().toString())
+                return SKIPPED_DIRECTORIES.contains(directory.getFileName().toString())
                         ? FileVisitResult.SKIP_SUBTREE
                         : FileVisitResult.CONTINUE;
             }
@@ -100,7 +100,7 @@ final class DocumentLinksTest {
         int followed = 0;
         for (Page page : PAGES.values()) {
             for (String link : page.links()) {
-                if (!ELSEWHERE.matcher(link).matches()) {
+                if (!EXTERNAL_LINK.matcher(link).matches()) {
                     followed++;
                     if (!resolves(page, link)) {
                         broken.add(PROJECT.relativize(page.file()) + ": " + link);
@@ -113,8 +113,8 @@ final class DocumentLinksTest {
     }
 
     @Test
-    void shouldReachEveryPageFromTheFirstPage() {
-        Set<Path> reached = new HashSet<>(Set.of(FIRST_PAGE));
+    void shouldReachEveryPageFromTheReadme() {
+        Set<Path> reached = new HashSet<>(Set.of(README));
         Deque<Path> unread = new ArrayDeque<>(reached);
         while (!unread.isEmpty()) {
             Page page = PAGES.get(unread.remove());

@@ -90,7 +90,7 @@ final class PackageDependencies {
 
     private PackageDependencies() {}
 
-    static ArchCondition<JavaClass> areKept() {
+    static ArchCondition<JavaClass> useOnlyAllowedPackages() {
         return new ArchCondition<>("use only allowed packages") {
             @Override
             public void check(JavaClass origin, ConditionEvents events) {

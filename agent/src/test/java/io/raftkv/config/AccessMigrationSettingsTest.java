@@ -16,7 +16,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code tls.plain}, {@code raft.tls.plain} and {@code auth.anonymous}, and what follows from them. */
+/**
+ * Tests the settings that let a running cluster migrate to TLS and authentication. With {@code tls.plain: used}, a node
+ * serves both protocols and sends plaintext. With {@code accepted}, it serves both and sends TLS. With {@code refused},
+ * it uses only TLS.
+ */
 final class AccessMigrationSettingsTest {
     @TempDir
     private Path directory;
@@ -33,7 +37,7 @@ final class AccessMigrationSettingsTest {
 
     @Test
     void shouldWarnAboutEachRemainingInsecureSetting() throws Exception {
-        switchOn();
+        enableTlsAndAuth();
         assertThat(load().warnings()).isEmpty();
 
         flags.putAll(Map.of("tls.plain", "accepted", "raft.tls.plain", "used", "auth.anonymous", "admin"));
@@ -48,7 +52,7 @@ final class AccessMigrationSettingsTest {
     @ParameterizedTest
     @CsvSource({"used, http", "accepted, https", "refused, https"})
     void shouldAdvertiseSchemeUsedForOutgoingRequests(String plain, String scheme) throws Exception {
-        switchOn();
+        enableTlsAndAuth();
         flags.putAll(Map.of("tls.plain", plain, "raft.join_addr", "node1:8080"));
 
         assertThat(load().config().server().advertiseHttp()).isEqualTo(scheme + "://host4:8080");
@@ -57,6 +61,10 @@ final class AccessMigrationSettingsTest {
 
     @ParameterizedTest
     @CsvSource({
+    /**
+     * A secured node distrusts a recorded {@code http://} URL until it has caught up, because the URL may be outdated.
+     * A migrating node that still admits anonymous clients never sends credentials in plaintext.
+     */
         "used,     admin, false, http,  false",
         "used,     none,  false, http,  true",
         "accepted, admin, true,  https, true",
@@ -64,29 +72,29 @@ final class AccessMigrationSettingsTest {
         "refused,  none,  false, https, true",
         "refused,  none,  true,  http,  true"
     })
-    void shouldCallMemberRecordedWithHttpUrl(
-            String plain, String anonymous, boolean current, String scheme, boolean withSecrets) throws Exception {
-        switchOn();
+    void shouldChooseSchemeAndCredentialsForMemberRecordedWithHttpUrl(
+            String plain, String anonymous, boolean caughtUp, String scheme, boolean sendsCredentials) throws Exception {
+        enableTlsAndAuth();
         flags.putAll(Map.of("tls.plain", plain, "auth.anonymous", anonymous));
-        PeerConnectionPolicy calls = new PeerConnectionPolicy(load().config(), () -> current);
+        PeerConnectionPolicy policy = new PeerConnectionPolicy(load().config(), () -> caughtUp);
 
-        String url = calls.resolveRecordedUrl("http://node1:8080");
+        String url = policy.resolveRecordedUrl("http://node1:8080");
 
         assertThat(url).isEqualTo(scheme + "://node1:8080");
-        assertThat(calls.sendsCredentialsTo(url)).isEqualTo(withSecrets);
-        assertThat(calls.resolveRecordedUrl("https://node1:8080")).isEqualTo("https://node1:8080");
+        assertThat(policy.sendsCredentialsTo(url)).isEqualTo(sendsCredentials);
+        assertThat(policy.resolveRecordedUrl("https://node1:8080")).isEqualTo("https://node1:8080");
     }
 
-    private void switchOn() throws IOException {
+    private void enableTlsAndAuth() throws IOException {
         TestAuthority authority = TestAuthority.named("settings");
-        String own = TestAuthority.put(
+        String nodePem = TestAuthority.put(
                         directory.resolve("node.pem"), authority.member().pem())
                 .toString();
         String ca =
                 TestAuthority.put(directory.resolve("ca.pem"), authority.pem()).toString();
         for (String port : List.of("tls", "raft.tls")) {
             flags.putAll(Map.of(
-                    port + ".enabled", "true", port + ".certificate", own, port + ".key", own, port + ".ca", ca));
+                    port + ".enabled", "true", port + ".certificate", nodePem, port + ".key", nodePem, port + ".ca", ca));
         }
         flags.putAll(Map.of("auth.enabled", "true", "auth.jwt_secret", "0123456789abcdef0123456789abcdef"));
     }

@@ -2,6 +2,7 @@ package io.raftkv.damage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.AgentExitCode;
 import io.raftkv.damage.StoppedNode.Shape;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
@@ -17,8 +18,11 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The operator has moved {@code raft/} away, as the runbook's restores do, and something else is damaged: the node
- * bootstraps from all of its data, or refuses to start. It never falls back to an older snapshot, and never bootstraps
- * an empty cluster next to data that it cannot read.
+ * bootstraps from all of its data, or refuses to start. It never silently loses data by falling back to an older
+ * snapshot, and never bootstraps an empty cluster next to data that it cannot read.
+ *
+ * <p>Both fixtures have snapshots at indexes 61 and 121. The compacted log, which tests use by default, continues only
+ * from the newer snapshot.
  */
 class DamageBeforeBootstrapTest {
     private static TmpfsDirectory tmpfsDirectory;
@@ -53,7 +57,7 @@ class DamageBeforeBootstrapTest {
     @Test
     void shouldBootstrapFromOlderSnapshotWhenLogContinuesIt() throws Exception {
         copy(whole);
-        flip("snapshots/snapshot-121/MANIFEST.json");
+        flipBit("snapshots/snapshot-121/MANIFEST.json");
         DamagedRestartResult restart = bootstrap();
         assertThat(restart.refusal()).isEmpty();
         assertThat(restart.content()).isEqualTo(whole.contentAt(whole.lastIndex()));
@@ -61,7 +65,7 @@ class DamageBeforeBootstrapTest {
 
     @Test
     void shouldNotFallBackToOlderSnapshotWithoutContiguousLog() throws Exception {
-        flip("snapshots/snapshot-121/MANIFEST.json");
+        flipBit("snapshots/snapshot-121/MANIFEST.json");
         assertRefused("snapshot-121", "snapshot-61", "move snapshot-121 away");
         new LocalDisk().deleteTree(data.resolve("snapshots/snapshot-121"));
         assertThat(bootstrap().content())
@@ -71,7 +75,7 @@ class DamageBeforeBootstrapTest {
 
     @Test
     void shouldNotFallBackToOlderSnapshotOnCorruptSstFile() throws Exception {
-        flip("snapshots/snapshot-121/000011.sst");
+        flipBit("snapshots/snapshot-121/000011.sst");
         removeLog();
         assertRefused("snapshot-121", "000011.sst", "snapshot-61");
     }
@@ -83,6 +87,7 @@ class DamageBeforeBootstrapTest {
     void shouldRejectCorruptImportedSnapshot() throws Exception {
         removeLog();
         Path imported = data.resolve("snapshots/snapshot-121");
+        // Recreating the files breaks their hard links to the older snapshot, as a copy from a backup would.
         for (Path file : files(imported)) {
             byte[] content = Files.readAllBytes(file);
             Files.delete(file);
@@ -152,7 +157,7 @@ class DamageBeforeBootstrapTest {
                         message -> assertThat(message).contains(fragments).contains("Remedy: "));
         assertThat(data.resolve("raft")).doesNotExist();
         DamagedRestartResult.OfflineCheck checked = DamagedRestartResult.OfflineCheck.of(data);
-        assertThat(checked.exitCode()).as(checked.text()).isEqualTo(11);
+        assertThat(checked.exitCode()).as(checked.text()).isEqualTo(AgentExitCode.DAMAGED.value());
         assertThat(checked.text()).contains(fragments[0]);
     }
 
@@ -160,7 +165,7 @@ class DamageBeforeBootstrapTest {
         return DamagedRestartResult.of(data, "raft.bootstrap=true");
     }
 
-    private void flip(String file) throws IOException {
+    private void flipBit(String file) throws IOException {
         Damage.corrupt(data.resolve(file), content -> {
             content[120] ^= 0x10;
             return content;

@@ -3,6 +3,7 @@ package io.raftkv.damage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.raftkv.api.AgentExitCode;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,6 +38,7 @@ final class DamageTrial {
         return outcomeCounts;
     }
 
+    /** Applies the damage to a fresh copy, starts a node on it, and asserts that the outcome is safe. */
     Outcome of(Damage damage) throws Exception {
         Path data = workDirectory.resolve("trial-" + TRIALS.incrementAndGet());
         TreeCopy.of(node.data, data);
@@ -71,7 +73,7 @@ final class DamageTrial {
         requireFileNamed(damage, message);
         assertThat(check.exitCode())
                 .as("%s: startup was refused, and offline check printed\n%s", damage, check.text())
-                .isEqualTo(11);
+                .isEqualTo(AgentExitCode.DAMAGED.value());
         requireFileNamed(damage, check.text());
         Map<String, String> after = TreeCopy.digests(data);
         Stream.of(before, after).forEach(files -> files.keySet().removeIf(DamageTrial::isChangedByEveryStart));
@@ -93,7 +95,7 @@ final class DamageTrial {
     private Outcome verifyStart(Damage damage, DamagedRestartResult restart, DamagedRestartResult.OfflineCheck check) {
         assertThat(check.exitCode())
                 .as("%s: the node started, and offline check printed\n%s", damage, check.text())
-                .isIn(0, 10);
+                .isIn(AgentExitCode.OK.value(), AgentExitCode.DEGRADED.value());
         assertThat(restart.identity().orElseThrow())
                 .as(damage.description())
                 .usingRecursiveComparison()

@@ -46,8 +46,11 @@ class DamagedDirectoryTest {
     }
 
     /**
+     * One kind of damage and its expected outcomes.
+     *
      * @param withWholeLog the expected outcome if the log is complete
      * @param compacted the expected outcome if the log starts shortly before the newer snapshot
+     * @param names the strings of which a startup refusal must contain at least one
      */
     record Case(
             String description, Outcome withWholeLog, Outcome compacted, String[] names, Damage.Corruption corruption) {
@@ -157,7 +160,7 @@ class DamagedDirectoryTest {
         return Stream.of(
                 refusedIfCompacted(
                         "the newer manifest damaged",
-                        data -> flip(data, NEWER + "/MANIFEST.json", 120),
+                        data -> flipBit(data, NEWER + "/MANIFEST.json", 120),
                         "snapshot-121"),
                 refusedIfCompacted(
                         "the newer manifest deleted",
@@ -174,11 +177,11 @@ class DamagedDirectoryTest {
                 of(
                         "the OPTIONS file shared by both snapshots damaged",
                         Outcome.REFUSED,
-                        data -> flip(data, NEWER + "/OPTIONS-000007", 100),
+                        data -> flipBit(data, NEWER + "/OPTIONS-000007", 100),
                         "snapshot-121"),
                 refusedIfCompacted(
                         "the newer snapshot's MANIFEST-000005 damaged",
-                        data -> flip(data, NEWER + "/MANIFEST-000005", 100),
+                        data -> flipBit(data, NEWER + "/MANIFEST-000005", 100),
                         "snapshot-121"),
                 refusedIfCompacted(
                         "an SST file of the newer snapshot deleted",
@@ -186,14 +189,14 @@ class DamagedDirectoryTest {
                         "snapshot-121"),
                 refusedIfCompacted(
                         "an SST file of only the newer snapshot damaged",
-                        data -> flip(data, NEWER + "/000011.sst", 700),
+                        data -> flipBit(data, NEWER + "/000011.sst", 700),
                         "snapshot-121"),
                 of(
                         "an SST file shared by both snapshots damaged",
                         Outcome.REFUSED,
-                        data -> flip(data, NEWER + "/000008.sst", 300),
+                        data -> flipBit(data, NEWER + "/000008.sst", 300),
                         "snapshot-121"),
-                of("the older manifest damaged", Outcome.SAME_DATA, data -> flip(data, OLDER + "/MANIFEST.json", 120)),
+                of("the older manifest damaged", Outcome.SAME_DATA, data -> flipBit(data, OLDER + "/MANIFEST.json", 120)),
                 of(
                         "the older snapshot deleted",
                         Outcome.SAME_DATA,
@@ -204,8 +207,8 @@ class DamagedDirectoryTest {
                         "both manifests damaged",
                         Outcome.REFUSED,
                         data -> {
-                            flip(data, OLDER + "/MANIFEST.json", 120);
-                            flip(data, NEWER + "/MANIFEST.json", 120);
+                            flipBit(data, OLDER + "/MANIFEST.json", 120);
+                            flipBit(data, NEWER + "/MANIFEST.json", 120);
                         },
                         "snapshot-121"),
                 refusedIfCompacted(
@@ -332,7 +335,7 @@ class DamagedDirectoryTest {
         Files.move(aside, other);
     }
 
-    private static void flip(Path data, String file, int at) throws IOException {
+    private static void flipBit(Path data, String file, int at) throws IOException {
         Damage.corrupt(data.resolve(file), bytes -> {
             bytes[at] ^= 0x10;
             return bytes;

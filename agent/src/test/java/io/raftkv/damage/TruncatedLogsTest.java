@@ -45,6 +45,7 @@ class TruncatedLogsTest {
         }
         System.out.println(
                 "small log of " + end + " bytes truncated in steps of " + step + ": " + trial.outcomeCounts());
+        // Nearly every truncation must be recovered, so a node that always refuses to start fails this test.
         assertThat(trial.outcomeCounts().get(Outcome.CLEAN_PREFIX)).isGreaterThan((end - 700) / step);
     }
 

@@ -19,7 +19,10 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a lasting condition produces one start event and one end event, each with the time of the transition. */
+/**
+ * Tests that a lasting condition produces one start event and one end event, each with the time of the transition. The
+ * detectors are polled once per simulated second, and their debounce period is five seconds.
+ */
 final class EventDetectorTest {
     private static final long RESERVE = 100;
 
@@ -64,6 +67,7 @@ final class EventDetectorTest {
                 .containsExactly(HistoryEvent.of(at(0), HistoryEvent.MEMBER_SILENT, "member", "node2"));
     }
 
+    /** A node without known peers is usually joining, so it may wait 25 seconds longer before an event is recorded. */
     @Test
     void shouldRecordOnlyALongWaitForALeaderIfNoPeersAreKnown() {
         ClusterEventDetector detector = new ClusterEventDetector(member -> Optional.empty());
@@ -112,6 +116,7 @@ final class EventDetectorTest {
                         HistoryEvent.of(at(40), HistoryEvent.FSYNC_NORMAL));
     }
 
+    /** The events are slow, normal and slow again. After that, the disk would have to stay fast for ten minutes. */
     @Test
     void shouldNotFillTheHistoryWithAFlappingDisk() {
         SlowFsyncDetector detector = new SlowFsyncDetector();
@@ -156,18 +161,19 @@ final class EventDetectorTest {
         ProblemDetector detector = new ProblemDetector();
 
         assertThat(eventsOverOneMinute(
-                        second -> detector.detect(at(second), stalled(second >= 10 && second < 40 && second != 20))))
+                        second -> detector.detect(at(second), diskStallIf(second >= 10 && second < 40 && second != 20))))
                 .containsExactly(
                         HistoryEvent.of(at(10), HistoryEvent.PROBLEM_BEGAN, "problem", "DISK_STALLED"),
                         HistoryEvent.of(at(40), HistoryEvent.PROBLEM_ENDED, "problem", "DISK_STALLED"));
     }
 
+    /** The events are five starts and four ends. After its fifth start, a problem ends only after ten quiet minutes. */
     @Test
     void shouldNotFillTheHistoryWithAFlappingProblem() {
         ProblemDetector detector = new ProblemDetector();
 
         assertThat(IntStream.range(0, 7200)
-                        .mapToObj(second -> detector.detect(at(second), stalled(second % 30 < 10)))
+                        .mapToObj(second -> detector.detect(at(second), diskStallIf(second % 30 < 10)))
                         .flatMap(List::stream))
                 .hasSize(9);
         assertThat(detector.finish()).extracting(HistoryEvent::time).containsExactly(at(7180));
@@ -200,7 +206,7 @@ final class EventDetectorTest {
         assertThat(events.get(1).details()).containsEntry("error", "[location]: No space left on device");
     }
 
-    private static List<HealthProblem> stalled(boolean isStalled) {
+    private static List<HealthProblem> diskStallIf(boolean isStalled) {
         return isStalled ? List.of(new HealthProblem(HealthProblem.DISK_STALLED, "")) : List.of();
     }
 

@@ -23,9 +23,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The file of a node's past, and how minutes and hours get into it. */
+/**
+ * Tests the node history file, which consists of three ring buffers: 8 days of minute samples and 730 days of hour
+ * samples in 29,040 slots of 128 bytes, followed by 4,096 events of 256 bytes.
+ */
 final class HistoryFileTest {
-    /** Its minute has the first slot. */
+    /** A multiple of eight days, so that its minute sample is stored in the first slot. */
     private static final Instant START = Instant.ofEpochSecond(2550L * 8 * 86_400);
 
     @TempDir
@@ -43,7 +46,7 @@ final class HistoryFileTest {
         historyFile.close();
     }
 
-    /** If this fails, the format has changed, and what earlier versions remember is read wrongly. */
+    /** A failure means that the format has changed, and that files from earlier versions would be misread. */
     @Test
     void shouldWriteAndReadTheBytesOfVersion1() throws IOException {
         HistorySample sample = HistorySample.of(START, historyMetric -> historyMetric.ordinal() + 1);
@@ -60,8 +63,8 @@ final class HistoryFileTest {
                         + "0000001500000000001600000000001700000000180000000019001a001b1c0000001d00000000000000");
         assertThat(file.substring(2 * (29_040 * 128 + 256), 2 * (29_040 * 128 + 256 + 36)))
                 .isEqualTo("cbb399f401000000010000019a60c340004c45414445525f574f4e0a7465726d3d370000");
-        assertThat(all(HistoryResolution.MINUTE, START).samples()).containsExactly(sample);
-        assertThat(all(HistoryResolution.MINUTE, START).events()).containsExactly(event);
+        assertThat(readAll(HistoryResolution.MINUTE, START).samples()).containsExactly(sample);
+        assertThat(readAll(HistoryResolution.MINUTE, START).events()).containsExactly(event);
     }
 
     @Test
@@ -72,10 +75,10 @@ final class HistoryFileTest {
         }
 
         List<HistorySample> kept =
-                all(HistoryResolution.MINUTE, minute(9 * 1440 - 1)).samples();
+                readAll(HistoryResolution.MINUTE, minute(9 * 1440 - 1)).samples();
 
         assertThat(kept).hasSize(8 * 1440).startsWith(puts(minute(1440), 1440));
-        assertThat(all(HistoryResolution.MINUTE, minute(17 * 1440 - 2)).samples())
+        assertThat(readAll(HistoryResolution.MINUTE, minute(17 * 1440 - 2)).samples())
                 .as("after a long time without the agent")
                 .hasSize(1);
         assertThat(directory.resolve("history")).hasSize(size);
@@ -102,12 +105,13 @@ final class HistoryFileTest {
         }
         try (RandomAccessFile file =
                 new RandomAccessFile(directory.resolve("history").toFile(), "rw")) {
+            // Corrupt the second sample, and truncate the file after the samples that were written.
             file.seek(128 + 20);
             file.write(1);
             file.setLength(1000);
         }
 
-        HistoryResponse reported = all(HistoryResolution.MINUTE, minute(3));
+        HistoryResponse reported = readAll(HistoryResolution.MINUTE, minute(3));
 
         assertThat(reported.samples()).containsExactly(puts(minute(0), 5), puts(minute(2), 5));
         assertThat(reported.damaged()).isOne();
@@ -119,7 +123,7 @@ final class HistoryFileTest {
                 HistoryResolution.HOUR,
                 HistorySample.of(START, Map.of(HistoryMetric.PUTS, 1L << 40, HistoryMetric.LOAD_PERCENT, -50L)));
 
-        assertThat(all(HistoryResolution.HOUR, START).samples()).containsExactly(puts(START, (1L << 32) - 1));
+        assertThat(readAll(HistoryResolution.HOUR, START).samples()).containsExactly(puts(START, (1L << 32) - 1));
     }
 
     @Test
@@ -131,7 +135,7 @@ final class HistoryFileTest {
         historyFile = HistoryFile.openForWriting(directory);
         historyFile.add(HistoryEvent.of(START.plusSeconds(4100), HistoryEvent.STOPPED));
 
-        assertThat(all(HistoryResolution.HOUR, START).events())
+        assertThat(readAll(HistoryResolution.HOUR, START).events())
                 .hasSize(4096)
                 .startsWith(HistoryEvent.of(START.plusSeconds(5), HistoryEvent.LEADER_WON))
                 .endsWith(HistoryEvent.of(START.plusSeconds(4100), HistoryEvent.STOPPED));
@@ -143,7 +147,7 @@ final class HistoryFileTest {
                 HistoryEvent.of(START, HistoryEvent.FAILED, "reason", "a=b\nc" + "ü".repeat(300), "exit_code", 70));
 
         Map<String, String> details =
-                all(HistoryResolution.HOUR, START).events().get(0).details();
+                readAll(HistoryResolution.HOUR, START).events().get(0).details();
 
         assertThat(details).containsOnlyKeys("reason", "exit_code").containsEntry("exit_code", "70");
         assertThat(details.get("reason")).matches("a=b cü{100,}");
@@ -170,8 +174,8 @@ final class HistoryFileTest {
         SampleAggregator second = new SampleAggregator(historyFile, minute(1).plusSeconds(30), reading(0, 0, 0));
         second.write(minute(2), reading(30, 7, 103));
 
-        assertThat(stats(HistoryResolution.MINUTE)).containsExactly(List.of(60L, 10L, 101L), List.of(50L, 12L, 103L));
-        assertThat(stats(HistoryResolution.HOUR)).containsExactly(List.of(110L, 22L, 103L));
+        assertThat(secondsPutsAndKeys(HistoryResolution.MINUTE)).containsExactly(List.of(60L, 10L, 101L), List.of(50L, 12L, 103L));
+        assertThat(secondsPutsAndKeys(HistoryResolution.HOUR)).containsExactly(List.of(110L, 22L, 103L));
     }
 
     @Test
@@ -182,8 +186,8 @@ final class HistoryFileTest {
         assertThat(slow.merge(fast)).isEqualTo(slow);
     }
 
-    private List<List<Long>> stats(HistoryResolution historyResolution) throws IOException {
-        return all(historyResolution, minute(2)).samples().stream()
+    private List<List<Long>> secondsPutsAndKeys(HistoryResolution historyResolution) throws IOException {
+        return readAll(historyResolution, minute(2)).samples().stream()
                 .map(sample -> List.of(
                         sample.get(HistoryMetric.SECONDS),
                         sample.get(HistoryMetric.PUTS),
@@ -203,7 +207,7 @@ final class HistoryFileTest {
         return new MetricsReading(Duration.ofSeconds(seconds).toNanos(), 0, stats, times, List.of());
     }
 
-    private HistoryResponse all(HistoryResolution historyResolution, Instant now) throws IOException {
+    private HistoryResponse readAll(HistoryResolution historyResolution, Instant now) throws IOException {
         return historyFile.query(historyResolution, Instant.MIN, Instant.MAX, now);
     }
 

@@ -9,6 +9,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * A starting process creates a marker file, and {@code endAttempt} removes it. If the next process finds the marker, it
+ * records that its predecessor died during startup.
+ */
 final class StartAttemptTest {
     @TempDir
     private Path cache;

@@ -9,10 +9,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** {@code auth.anonymous: admin}: who was served before is served still, and can leave nothing that outlasts the closing. */
+/**
+ * Tests {@code auth.anonymous: admin}, which is set while a cluster is being secured. Clients without valid credentials
+ * are still served, but cannot make changes that would give them access afterward.
+ */
 final class AnonymousAdminTest {
     private static final String ADMIN = "Authorization: Bearer " + Tokens.of("admin");
-    private static final List<String> WITHOUT = List.of(
+    private static final List<String> MISSING_OR_INVALID_CREDENTIALS = List.of(
             "Accept: */*",
             "Authorization: Basic eDp5",
             "Authorization: Bearer wrong",
@@ -37,7 +40,7 @@ final class AnonymousAdminTest {
 
     @Test
     void shouldTreatInvalidCredentialsAsAnonymousWithoutThrottling() throws IOException {
-        for (String header : WITHOUT) {
+        for (String header : MISSING_OR_INVALID_CREDENTIALS) {
             assertThat(client.post("/cluster/transfer", "{}", header).status()).isEqualTo(200);
             assertThat(client.get("/whoami", header).json().path("kind").asText())
                     .isEqualTo("none");
@@ -57,7 +60,7 @@ final class AnonymousAdminTest {
 
     @Test
     void shouldChangeTokensOnlyForValidCredentials() throws IOException {
-        for (String header : WITHOUT) {
+        for (String header : MISSING_OR_INVALID_CREDENTIALS) {
             assertThat(client.post("/admin/tokens", "{}", header).status()).isEqualTo(401);
             assertThat(client.put("/admin/tokens", "{}", header).status()).isEqualTo(401);
             assertThat(client.request("DELETE", "/admin/tokens?name=a", null, header)
@@ -70,7 +73,8 @@ final class AnonymousAdminTest {
 
     @Test
     void shouldMoveAMemberToAnotherHostOnlyForValidCredentials() throws IOException {
-        for (String header : WITHOUT) {
+        for (String header : MISSING_OR_INVALID_CREDENTIALS) {
+            // node1 is a member at http://node1:8080, and node4 is new.
             assertThat(join("node1", "http://elsewhere:8080", header)).isEqualTo(401);
             assertThat(join("node1", "https://node1:8443", header)).isEqualTo(200);
             assertThat(join("node4", "http://elsewhere:8080", header)).isEqualTo(200);
@@ -81,7 +85,7 @@ final class AnonymousAdminTest {
     @Test
     void shouldStillRejectCrossOriginRequests() throws IOException {
         String origin = "Origin: https://elsewhere.example";
-        for (String header : WITHOUT) {
+        for (String header : MISSING_OR_INVALID_CREDENTIALS) {
             assertThat(client.post("/cluster/transfer", "{}", origin, header).status())
                     .isEqualTo(403);
         }

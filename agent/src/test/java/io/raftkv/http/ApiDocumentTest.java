@@ -17,14 +17,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code agent/docs/api.md} against the route table, both ways. */
+/** Checks that the API documentation lists exactly the routes and error codes that exist. */
 final class ApiDocumentTest {
     private static final Path DOCUMENT = Path.of("docs/api.md");
     private static final Path CONSUL_DOCUMENT = Path.of("docs/consul-api.md");
 
     @Test
     void shouldListExactlyTheExistingRoutes() throws IOException {
-        List<String> wanted = AllRoutes.list().stream()
+        List<String> expected = AllRoutes.list().stream()
                 .map(route -> String.join(
                         " | ",
                         route.method(),
@@ -35,7 +35,7 @@ final class ApiDocumentTest {
                         route.parameters().isEmpty() ? "-" : String.join(", ", route.parameters())))
                 .toList();
         assertThat(Stream.concat(rows(DOCUMENT, "## Routes").stream(), rows(CONSUL_DOCUMENT, "## Routes").stream()))
-                .containsExactlyInAnyOrderElementsOf(wanted);
+                .containsExactlyInAnyOrderElementsOf(expected);
     }
 
     @Test
@@ -81,7 +81,7 @@ final class ApiDocumentTest {
         }
     }
 
-    /** The rows of the first table below a heading, cells joined by bars. */
+    /** Returns the rows of the first table below a heading, with the cells joined by {@code " | "}. */
     private static List<String> rows(Path document, String heading) throws IOException {
         List<String> lines = Files.readAllLines(document);
         return lines.subList(lines.indexOf(heading), lines.size()).stream()

@@ -10,6 +10,11 @@ import java.util.List;
 import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests how the audit log summarizes frequent requests. A client's deletions form a burst until a pause of five
+ * seconds, for at most one minute. Bursts of fewer than ten keys are not recorded, unless they continue a recorded
+ * burst. After five bursts in an hour, only spikes get their own entries.
+ */
 final class AuditAggregationTest {
     private static final Instant START = Instant.parse("2026-01-02T03:00:00Z");
     private static final int DAY_SECONDS = 86_400;
@@ -50,7 +55,7 @@ final class AuditAggregationTest {
                 () -> request(principal));
     }
 
-    private void run(int seconds, IntUnaryOperator keysAtSecond) {
+    private void simulateDeletions(int seconds, IntUnaryOperator keysAtSecond) {
         for (int second = 0; second < seconds; second++) {
             if (keysAtSecond.applyAsInt(second) > 0) {
                 delete("app", second, keysAtSecond.applyAsInt(second));
@@ -71,14 +76,14 @@ final class AuditAggregationTest {
 
     @Test
     void shouldRecordAWholeBurstSoonAfterItEndsButNoSingleDeletions() {
-        run(170, second -> second % 20 == 0 || (second > 100 && second < 164) ? 1 : 0);
+        simulateDeletions(170, second -> second % 20 == 0 || (second > 100 && second < 164) ? 1 : 0);
 
         assertThat(total()).isEqualTo(new AuditSummary(at(100), at(163), 64, 64, 0));
     }
 
     @Test
     void shouldSummarizeASteadyWorkloadHourlyButRecordASpikeSeparately() {
-        run(DAY_SECONDS, second -> second == 50_000 ? 5002 : 2);
+        simulateDeletions(DAY_SECONDS, second -> second == 50_000 ? 5002 : 2);
         written.addAll(deletions.drain(at(DAY_SECONDS), true));
 
         assertThat(written).hasSizeLessThan(35);
@@ -99,6 +104,7 @@ final class AuditAggregationTest {
         assertThat(total().deletedKeys()).isEqualTo(70);
     }
 
+    /** {@code tryAdd} returns false for the first request of a series, which the caller records separately. */
     @Test
     void shouldRecordAContinuousBackupOncePerHour() {
         RepeatedRequestAggregator requests = new RepeatedRequestAggregator();

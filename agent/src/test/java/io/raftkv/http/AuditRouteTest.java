@@ -113,6 +113,7 @@ final class AuditRouteTest {
                 "X-Request-ID: r-1");
 
         AuditEntry entry = singleEntry(server);
+        // "ann" is the subject of every token from Tokens.of.
         assertThat(entry.principal()).isEqualTo("ann");
         assertThat(entry.operator()).isEqualTo("alice@ops1");
         assertThat(entry.target()).containsOnlyKeys("node_id").containsEntry("node_id", "node3");
@@ -224,13 +225,13 @@ final class AuditRouteTest {
             send(server, "POST", "/cluster/remove", "{\"node_id\":\"n" + i + "\"}");
         }
 
-        JsonNode limited = get(server, "?limit=2");
+        JsonNode limited = getAuditPage(server, "?limit=2");
         assertThat(limited.path("entries").findValuesAsText("node_id")).containsExactly("n5", "n4");
         assertThat(limited.path("more").asBoolean()).isTrue();
-        assertThat(get(server, "").path("entries")).hasSize(5);
-        assertThat(get(server, "").path("more").asBoolean()).isFalse();
-        assertThat(get(server, "?since=2100-01-01T00:00:00Z").path("entries")).isEmpty();
-        assertThat(get(server, "?until=2000-01-01T00:00:00Z").path("entries")).isEmpty();
+        assertThat(getAuditPage(server, "").path("entries")).hasSize(5);
+        assertThat(getAuditPage(server, "").path("more").asBoolean()).isFalse();
+        assertThat(getAuditPage(server, "?since=2100-01-01T00:00:00Z").path("entries")).isEmpty();
+        assertThat(getAuditPage(server, "?until=2000-01-01T00:00:00Z").path("entries")).isEmpty();
         assertThat(send(server, "GET", "/admin/audit?limit=1001", null)).isEqualTo(400);
         assertThat(send(server, "GET", "/admin/audit?since=yesterday", null)).isEqualTo(400);
     }
@@ -242,7 +243,7 @@ final class AuditRouteTest {
         Files.writeString(file(server), "{\"v\":1,\"time\":\"2026-0", StandardOpenOption.APPEND);
         send(server, "POST", "/cluster/remove", "{\"node_id\":\"after\"}");
 
-        JsonNode response = get(server, "");
+        JsonNode response = getAuditPage(server, "");
         assertThat(response.path("entries").findValuesAsText("node_id")).containsExactly("after", "before");
         assertThat(response.path("damaged_lines").asInt()).isEqualTo(1);
     }
@@ -258,12 +259,12 @@ final class AuditRouteTest {
 
         assertThat(send(server, "POST", "/cluster/remove", REMOVE)).isEqualTo(200);
 
-        assertThat(text(server, "/metrics")).contains("raftkv_audit_errors_total 1.0");
-        assertThat(text(server, "/health")).contains("degraded", "cannot write to the audit log");
+        assertThat(getText(server, "/metrics")).contains("raftkv_audit_errors_total 1.0");
+        assertThat(getText(server, "/health")).contains("degraded", "cannot write to the audit log");
         Files.delete(file(server));
         assertThat(send(server, "POST", "/cluster/remove", REMOVE)).isEqualTo(200);
-        assertThat(text(server, "/health")).doesNotContain("audit");
-        assertThat(text(server, "/metrics")).contains("raftkv_audit_entries_total 1.0");
+        assertThat(getText(server, "/health")).doesNotContain("audit");
+        assertThat(getText(server, "/metrics")).contains("raftkv_audit_entries_total 1.0");
     }
 
     @Test
@@ -310,6 +311,8 @@ final class AuditRouteTest {
         send(server, "DELETE", "/v1/kv/private?recurse", null, token);
         send(server, "GET", "/admin/audit", null, token);
 
+        // Reading the audit log has flushed the pending summary.
+        // The four requests that had an effect deleted 1 + 2 + 1 + 8 keys.
         assertThat(singleEntry(server).principal()).isEqualTo("ann");
         assertThat(singleEntry(server).target())
                 .containsEntry("deleted_keys", "12")
@@ -340,14 +343,14 @@ final class AuditRouteTest {
         }
     }
 
-    private static String text(TestServer server, String path) throws IOException {
+    private static String getText(TestServer server, String path) throws IOException {
         try (RawClient client = server.client()) {
             return client.get(path).text();
         }
     }
 
-    private static JsonNode get(TestServer server, String query) throws IOException {
-        return Json.mapper().readTree(text(server, "/admin/audit" + query));
+    private static JsonNode getAuditPage(TestServer server, String query) throws IOException {
+        return Json.mapper().readTree(getText(server, "/admin/audit" + query));
     }
 
     private static AuditEntry singleEntry(TestServer server) throws IOException {

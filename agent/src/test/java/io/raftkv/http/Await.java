@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits for something to become true, with a deadline. */
+/** Polls a condition until it is true, and fails after a timeout. */
 public final class Await {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The contract's "Bad input", and what is no HTTP at all. */
+/** Tests that the HTTP server rejects invalid, oversized, truncated and malformed requests without side effects. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 final class BadInputTest {
     private static final TestServer SERVER = new TestServer();
@@ -90,7 +90,7 @@ final class BadInputTest {
     @Test
     void shouldReturn413ImmediatelyWhenContentLengthIsTooLarge() throws IOException {
         try (RawClient client = SERVER.client()) {
-            // Nothing of the body is sent: the answer must not wait for it.
+            // The body is never sent, so the server must respond without waiting for it.
             client.send("PUT /keys/large HTTP/1.1\r\nHost: x\r\nContent-Length: 67108864\r\n\r\n");
             RawClient.Answer response = client.answer(false);
             assertThat(response.status()).isEqualTo(413);
@@ -105,7 +105,7 @@ final class BadInputTest {
             RawClient.Answer response = client.request("PUT", "/keys/large", new byte[16 << 20]);
             assertThat(response.status()).isEqualTo(413);
             assertThat(client.get("/health").status())
-                    .as("the connection lives on")
+                    .as("the connection stays open")
                     .isEqualTo(200);
         }
     }
@@ -168,7 +168,7 @@ final class BadInputTest {
         String request = "PUT /keys/cut HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"
                 + "4\r\nnine\r\n5\r\n byte\r\n0\r\n\r\n";
         int before = SERVER.kv.writes;
-        // The chunk of size zero makes it whole (RFC 9112, section 8); the empty line behind it may be missing.
+        // The zero-size chunk completes the body (RFC 9112, section 8), so the final empty line may be missing.
         for (int end = 1; end < request.length() - 2; end++) {
             try (RawClient client = SERVER.client()) {
                 client.send(request.substring(0, end));
@@ -197,7 +197,7 @@ final class BadInputTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                // Length and chunking together: two servers could see two requests (RFC 9112, section 6.3).
+                // With both headers, two servers could disagree on the request's end (RFC 9112, section 6.3).
                 "Content-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\nGET /admin/wal HTTP/1.1\r\n\r\n",
                 "Transfer-Encoding: chunked\r\nContent-Length: 5\r\n\r\n0\r\n\r\n",
                 "Content-Length: 5\r\nContent-Length: 6\r\n\r\nhello!",
@@ -222,7 +222,7 @@ final class BadInputTest {
             RawClient.Answer response = client.answer(false);
             assertThat(response.status()).isBetween(400, 501);
             assertThat(response.json().path("code").asText()).isNotEmpty();
-            assertThat(client.drainUntilClosed()).as("no second answer").isZero();
+            assertThat(client.drainUntilClosed()).as("no second response").isZero();
         }
         assertThat(SERVER.kv.writes).isEqualTo(before);
     }

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests a follower against a scripted leader. The script handles the first batch, and all other writes succeed. */
+/**
+ * A follower forwards concurrent writes to the leader in one HTTP request, called a batch here. The leader is a stub:
+ * each test scripts the response to the first batch, and all other writes succeed.
+ */
 final class BatchForwardingTest {
     private static final int CLIENTS = 16;
     private static final int ROUNDS_MAX = 100;
@@ -173,6 +176,7 @@ final class BatchForwardingTest {
             clients.get(path).send("PUT " + path + " HTTP/1.1\r\nHost: follower\r\nContent-Length: 0\r\n\r\n");
         }
         Await.that(() -> follower.kv.asked.get() == nextKey);
+        // Releasing all writes at once makes it likely that the follower forwards some of them together.
         gate.completeExceptionally(new NotLeaderException(Optional.of(leaderUrl)));
         Map<String, RawClient.Answer> responses = new HashMap<>();
         for (String path : clients.keySet()) {

@@ -32,14 +32,14 @@ final class BatchGetRouteTest {
         server.transactions.set("a", "1");
         server.transactions.set("b", "2");
 
-        JsonNode response = get("", "{'keys':['b','absent','a','b']}").json();
+        JsonNode response = batchGet("", "{'keys':['b','absent','a','b']}").json();
 
         assertThat(response.path("keys"))
                 .extracting(key -> key.path("value").textValue())
                 .containsExactly("2", null, "1", "2");
         assertThat(response.at("/keys/1").isNull()).isTrue();
         assertThat(response.path("revision")).isEqualTo(response.at("/keys/0/revision"));
-        assertThat(get("", "{'keys':['YQ=='],'key_encoding':'base64'}")
+        assertThat(batchGet("", "{'keys':['YQ=='],'key_encoding':'base64'}")
                         .json()
                         .at("/keys/0/key")
                         .asText())
@@ -51,8 +51,8 @@ final class BatchGetRouteTest {
     void shouldNeedALeaderUnlessStaleDataIsAcceptable() throws IOException {
         server.kv.before = () -> CompletableFuture.failedFuture(new ApiException(ErrorCode.NO_LEADER, "no leader"));
 
-        assertThat(get("", "{'keys':['a']}").status()).isEqualTo(503);
-        assertThat(get("?consistency=stale", "{'keys':['a']}").status()).isEqualTo(200);
+        assertThat(batchGet("", "{'keys':['a']}").status()).isEqualTo(503);
+        assertThat(batchGet("?consistency=stale", "{'keys':['a']}").status()).isEqualTo(200);
     }
 
     @Test
@@ -65,25 +65,26 @@ final class BatchGetRouteTest {
                 "{'keys':[1]}",
                 "{'key':['a']}",
                 "{'keys':['!'],'key_encoding':'base64'}")) {
-            assertThat(get("", body).status()).as(body).isEqualTo(400);
+            assertThat(batchGet("", body).status()).as(body).isEqualTo(400);
         }
     }
 
+    /** A request may name 1,000 keys, and its response is limited to about 8 MiB. */
     @Test
     void shouldLimitTheNumberOfKeysAndTheResponseSize() throws IOException {
         server.transactions.set("large", "x".repeat(1 << 20));
 
-        assertThat(getRepeated("a", 1000).status()).isEqualTo(200);
-        assertThat(getRepeated("a", 1001).status()).isEqualTo(413);
-        assertThat(getRepeated("large", 8).status()).isEqualTo(200);
-        assertThat(getRepeated("large", 9).status()).isEqualTo(413);
+        assertThat(batchGetRepeated("a", 1000).status()).isEqualTo(200);
+        assertThat(batchGetRepeated("a", 1001).status()).isEqualTo(413);
+        assertThat(batchGetRepeated("large", 8).status()).isEqualTo(200);
+        assertThat(batchGetRepeated("large", 9).status()).isEqualTo(413);
     }
 
-    private RawClient.Answer getRepeated(String key, int count) throws IOException {
-        return get("", "{'keys':" + Collections.nCopies(count, "'" + key + "'") + "}");
+    private RawClient.Answer batchGetRepeated(String key, int count) throws IOException {
+        return batchGet("", "{'keys':" + Collections.nCopies(count, "'" + key + "'") + "}");
     }
 
-    private RawClient.Answer get(String query, String body) throws IOException {
+    private RawClient.Answer batchGet(String query, String body) throws IOException {
         try (RawClient client = server.client()) {
             return client.post("/batch/get" + query, body.replace('\'', '"'));
         }

@@ -20,7 +20,7 @@ final class BatchRouteTest {
     }
 
     @BeforeEach
-    void empty() {
+    void clearKeys() {
         server.kv.clear();
     }
 
@@ -32,7 +32,7 @@ final class BatchRouteTest {
     @Test
     void shouldApplyAllOperationsAndReportEachResult() throws IOException {
         server.kv.set("old", "x");
-        RawClient.Answer response = batch("""
+        RawClient.Answer response = postBatch("""
                 {"operations":[
                   {"op":"put","key":"a","value":"text"},
                   {"op":"put","key":"/wA=","key_encoding":"base64","value":"/wA=","encoding":"base64"},
@@ -51,7 +51,7 @@ final class BatchRouteTest {
 
     @Test
     void shouldAcceptCommonSpellingsOfEncodings() throws IOException {
-        batch("""
+        postBatch("""
                 {"operations":[{"op":"put","key":"YQ==","key_encoding":"Base64","value":"b","encoding":"UTF-8"}]}""");
 
         assertThat(server.kv.find(Bytes.utf8("a")).orElseThrow().value()).isEqualTo(Bytes.utf8("b"));
@@ -64,38 +64,38 @@ final class BatchRouteTest {
                 {"conditions":[{"key":"owner","exists":true},{"key":"new","exists":false},{"key":"owner","value":"%s"}],
                  "operations":[{"op":"put","key":"new","value":"y"}],"show_current":true}""";
 
-        RawClient.Answer refused = batch(conditions.replace("%s", "bob"));
+        RawClient.Answer refused = postBatch(conditions.replace("%s", "bob"));
 
         assertThat(refused.json().path("error").asText())
                 .isEqualTo("conditions[2] is not met: key 'owner' has a different value");
         assertThat(refused.json().path("current"))
                 .hasToString("{\"key\":\"owner\",\"value\":\"ada\",\"encoding\":\"utf8\",\"revision\":1}");
-        assertThat(batch(conditions.replace("%s", "ada")).status()).isEqualTo(200);
-        assertThat(batch(conditions.replace("%s", "ada"))
+        assertThat(postBatch(conditions.replace("%s", "ada")).status()).isEqualTo(200);
+        assertThat(postBatch(conditions.replace("%s", "ada"))
                         .json()
                         .at("/current/key")
                         .asText())
                 .isEqualTo("new");
-        assertThat(batch("{\"conditions\":[{\"key\":\"absent\",\"value\":\"\"}]}")
+        assertThat(postBatch("{\"conditions\":[{\"key\":\"absent\",\"value\":\"\"}]}")
                         .text())
                 .contains("does not exist")
                 .doesNotContain("current");
-        assertThat(batch("{\"conditions\":[{\"key\":\"owner\",\"value\":\"ada\",\"revision\":1}]}")
+        assertThat(postBatch("{\"conditions\":[{\"key\":\"owner\",\"value\":\"ada\",\"revision\":1}]}")
                         .status())
                 .isEqualTo(400);
     }
 
     @ParameterizedTest
     @CsvSource({"ada, 200", "bob, 412"})
-    void shouldRecheckValueConditionAfterConcurrentWrite(String meanwhile, int status) throws IOException {
+    void shouldRecheckValueConditionAfterConcurrentWrite(String concurrentValue, int status) throws IOException {
         server.kv.set("owner", "ada");
         server.kv.beforeWrites = () -> {
             server.kv.beforeWrites = server.kv.before;
-            server.kv.set("owner", meanwhile);
+            server.kv.set("owner", concurrentValue);
             return server.kv.before.get();
         };
 
-        assertThat(batch("{\"conditions\":[{\"key\":\"owner\",\"value\":\"ada\"}]}")
+        assertThat(postBatch("{\"conditions\":[{\"key\":\"owner\",\"value\":\"ada\"}]}")
                         .status())
                 .isEqualTo(status);
     }
@@ -103,7 +103,7 @@ final class BatchRouteTest {
     @Test
     void shouldChangeNothingAndNameTheConditionThatFailed() throws IOException {
         server.kv.set("held", "x");
-        RawClient.Answer response = batch("""
+        RawClient.Answer response = postBatch("""
                 {"conditions":[{"key":"held","revision":1},{"key":"new","revision":7}],
                  "operations":[{"op":"put","key":"new","value":"y"}]}""");
         assertThat(response.status()).isEqualTo(412);
@@ -116,8 +116,8 @@ final class BatchRouteTest {
     void shouldTreatRevisionZeroAsAbsent() throws IOException {
         String create =
                 "{\"conditions\":[{\"key\":\"k\",\"revision\":0}],\"operations\":[{\"op\":\"put\",\"key\":\"k\",\"value\":\"v\"}]}";
-        assertThat(batch(create).status()).isEqualTo(200);
-        assertThat(batch(create).status()).isEqualTo(412);
+        assertThat(postBatch(create).status()).isEqualTo(200);
+        assertThat(postBatch(create).status()).isEqualTo(412);
     }
 
     @ParameterizedTest
@@ -147,7 +147,7 @@ final class BatchRouteTest {
                 "{\"operations\":[{\"op\":\"put\",\"key\":\"a\",\"value\":\"b\"}]} x | JSON"
             })
     void shouldRejectInvalidBatchWithReason(String body, String advice) throws IOException {
-        RawClient.Answer response = batch(body);
+        RawClient.Answer response = postBatch(body);
         assertThat(response.status()).as(response.text()).isEqualTo(400);
         assertThat(response.json().path("error").asText()).contains(advice);
         assertThat(server.kv.writes).isZero();
@@ -156,12 +156,12 @@ final class BatchRouteTest {
     @Test
     void shouldEnforceKeySizeLimitInBatches() throws IOException {
         String key = "k".repeat(5000);
-        assertThat(batch("{\"operations\":[{\"op\":\"delete\",\"key\":\"" + key + "\"}]}")
+        assertThat(postBatch("{\"operations\":[{\"op\":\"delete\",\"key\":\"" + key + "\"}]}")
                         .status())
                 .isEqualTo(413);
     }
 
-    private RawClient.Answer batch(String body) throws IOException {
+    private RawClient.Answer postBatch(String body) throws IOException {
         try (RawClient client = server.client()) {
             return client.post("/batch", body == null ? "" : body);
         }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Every request is noticed, whenever and in however many pieces it comes. */
+/** Tests that the server reads every request, regardless of when it arrives and how it is fragmented. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 final class ClientSocketTest {
     private static final String GET = "GET /keys/a HTTP/1.1\r\nHost: x\r\n\r\n";

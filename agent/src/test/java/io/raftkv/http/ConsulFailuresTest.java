@@ -33,10 +33,10 @@ final class ConsulFailuresTest {
     private RawClient client;
 
     private void start() throws IOException {
-        client = enable(server).client();
+        client = startWithConsulApi(server).client();
     }
 
-    private static TestServer enable(TestServer node) throws IOException {
+    private static TestServer startWithConsulApi(TestServer node) throws IOException {
         node.transactions.apply(new Command.EnableConsul(Bytes.utf8("dc1")));
         return node.start();
     }
@@ -49,10 +49,10 @@ final class ConsulFailuresTest {
     }
 
     @Test
-    void shouldTranslateLocalAndForwardedTroubleTo500() throws IOException {
+    void shouldTranslateLocalAndForwardedServerErrorsTo500() throws IOException {
         server.limits(1 << 20, 64, Duration.ofSeconds(2), 0);
         start();
-        enable(leader);
+        startWithConsulApi(leader);
         server.kv.beforeWrites =
                 () -> CompletableFuture.failedFuture(new NotLeaderException(Optional.of(leader.url())));
         for (ErrorCode code : ErrorCode.values()) {
@@ -97,7 +97,7 @@ final class ConsulFailuresTest {
         String blocking =
                 "/v1/kv/a?keys&wait=300ms&index=" + client.get("/v1/kv/a?keys").header("X-Consul-Index");
         for (String target : List.of("/v1/kv/a", "/v1/session/list", blocking)) {
-            // For the blocking query, the third round is the start of its watch.
+            // The first and third ReadIndex rounds fail. For the blocking query, the third starts its watch.
             AtomicInteger rounds = new AtomicInteger();
             server.kv.before = () -> Set.of(1, 3).contains(rounds.incrementAndGet())
                     ? failure(ErrorCode.NO_LEADER)
@@ -172,7 +172,7 @@ final class ConsulFailuresTest {
     void shouldReportUnknownOutcomeOfPartlyAppliedRecursiveDelete() throws IOException {
         server.limits(1 << 20, 64, Duration.ofSeconds(2), 0);
         start();
-        enable(leader);
+        startWithConsulApi(leader);
         leader.kv.beforeWrites = () -> failure(ErrorCode.OVERLOADED);
 
         for (ApiException cause : List.of(
@@ -187,7 +187,7 @@ final class ConsulFailuresTest {
     @Test
     void shouldRelayUnknownOutcomeOfForwardedRecursiveDelete() throws IOException {
         start();
-        enable(leader);
+        startWithConsulApi(leader);
         server.kv.beforeWrites =
                 () -> CompletableFuture.failedFuture(new NotLeaderException(Optional.of(leader.url())));
         failSecondPartOfDelete(leader, new NotLeaderException(Optional.empty()));
@@ -198,7 +198,7 @@ final class ConsulFailuresTest {
     @Test
     void shouldCompleteRecursiveDeleteOnNextLeader() throws IOException {
         start();
-        enable(leader);
+        startWithConsulApi(leader);
         failSecondPartOfDelete(server, new NotLeaderException(Optional.of(leader.url())));
 
         assertThat(client.request("DELETE", "/v1/kv/k?recurse", Exchange.EMPTY).text())

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests Consul lists that span several chunks. */
+/**
+ * Tests Consul lists that span several chunks. Each chunk is one scan of the same view, which is a point-in-time read
+ * of the state. After every test, all views must have been closed.
+ */
 final class ConsulListStreamingTest {
     private static final String LIST = "/v1/kv/?recurse";
     private static final List<String> FOLDERS =

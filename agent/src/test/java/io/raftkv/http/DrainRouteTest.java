@@ -10,6 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests the routes that take a node out of service and return it to service. */
 final class DrainRouteTest {
     private TestServer server;
 
@@ -27,19 +28,19 @@ final class DrainRouteTest {
     void shouldCompleteDrainOnlyAfterInFlightRequests() throws Exception {
         CompletableFuture<Void> held = new CompletableFuture<>();
         server.kv.before = () -> held;
-        CompletableFuture<Integer> read = CompletableFuture.supplyAsync(() -> status("GET", "/keys/slow"));
+        CompletableFuture<Integer> read = CompletableFuture.supplyAsync(() -> statusOf("GET", "/keys/slow"));
         Await.that(() -> server.kv.lastConsistency != null);
 
-        CompletableFuture<String> drain = CompletableFuture.supplyAsync(() -> text("POST", "/admin/drain"));
+        CompletableFuture<String> drain = CompletableFuture.supplyAsync(() -> bodyOf("POST", "/admin/drain"));
         Await.that(() -> server.node.drained);
-        // Every request in between sees the drain unanswered, however long it takes.
+        // The drain stays pending while the read is in flight, and other routes are still served.
         for (int i = 0; i < 20; i++) {
-            assertThat(status("GET", "/version")).isEqualTo(200);
+            assertThat(statusOf("GET", "/version")).isEqualTo(200);
             assertThat(drain).isNotDone();
         }
-        JsonNode meanwhile = Json.mapper().readTree(text("GET", "/admin/drain"));
-        assertThat(meanwhile.path("status").asText()).isEqualTo("draining");
-        assertThat(meanwhile.path("in_flight").asInt()).isEqualTo(1);
+        JsonNode duringDrain = Json.mapper().readTree(bodyOf("GET", "/admin/drain"));
+        assertThat(duringDrain.path("status").asText()).isEqualTo("draining");
+        assertThat(duringDrain.path("in_flight").asInt()).isEqualTo(1);
 
         held.complete(null);
         assertThat(read.join()).isEqualTo(404);
@@ -47,24 +48,24 @@ final class DrainRouteTest {
         assertThat(response.path("status").asText()).isEqualTo("drained");
         assertThat(response.path("in_flight").asInt()).isZero();
         assertThat(response.path("leader").asText()).isEqualTo("node1");
-        assertThat(text("GET", "/admin/drain")).contains("\"status\":\"drained\"");
+        assertThat(bodyOf("GET", "/admin/drain")).contains("\"status\":\"drained\"");
     }
 
     @Test
     void shouldResumeServingAfterUndrain() throws IOException {
-        text("POST", "/admin/drain");
-        JsonNode response = Json.mapper().readTree(text("POST", "/admin/undrain"));
+        bodyOf("POST", "/admin/drain");
+        JsonNode response = Json.mapper().readTree(bodyOf("POST", "/admin/undrain"));
 
         assertThat(server.node.drained).isFalse();
         assertThat(response.path("status").asText()).isEqualTo("serving");
-        assertThat(text("GET", "/admin/drain")).contains("\"status\":\"serving\"");
+        assertThat(bodyOf("GET", "/admin/drain")).contains("\"status\":\"serving\"");
     }
 
-    private int status(String method, String path) {
+    private int statusOf(String method, String path) {
         return send(method, path).status();
     }
 
-    private String text(String method, String path) {
+    private String bodyOf(String method, String path) {
         return send(method, path).text();
     }
 

@@ -22,7 +22,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests the expiry metrics for the etcd port's client certificates and client CAs. Each metric reports the certificate
+ * whose expiry warning starts first: 14 days before it expires, or for the last sixth of its validity if that is
+ * shorter.
+ *
+ * <p>{@code days(from, until)} sets a validity in days from now, and {@code own()} is a CA's own certificate and key.
+ */
 final class EtcdCertificateMetricsTest {
+    /** Both timestamps are 0 while no client is connected. */
+    private static final List<Long> NO_CERTIFICATE = List.of(0L, 0L);
+
     private final TestAuthority ca = TestAuthority.named("current");
     private final TestAuthority oldCa =
             new TestAuthority(TestAuthority.days(-900, 3).authority("old"));
@@ -32,37 +42,38 @@ final class EtcdCertificateMetricsTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        Optional<Path> own = Optional.of(
+        Optional<Path> nodePem = Optional.of(
                 Files.writeString(directory.resolve("node.pem"), ca.member().pem()));
-        etcd.server.tls = new TlsConfig(true, own, own, Optional.empty(), false, PlaintextMode.REFUSED);
+        etcd.server.tls = new TlsConfig(true, nodePem, nodePem, Optional.empty(), false, PlaintextMode.REFUSED);
         etcd.clientCa = Optional.of(Files.writeString(directory.resolve("ca.pem"), ca.pem() + oldCa.pem()));
         etcd.launch();
         Await.that(etcd::acceptsConnections);
     }
 
     @Test
-    void shouldReportTheClientCertificateThatIsDueFirstUntilItsConnectionCloses() throws IOException {
-        IssuedCertificate due = TestAuthority.days(-355, 10).issueClient(ca.own(), "api");
+    void shouldReportTheClientCertificateWithTheEarliestWarningUntilItsConnectionCloses() throws IOException {
+        // The one-year certificate expires later, but only it is already within its warning period.
+        IssuedCertificate inWarningPeriod = TestAuthority.days(-355, 10).issueClient(ca.own(), "api");
         IssuedCertificate shortLived = TestAuthority.days(-1, 2).issueClient(ca.own(), "api");
-        assertThat(reported("etcd.client")).containsExactly(0L, 0L);
+        assertThat(scrapeValidity("etcd.client")).isEqualTo(NO_CERTIFICATE);
 
         try (EtcdClient staying = connect(shortLived)) {
-            try (EtcdClient leaving = connect(due)) {
+            try (EtcdClient leaving = connect(inWarningPeriod)) {
                 leaving.put("a", "1");
                 staying.put("a", "2");
-                assertThat(reported("etcd.client")).isEqualTo(validity(due));
+                assertThat(scrapeValidity("etcd.client")).isEqualTo(validity(inWarningPeriod));
             }
-            Await.that(() -> reported("etcd.client").equals(validity(shortLived)));
+            Await.that(() -> scrapeValidity("etcd.client").equals(validity(shortLived)));
         }
     }
 
     @Test
     void shouldReportAClientCaUntilItIsRemoved() throws IOException {
-        assertThat(reported("etcd.client_ca")).isEqualTo(validity(oldCa.own()));
+        assertThat(scrapeValidity("etcd.client_ca")).isEqualTo(validity(oldCa.own()));
 
         TestAuthority.put(etcd.clientCa.orElseThrow(), ca.pem());
 
-        Await.that(() -> reported("etcd.client_ca").equals(validity(ca.own())));
+        Await.that(() -> scrapeValidity("etcd.client_ca").equals(validity(ca.own())));
     }
 
     private EtcdClient connect(IssuedCertificate certificate) throws IOException {
@@ -81,7 +92,8 @@ final class EtcdCertificateMetricsTest {
                 issued.certificate().getNotBefore().toInstant().getEpochSecond());
     }
 
-    private List<Long> reported(String label) {
+    /** Returns the {@code not_after} and {@code not_before} metrics with this {@code file} label, in epoch seconds. */
+    private List<Long> scrapeValidity(String label) {
         ByteArrayOutputStream scrape = new ByteArrayOutputStream();
         try {
             etcd.server.metrics.scrape(null, scrape);

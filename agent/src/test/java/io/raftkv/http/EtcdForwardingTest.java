@@ -10,7 +10,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The HTTP port serves etcd's RPCs only to members that forward them. */
+/**
+ * The HTTP port serves etcd's RPCs only to members that forward them. A member identifies itself with a proof, which is
+ * derived from the cluster token.
+ */
 final class EtcdForwardingTest {
     private static final String ACTIVE = "the active cluster token";
     private static final String SECOND = "the second cluster token";
@@ -27,7 +30,7 @@ final class EtcdForwardingTest {
 
     @Test
     void shouldNotLetAClientCompactByClaimingToBeAMember() throws IOException {
-        secure().start();
+        enableAuth().start();
 
         for (String forged : List.of("1", "", proofOf("another cluster's token"))) {
             assertThat(compact(forged)).as(forged).isEqualTo(404);
@@ -36,7 +39,7 @@ final class EtcdForwardingTest {
 
     @Test
     void shouldAcceptBothClusterTokensDuringARotation() throws IOException {
-        secure().secondClusterToken = Optional.of(SECOND);
+        enableAuth().secondClusterToken = Optional.of(SECOND);
         leader.start();
 
         assertThat(compact(proofOf(ACTIVE))).isEqualTo(SERVED);
@@ -45,7 +48,7 @@ final class EtcdForwardingTest {
 
     @Test
     void shouldNeedNoProofDuringAnAccessMigration() throws IOException {
-        secure().anonymousAdmin = true;
+        enableAuth().anonymousAdmin = true;
         leader.start();
 
         assertThat(compact("1")).isEqualTo(SERVED);
@@ -59,7 +62,7 @@ final class EtcdForwardingTest {
         assertThat(compact("1")).isEqualTo(SERVED);
     }
 
-    private TestServer secure() {
+    private TestServer enableAuth() {
         leader.clusterToken = Optional.of(ACTIVE);
         leader.authenticator = Tokens.authenticator(ACTIVE);
         return leader;

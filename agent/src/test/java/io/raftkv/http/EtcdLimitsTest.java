@@ -72,26 +72,29 @@ final class EtcdLimitsTest {
         assertLimit(
                 10_000,
                 TOO_LARGE,
-                count -> client.txn(txnOf(op(putOf("k", "")), op(keys(count).setCountOnly(true)))));
+                count -> client.txn(txnOf(op(putOf("k", "")), op(storeKeys(count).setCountOnly(true)))));
     }
 
     @Test
     void shouldLimitTheBytesThatAreReturnedOrDeletedAtOnce() {
         assertLimit(
-                8 * MIB, TOO_LARGE, bytes -> client.range(values(bytes).setSortTarget(RangeRequest.SortTarget.MOD)));
-        assertLimit(8 * MIB, TOO_LARGE, bytes -> client.txn(txnOf(op(values(bytes)))));
-        assertLimit(8 * MIB, TOO_LARGE, bytes -> client.txn(txnOf(op(deleteOf(values(bytes))))));
+                8 * MIB, TOO_LARGE, bytes -> client.range(storeValues(bytes).setSortTarget(RangeRequest.SortTarget.MOD)));
+        assertLimit(8 * MIB, TOO_LARGE, bytes -> client.txn(txnOf(op(storeValues(bytes)))));
+        assertLimit(8 * MIB, TOO_LARGE, bytes -> client.txn(txnOf(op(deleteOf(storeValues(bytes))))));
     }
 
     @Test
     void shouldDeleteInSeveralStepsOnlyAboveTheLimits() {
-        assertThat(stepsToDelete(keys(10_000))).isOne();
-        assertThat(stepsToDelete(keys(10_001))).isEqualTo(2);
-        assertThat(stepsToDelete(values(8 * MIB))).isOne();
-        assertThat(stepsToDelete(values(8 * MIB + 1))).isEqualTo(2);
+        assertThat(stepsToDelete(storeKeys(10_000))).isOne();
+        assertThat(stepsToDelete(storeKeys(10_001))).isEqualTo(2);
+        assertThat(stepsToDelete(storeValues(8 * MIB))).isOne();
+        assertThat(stepsToDelete(storeValues(8 * MIB + 1))).isEqualTo(2);
     }
 
-    /** Also verifies that each step deletes a key that has been written since the previous step. */
+    /**
+     * Deletes the range and returns the number of log entries that this took. Also verifies that each step deletes a
+     * key that has been written since the previous step.
+     */
     private int stepsToDelete(RangeRequest.Builder range) {
         AtomicInteger steps = new AtomicInteger();
         etcd.server.kv.beforeWrites = () -> {
@@ -110,13 +113,13 @@ final class EtcdLimitsTest {
         assertThatThrownBy(() -> request.accept(limit + 1)).hasMessageContainingAll("INVALID_ARGUMENT", error);
     }
 
-    private RangeRequest.Builder keys(int count) {
+    private RangeRequest.Builder storeKeys(int count) {
         store(IntStream.range(0, count).mapToObj(i -> put("k/" + i, 0)).toList());
         return prefixOf("k/");
     }
 
     /** Stores two keys that count as the given number of bytes together. */
-    private RangeRequest.Builder values(int bytes) {
+    private RangeRequest.Builder storeValues(int bytes) {
         int overheadBytes =
                 new StoredValue(1, Bytes.EMPTY).toEntry(Bytes.utf8("v/1")).sizeBytes();
         store(List.of(put("v/1", 0), put("v/2", bytes - 2 * overheadBytes)));

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The etcd port at the limits that its clients share. Without tokens, each connection is a client. */
+/**
+ * Tests the limits that the etcd port's clients share. Without tokens, each connection counts as one client. Writes
+ * stay in flight until a test completes {@code quorum}.
+ */
 final class EtcdOverloadTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int LIMIT = 16;

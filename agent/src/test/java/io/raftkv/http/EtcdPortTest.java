@@ -54,6 +54,7 @@ final class EtcdPortTest {
         }
     }
 
+    /** An excluded node is fenced, suspended or removed from the cluster, and must not serve clients. */
     @Test
     void shouldFinishWritesAndEndStreamsWhenExcludedAndReopenAfterward() throws IOException {
         etcd.start();

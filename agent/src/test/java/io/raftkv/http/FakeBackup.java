@@ -8,7 +8,7 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.LongSupplier;
 
-/** Random bytes instead of an archive; fails at its end when a test says so. */
+/** Streams pieces of 100,000 random bytes instead of an archive, and then throws {@link #failure} if it is set. */
 public final class FakeBackup implements OutgoingBackup {
     public interface Source {
         OutgoingBackup call() throws IOException;

@@ -22,7 +22,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Three members, of which node1 leads unless a test says otherwise. */
+/** A cluster service with fixed responses that records the last request. By default, node1 is the leader. */
 final class FakeCluster implements ClusterService {
     volatile LeaderResponse leader = new LeaderResponse("node1", "Leader", "node1:7000", "http://127.0.0.1:1", 3);
     volatile Supplier<CompletableFuture<?>> before = () -> CompletableFuture.completedFuture(null);
@@ -48,22 +48,22 @@ final class FakeCluster implements ClusterService {
 
     @Override
     public CompletableFuture<JoinResponse> join(JoinRequest request, boolean fromMember, OptionalLong lease) {
-        return answer(request, lease, new JoinResponse("c0ffee", 1, request.nodeId(), "Nonvoter", false));
+        return recordAndRespond(request, lease, new JoinResponse("c0ffee", 1, request.nodeId(), "Nonvoter", false));
     }
 
     @Override
     public CompletableFuture<RemoveResponse> remove(RemoveRequest request, OptionalLong lease) {
-        return answer(request, lease, new RemoveResponse(request.nodeId(), 2, 0, "2 voters tolerate no failure"));
+        return recordAndRespond(request, lease, new RemoveResponse(request.nodeId(), 2, 0, "2 voters tolerate no failure"));
     }
 
     @Override
     public CompletableFuture<PromoteResponse> promote(PromoteRequest request, OptionalLong lease) {
-        return answer(request, lease, new PromoteResponse(request.nodeId(), "Voter", "up"));
+        return recordAndRespond(request, lease, new PromoteResponse(request.nodeId(), "Voter", "up"));
     }
 
     @Override
     public CompletableFuture<TransferResponse> transfer(TransferRequest request, OptionalLong lease) {
-        return answer(request, lease, new TransferResponse("node2", 4, 12));
+        return recordAndRespond(request, lease, new TransferResponse("node2", 4, 12));
     }
 
     @Override
@@ -91,10 +91,10 @@ final class FakeCluster implements ClusterService {
 
     @Override
     public void onNewLeader(Runnable listener) {
-        // Requests that wait also look for a leader by themselves.
+        // The listener is not needed, because waiting requests also poll for a leader.
     }
 
-    private <T> CompletableFuture<T> answer(Object request, OptionalLong lease, T response) {
+    private <T> CompletableFuture<T> recordAndRespond(Object request, OptionalLong lease, T response) {
         lastRequest = request;
         lastLease = lease;
         return before.get().thenApply(ignored -> response);

@@ -5,7 +5,7 @@ import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.node.cluster.LeaseService;
 import java.util.concurrent.CompletableFuture;
 
-/** Gives a lease to everybody, and counts. */
+/** Grants the operation lease to every caller, with increasing lease numbers. */
 final class FakeLeases implements LeaseService {
     volatile LeaseRequest lastRequest;
     private volatile LeaseResponse current = LeaseResponse.free(0);

@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** A node in good health, until a test says otherwise. */
+/** A node service with fixed responses. The node is healthy by default. */
 public final class FakeNode implements NodeService {
     public volatile ReadConsistency backupConsistency;
     public volatile Optional<ParentBackup> backupContinued;

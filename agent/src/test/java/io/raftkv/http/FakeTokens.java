@@ -18,12 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Tokens that a test hands out and takes back by itself; requests to change them succeed, and revoke. */
+/** An in-memory token store. Every API request that changes a token succeeds, and revokes the token of that name. */
 public final class FakeTokens implements TokenService, TokenLookup {
     private final Map<String, StoredToken> byHash = new ConcurrentHashMap<>();
     private final AtomicLong changes = new AtomicLong();
 
-    /** @return the header that a request has it in */
+    /** Issues a token and returns its complete {@code Authorization} header line. */
     public String issue(Grant... grants) {
         return issue("app", grants);
     }

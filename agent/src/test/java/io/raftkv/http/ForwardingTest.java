@@ -31,10 +31,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A follower that is asked to write. */
+/** Tests how a follower forwards writes to the leader, waits for elections, and reports failures. */
 @Tag("slow")
 final class ForwardingTest {
-    private static final String MEMBERS_TOKEN = "shared by the members";
+    private static final String CLUSTER_TOKEN = "shared by the members";
     /** Requests per second. */
     private static final int RATE = 10;
 
@@ -46,7 +46,7 @@ final class ForwardingTest {
         leader = new TestServer().start();
         follower =
                 new TestServer().limits(1 << 20, 64, Duration.ofSeconds(2), 0).start();
-        pointTo(Optional.of(leader.url()));
+        setFollowersLeader(Optional.of(leader.url()));
     }
 
     @AfterEach
@@ -55,7 +55,7 @@ final class ForwardingTest {
         leader.close();
     }
 
-    private void pointTo(Optional<String> leaderHttp) {
+    private void setFollowersLeader(Optional<String> leaderHttp) {
         follower.kv.before = () -> CompletableFuture.failedFuture(new NotLeaderException(leaderHttp));
         follower.cluster.before = follower.kv.before;
         follower.cluster.leader = new LeaderResponse(
@@ -127,7 +127,7 @@ final class ForwardingTest {
                     .required("session")
                     .asText();
             assertThat(holder.put("/sessions?session=" + session, "").status())
-                    .as("a renewal passes the queue")
+                    .as("a renewal bypasses the queue")
                     .isBetween(200, 204);
         }
         committed.complete(null);
@@ -140,7 +140,7 @@ final class ForwardingTest {
 
     @Test
     void shouldForwardAtMostOnce() throws IOException {
-        // Each takes the other for the leader.
+        // Each node believes that the other is the leader.
         leader.kv.before = () -> CompletableFuture.failedFuture(new NotLeaderException(Optional.of(follower.url())));
         try (RawClient client = follower.client()) {
             RawClient.Answer response = client.put("/keys/a", "x");
@@ -158,7 +158,7 @@ final class ForwardingTest {
     @Test
     void shouldReturnNoLeaderWhenLeaderIsUnreachable() throws IOException {
         int closedPort = FreePorts.next();
-        pointTo(Optional.of("http://127.0.0.1:" + closedPort));
+        setFollowersLeader(Optional.of("http://127.0.0.1:" + closedPort));
         try (RawClient client = follower.client()) {
             RawClient.Answer response = client.put("/keys/a", "x");
             assertThat(response.status()).as(response.text()).isEqualTo(503);
@@ -175,7 +175,7 @@ final class ForwardingTest {
     void shouldReturnNoLeaderWhenTlsHandshakeFails() throws Exception {
         follower.close();
         follower = new TestServer().start();
-        pointTo(Optional.of(leader.url().replace("http:", "https:")));
+        setFollowersLeader(Optional.of(leader.url().replace("http:", "https:")));
         Callable<RawClient.Answer> put = () -> {
             try (RawClient client = follower.client()) {
                 return client.put("/keys/a", "x");
@@ -194,36 +194,36 @@ final class ForwardingTest {
 
     @Test
     void shouldReturnOutcomeUnknownWhenLeaderIsLostAfterSending() throws Exception {
-        try (ServerSocket deaf = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket failingLeader = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
             Thread reader = new Thread(() -> {
-                try (Socket socket = deaf.accept()) {
-                    // Takes the request and dies.
+                try (Socket socket = failingLeader.accept()) {
+                    // The leader receives the request and closes the connection without responding.
                     assertThat(socket.getInputStream().read()).isPositive();
                 } catch (IOException e) {
                     throw new IllegalStateException(e);
                 }
             });
             reader.start();
-            pointTo(Optional.of("http://127.0.0.1:" + deaf.getLocalPort()));
+            setFollowersLeader(Optional.of("http://127.0.0.1:" + failingLeader.getLocalPort()));
             try (RawClient client = follower.client()) {
                 RawClient.Answer response = client.put("/keys/a", "x");
                 assertThat(response.status()).as(response.text()).isEqualTo(504);
                 assertThat(response.code()).isEqualTo("OUTCOME_UNKNOWN");
             }
             reader.join();
-            deaf.setSoTimeout(500);
-            assertThatThrownBy(deaf::accept)
-                    .as("it is not sent again, as it may have been carried out")
+            failingLeader.setSoTimeout(500);
+            assertThatThrownBy(failingLeader::accept)
+                    .as("the write is not retried, because it may have been applied")
                     .isInstanceOf(SocketTimeoutException.class);
         }
     }
 
     @Test
     void shouldWaitForAnElectionToEnd() throws Exception {
-        pointTo(Optional.empty());
+        setFollowersLeader(Optional.empty());
         Thread election = new Thread(() -> {
-            Await.that(() -> follower.waitsForALeader());
-            pointTo(Optional.of(leader.url()));
+            Await.that(() -> follower.hasReceivedWrite());
+            setFollowersLeader(Optional.of(leader.url()));
         });
         election.start();
         try (RawClient client = follower.client()) {
@@ -238,7 +238,7 @@ final class ForwardingTest {
         try (TestServer successor = new TestServer().start();
                 RawClient client = follower.client()) {
             leader.kv.before = () -> {
-                pointTo(Optional.of(successor.url()));
+                setFollowersLeader(Optional.of(successor.url()));
                 return CompletableFuture.failedFuture(new ApiException(ErrorCode.DRAINING, "it is stopping"));
             };
 
@@ -249,9 +249,9 @@ final class ForwardingTest {
 
     @Test
     void shouldServeTheRequestItselfWhenItIsElected() throws Exception {
-        pointTo(Optional.empty());
+        setFollowersLeader(Optional.empty());
         Thread election = new Thread(() -> {
-            Await.that(() -> follower.waitsForALeader());
+            Await.that(() -> follower.hasReceivedWrite());
             follower.kv.before = () -> CompletableFuture.completedFuture(null);
             follower.cluster.leader = new LeaderResponse("node1", "Leader", "node1:7000", follower.url(), 4);
         });
@@ -265,14 +265,14 @@ final class ForwardingTest {
 
     @Test
     void shouldGiveUpWaitingWellBeforeTheRequestTimeout() throws IOException {
-        pointTo(Optional.empty());
+        setFollowersLeader(Optional.empty());
         long begun = System.nanoTime();
         try (RawClient client = follower.client()) {
             RawClient.Answer response = client.put("/keys/a", "x");
             assertThat(response.status()).isEqualTo(503);
             assertThat(response.json().path("error").asText()).contains("no leader");
         }
-        // At the request timeout, the error would have been TIMEOUT.
+        // A request waits for half of the 2-second request timeout. At the timeout, the error would be TIMEOUT.
         assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofMillis(900));
     }
 
@@ -289,25 +289,25 @@ final class ForwardingTest {
 
     @Test
     void shouldRateLimitOnlyOnTheReceivingNode() throws IOException {
-        limitTheLeader(Optional.of(MEMBERS_TOKEN), Optional.of(MEMBERS_TOKEN));
+        restartWithRateLimitedLeader(Optional.of(CLUSTER_TOKEN), Optional.of(CLUSTER_TOKEN));
         try (RawClient client = follower.client();
                 RawClient direct = leader.client()) {
             for (int i = 0; i < 10 * RATE; i++) {
                 assertThat(client.put("/keys/a", "x").status()).isEqualTo(201);
             }
-            assertThat(limited(direct)).as("what comes from clients is counted").isTrue();
+            assertThat(hitsRateLimit(direct)).as("direct requests are rate-limited").isTrue();
             assertThat(client.put("/keys/a", "x").status()).isEqualTo(201);
         }
     }
 
     @Test
     void shouldIgnoreForgedForwardingHeader() throws IOException {
-        limitTheLeader(Optional.of(MEMBERS_TOKEN), Optional.of(MEMBERS_TOKEN));
-        String ofOthers = ForwardingAuthenticator.of(List.of(new Secret("the token of other members")))
+        restartWithRateLimitedLeader(Optional.of(CLUSTER_TOKEN), Optional.of(CLUSTER_TOKEN));
+        String foreignProof = ForwardingAuthenticator.of(List.of(new Secret("the token of other members")))
                 .value();
-        for (String forged : List.of("1", "true", "", MEMBERS_TOKEN, ofOthers)) {
+        for (String forged : List.of("1", "true", "", CLUSTER_TOKEN, foreignProof)) {
             try (RawClient client = leader.client()) {
-                assertThat(limited(client, "X-Raftkv-Forwarded: " + forged))
+                assertThat(hitsRateLimit(client, "X-Raftkv-Forwarded: " + forged))
                         .as(forged)
                         .isTrue();
             }
@@ -316,31 +316,31 @@ final class ForwardingTest {
 
     @Test
     void shouldRateLimitUnverifiedForwardedRequestsBySourceAddress() throws IOException {
-        for (Optional<String> ofFollower : List.of(Optional.<String>empty(), Optional.of("another token of members"))) {
-            limitTheLeader(Optional.of(MEMBERS_TOKEN), ofFollower);
+        for (Optional<String> followerToken : List.of(Optional.<String>empty(), Optional.of("another token of members"))) {
+            restartWithRateLimitedLeader(Optional.of(CLUSTER_TOKEN), followerToken);
             try (RawClient client = follower.client()) {
-                assertThat(limited(client)).isTrue();
+                assertThat(hitsRateLimit(client)).isTrue();
             }
         }
-        limitTheLeader(Optional.empty(), Optional.empty());
+        restartWithRateLimitedLeader(Optional.empty(), Optional.empty());
         try (RawClient client = follower.client()) {
-            assertThat(limited(client)).as("two nodes without a token").isTrue();
+            assertThat(hitsRateLimit(client)).as("two nodes without a token").isTrue();
         }
     }
 
-    private void limitTheLeader(Optional<String> ofLeader, Optional<String> ofFollower) throws IOException {
+    private void restartWithRateLimitedLeader(Optional<String> leaderToken, Optional<String> followerToken) throws IOException {
         stop();
         leader = new TestServer().limits(1 << 20, 64, Duration.ofSeconds(10), RATE);
-        leader.clusterToken = ofLeader;
+        leader.clusterToken = leaderToken;
         leader.start();
         follower = new TestServer().limits(1 << 20, 64, Duration.ofSeconds(2), 0);
-        follower.clusterToken = ofFollower;
+        follower.clusterToken = followerToken;
         follower.start();
-        pointTo(Optional.of(leader.url()));
+        setFollowersLeader(Optional.of(leader.url()));
     }
 
-    /** Whether asking fast meets the limit; on a slow machine not at the first requests beyond it. */
-    private static boolean limited(RawClient client, String... headers) throws IOException {
+    /** Sends puts until one is rate-limited, and returns whether that happened. A slow machine needs more requests. */
+    private static boolean hitsRateLimit(RawClient client, String... headers) throws IOException {
         for (int i = 0; i < 100 * RATE; i++) {
             if (client.put("/keys/a", "x", headers).status() == 429) {
                 return true;
@@ -355,7 +355,7 @@ final class ForwardingTest {
         leader = new TestServer();
         leader.authenticator = Tokens.authenticator();
         leader.start();
-        pointTo(Optional.of(leader.url()));
+        setFollowersLeader(Optional.of(leader.url()));
         try (RawClient client = follower.client()) {
             assertThat(client.put("/keys/a", "x").status()).isEqualTo(401);
             assertThat(client.put("/keys/a", "x", "Authorization: Bearer " + Tokens.of("write"))

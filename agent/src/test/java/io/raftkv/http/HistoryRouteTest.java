@@ -47,6 +47,7 @@ final class HistoryRouteTest {
                 client.put("/keys/c", "3", "X-Raftkv-Forwarded: 1"); // counted only by the forwarding node
             }
 
+            // The lag and the round-trip time come from FakeCluster's peer statistics.
             HistorySample total = history(client).samples().stream()
                     .reduce(HistorySample::merge)
                     .orElseThrow();
@@ -92,6 +93,7 @@ final class HistoryRouteTest {
                             HistoryEvent.STARTED,
                             HistoryEvent.STOPPED,
                             HistoryEvent.STARTED);
+            // The crash is dated just after the end of the last sample, which covers seconds 600 to 660.
             assertThat(events.get(1))
                     .isEqualTo(HistoryEvent.of(start.plusMillis(660_001), HistoryEvent.VANISHED, "rebooted", true));
         }
@@ -138,6 +140,7 @@ final class HistoryRouteTest {
                 RawClient client = server.client()) {
             List<HistoryEvent> events = history(client).events();
 
+            // The first two events are the start and the stop in the former cluster.
             assertThat(server.eventLog.records).extracting(EventRecord::event).isEqualTo(events.subList(2, 5));
         }
     }

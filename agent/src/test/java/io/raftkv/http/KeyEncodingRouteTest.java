@@ -27,7 +27,7 @@ final class KeyEncodingRouteTest {
         SERVER.close();
     }
 
-    static Stream<Arguments> odd() {
+    static Stream<Arguments> unusualKeys() {
         return Stream.of(
                 key("a/b/c", "a/b/c"),
                 key("a%2Fb", "a/b"),
@@ -66,7 +66,7 @@ final class KeyEncodingRouteTest {
     }
 
     @ParameterizedTest
-    @MethodSource("odd")
+    @MethodSource("unusualKeys")
     void shouldUseDecodedBytesAsKey(String target, Bytes key) throws IOException {
         try (RawClient client = SERVER.client()) {
             assertThat(client.put("/keys/" + target, target).status()).isEqualTo(201);
@@ -99,7 +99,7 @@ final class KeyEncodingRouteTest {
     @Test
     void shouldAcceptUnencodedUtf8() throws IOException {
         try (RawClient client = SERVER.client()) {
-            // As curl sends it when somebody types the letter.
+            // curl sends non-ASCII characters as raw UTF-8 bytes.
             client.send("PUT /keys/caf\u00c3\u00a9 HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nx");
             assertThat(client.answer(false).status()).isEqualTo(201);
             assertThat(SERVER.kv.find(Bytes.utf8("caf\u00e9"))).isPresent();

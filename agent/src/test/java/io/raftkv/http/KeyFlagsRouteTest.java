@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The native key routes reject malformed flags. */
+/** The native key routes reject malformed flags, which are the unsigned 64-bit number that Consul stores with a key. */
 final class KeyFlagsRouteTest {
     private final TestServer server = new TestServer();
     private RawClient client;

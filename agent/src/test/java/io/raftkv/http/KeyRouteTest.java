@@ -48,7 +48,7 @@ final class KeyRouteTest {
         "Content-Encoding: identity, 201",
         "Content-Type: application/x-www-form-urlencoded, 201"
     })
-    void shouldRefuseABodyThatOnlyWrapsTheValue(String header, int status) throws IOException {
+    void shouldRejectMultipartAndCompressedBodies(String header, int status) throws IOException {
         try (RawClient client = SERVER.client()) {
             assertThat(client.put("/keys/wrapped", "x", header).status()).isEqualTo(status);
         }
@@ -64,7 +64,7 @@ final class KeyRouteTest {
             assertThat(unchanged.status()).isEqualTo(304);
             assertThat(unchanged.header("Content-Length")).isNull();
             assertThat(unchanged.header("Transfer-Encoding")).isNull();
-            assertThat(client.get("/keys/cached").text()).as("the next answer").isEqualTo("x");
+            assertThat(client.get("/keys/cached").text()).as("the next response").isEqualTo("x");
         }
     }
 

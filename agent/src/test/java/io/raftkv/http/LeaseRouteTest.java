@@ -14,6 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Tests the routes for the operation lease, which is the cluster-wide lock that allows one administrative operation at
+ * a time. It is unrelated to etcd's leases.
+ */
 final class LeaseRouteTest {
     private TestServer server;
 
@@ -29,23 +33,23 @@ final class LeaseRouteTest {
 
     @Test
     void shouldAcquireShowRenewAndReleaseLease() throws IOException {
-        JsonNode given =
-                json("POST", "{\"holder\":\"alice@ops1\",\"operation\":\"node restart --all\",\"take_over\":6}");
-        assertThat(given.path("lease").asLong()).isEqualTo(1);
+        JsonNode acquired =
+                sendToLeaseRoute("POST", "{\"holder\":\"alice@ops1\",\"operation\":\"node restart --all\",\"take_over\":6}");
+        assertThat(acquired.path("lease").asLong()).isEqualTo(1);
         assertThat(server.leases.lastRequest).isEqualTo(new LeaseRequest("alice@ops1", "node restart --all", null, 6L));
 
-        assertThat(json("GET", null).path("holder").asText()).isEqualTo("alice@ops1");
-        assertThat(json("PUT", "", "X-Raftkv-Lease: 1").path("held").asBoolean())
+        assertThat(sendToLeaseRoute("GET", null).path("holder").asText()).isEqualTo("alice@ops1");
+        assertThat(sendToLeaseRoute("PUT", "", "X-Raftkv-Lease: 1").path("held").asBoolean())
                 .isTrue();
-        assertThat(json("DELETE", null, "X-Raftkv-Lease: 1").path("held").asBoolean())
+        assertThat(sendToLeaseRoute("DELETE", null, "X-Raftkv-Lease: 1").path("held").asBoolean())
                 .isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"PUT", "DELETE"})
     void shouldRejectMissingOrInvalidLeaseHeader(String method) throws IOException {
-        assertThat(status(method, "/admin/lease", "")).isEqualTo(400);
-        assertThat(status(method, "/admin/lease", "", "X-Raftkv-Lease: mine")).isEqualTo(400);
+        assertThat(statusOf(method, "/admin/lease", "")).isEqualTo(400);
+        assertThat(statusOf(method, "/admin/lease", "", "X-Raftkv-Lease: mine")).isEqualTo(400);
     }
 
     @ParameterizedTest
@@ -53,16 +57,16 @@ final class LeaseRouteTest {
     void shouldPassLeaseToMembershipChange(String change) throws IOException {
         String body = change.equals("join") ? "{\"node_id\":\"n\",\"addr\":\"n:7000\"}" : "{\"node_id\":\"n\"}";
 
-        assertThat(status("POST", "/cluster/" + change, body)).isEqualTo(200);
+        assertThat(statusOf("POST", "/cluster/" + change, body)).isEqualTo(200);
         assertThat(server.cluster.lastLease).isEmpty();
-        assertThat(status("POST", "/cluster/" + change, body, "X-Raftkv-Lease: 7"))
+        assertThat(statusOf("POST", "/cluster/" + change, body, "X-Raftkv-Lease: 7"))
                 .isEqualTo(200);
         assertThat(server.cluster.lastLease).isEqualTo(OptionalLong.of(7));
-        assertThat(status("POST", "/cluster/" + change, body, "X-Raftkv-Lease: x"))
+        assertThat(statusOf("POST", "/cluster/" + change, body, "X-Raftkv-Lease: x"))
                 .isEqualTo(400);
     }
 
-    private JsonNode json(String method, String body, String... headers) throws IOException {
+    private JsonNode sendToLeaseRoute(String method, String body, String... headers) throws IOException {
         try (RawClient client = server.client()) {
             return Json.mapper()
                     .readTree(client.request(method, "/admin/lease", bytes(body), headers)
@@ -70,7 +74,7 @@ final class LeaseRouteTest {
         }
     }
 
-    private int status(String method, String path, String body, String... headers) throws IOException {
+    private int statusOf(String method, String path, String body, String... headers) throws IOException {
         try (RawClient client = server.client()) {
             return client.request(method, path, bytes(body), headers).status();
         }

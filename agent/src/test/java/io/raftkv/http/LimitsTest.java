@@ -108,6 +108,7 @@ final class LimitsTest {
 
     @Test
     void shouldCloseIdleConnectionsInsteadOfRefusingNewOnes() throws IOException {
+        // The connection limit is 1. A connection that has forwarded a request belongs to a member and stays open.
         try (TestServer server = new TestServer().limits(1 << 20, 1, Duration.ofSeconds(10), 0)) {
             server.idleTimeout = Duration.ofHours(1);
             server.start();

@@ -31,7 +31,7 @@ final class ListRouteTest {
     @Test
     void shouldListAllKeysInOrder() throws IOException {
         JsonNode page = list("");
-        assertThat(strings(page)).containsExactly("a", "b/1", "b/2", "b/3", "c");
+        assertThat(keyNames(page)).containsExactly("a", "b/1", "b/2", "b/3", "c");
         assertThat(page.path("count").asInt()).isEqualTo(5);
         assertThat(page.path("has_more").asBoolean()).isFalse();
         assertThat(page.has("next_cursor")).isFalse();
@@ -39,27 +39,27 @@ final class ListRouteTest {
 
     @Test
     void shouldSelectByPrefixAndRange() throws IOException {
-        assertThat(strings(list("?prefix=b/"))).containsExactly("b/1", "b/2", "b/3");
-        assertThat(strings(list("?prefix=b%2F&start=b/2"))).containsExactly("b/2", "b/3");
-        assertThat(strings(list("?start=b/2&end=c"))).containsExactly("b/2", "b/3");
-        assertThat(strings(list("?prefix=b/&reverse=true&end=b/3"))).containsExactly("b/2", "b/1");
-        assertThat(strings(list("?start=c&end=b"))).isEmpty();
-        assertThat(strings(list("?prefix=zzz"))).isEmpty();
+        assertThat(keyNames(list("?prefix=b/"))).containsExactly("b/1", "b/2", "b/3");
+        assertThat(keyNames(list("?prefix=b%2F&start=b/2"))).containsExactly("b/2", "b/3");
+        assertThat(keyNames(list("?start=b/2&end=c"))).containsExactly("b/2", "b/3");
+        assertThat(keyNames(list("?prefix=b/&reverse=true&end=b/3"))).containsExactly("b/2", "b/1");
+        assertThat(keyNames(list("?start=c&end=b"))).isEmpty();
+        assertThat(keyNames(list("?prefix=zzz"))).isEmpty();
     }
 
     @Test
     void shouldPageThroughInBothDirections() throws IOException {
-        assertThat(pages("limit=2")).containsExactly("a", "b/1", "b/2", "b/3", "c");
-        assertThat(pages("limit=2&reverse=true")).containsExactly("c", "b/3", "b/2", "b/1", "a");
-        assertThat(pages("limit=1&prefix=b/")).containsExactly("b/1", "b/2", "b/3");
+        assertThat(listAllPages("limit=2")).containsExactly("a", "b/1", "b/2", "b/3", "c");
+        assertThat(listAllPages("limit=2&reverse=true")).containsExactly("c", "b/3", "b/2", "b/1", "a");
+        assertThat(listAllPages("limit=1&prefix=b/")).containsExactly("b/1", "b/2", "b/3");
     }
 
-    private List<String> pages(String query) throws IOException {
+    private List<String> listAllPages(String query) throws IOException {
         List<String> keys = new ArrayList<>();
         String cursor = "";
         do {
             JsonNode page = list("?" + query + "&cursor=" + cursor);
-            keys.addAll(strings(page));
+            keys.addAll(keyNames(page));
             cursor = page.path("next_cursor").asText();
             assertThat(page.path("has_more").asBoolean()).isEqualTo(!cursor.isEmpty());
         } while (!cursor.isEmpty());
@@ -87,18 +87,18 @@ final class ListRouteTest {
         assertThat(page.at("/keys/1/value").asText()).isEqualTo("/wA=");
         assertThat(page.at("/keys/1/encoding").asText()).isEqualTo("base64");
         assertThat(page.at("/keys/1/revision").asLong()).isEqualTo(99);
-        assertThat(list("?values=True&start=c")).as("as Python writes it").isEqualTo(page);
+        assertThat(list("?values=True&start=c")).as("Python's spelling of true").isEqualTo(page);
     }
 
     @Test
     void shouldEncodeBinaryKeysUnambiguously() throws IOException {
         Bytes key = Bytes.wrap(new byte[] {(byte) 0xff, 'k'});
         server.kv.values.put(key, new StoredValue(99, Bytes.utf8("x")));
-        assertThat(strings(list("?start=d"))).containsExactly("%FFk");
+        assertThat(keyNames(list("?start=d"))).containsExactly("%FFk");
         JsonNode page = list("?start=d&values=1");
         assertThat(page.at("/keys/0/key").asText()).isEqualTo("/2s=");
         assertThat(page.at("/keys/0/key_encoding").asText()).isEqualTo("base64");
-        assertThat(strings(list("?prefix=%ff"))).hasSize(1);
+        assertThat(keyNames(list("?prefix=%ff"))).hasSize(1);
     }
 
     @Test
@@ -120,7 +120,7 @@ final class ListRouteTest {
         }
     }
 
-    private static List<String> strings(JsonNode page) {
+    private static List<String> keyNames(JsonNode page) {
         List<String> keys = new ArrayList<>();
         page.path("keys").forEach(key -> keys.add(key.asText()));
         return keys;

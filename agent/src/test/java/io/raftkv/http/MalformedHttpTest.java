@@ -16,14 +16,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Whatever is no HTTP/1.1 is refused or the connection closed; nothing is stored, and the log stays quiet. */
+/**
+ * Sends random malformed requests. The server must respond with a 4xx status or close the connection, store nothing,
+ * and log no errors.
+ */
 @Tag("seeded")
 final class MalformedHttpTest {
     private static final int REQUESTS = 2_000;
     private static final int TORTURE_REQUESTS = 10_000;
 
     @Test
-    void shouldRefuseAndStoreNothing() throws IOException {
+    void shouldRejectMalformedRequestsAndStoreNothing() throws IOException {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
         Logger logger = (Logger) LoggerFactory.getLogger("io.raftkv");
@@ -34,7 +37,7 @@ final class MalformedHttpTest {
             server.kv.set("kept", "as it was");
             Campaign.of("malformed HTTP", REQUESTS, TORTURE_REQUESTS).forEachSeed(seed -> {
                 Random random = new Random(seed);
-                send(server.port(), MalformedRequest.draw(random, "hostile-" + seed), random);
+                sendAndAssertRejected(server.port(), MalformedRequest.draw(random, "hostile-" + seed), random);
                 assertThat(server.kv.revision).as("changes").isEqualTo(1);
             });
             try (RawClient client = server.client()) {
@@ -49,13 +52,13 @@ final class MalformedHttpTest {
                 .noneMatch(line -> line.getLevel().isGreaterOrEqual(Level.ERROR));
     }
 
-    private static void send(int port, MalformedRequest request, Random random) throws IOException {
+    private static void sendAndAssertRejected(int port, MalformedRequest request, Random random) throws IOException {
         byte[] bytes = request.bytes();
         int cut = random.nextInt(bytes.length);
         RawResponses responses = random.nextInt(3) == 0
                 ? RawResponses.to(port, Arrays.copyOf(bytes, cut), Arrays.copyOfRange(bytes, cut, bytes.length))
                 : RawResponses.to(port, bytes);
-        String description = request.what() + ": " + new String(bytes, StandardCharsets.ISO_8859_1);
+        String description = request.description() + ": " + new String(bytes, StandardCharsets.ISO_8859_1);
         assertThat(responses.statuses()).as("%.400s", description).allMatch(status -> status >= 400 && status < 500);
         assertThat(responses.statuses().size()).as("%.400s", description).isLessThanOrEqualTo(1);
         if (!request.mayBeSilent() && !responses.reset()) {

@@ -5,16 +5,15 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A request that no server may act on, drawn from a seed: a good PUT in which one thing is made wrong in a way that is
- * wrong whatever else is random about it.
+ * A randomly generated write request with one defect, which makes it invalid regardless of its other random parts.
  *
- * @param what for the report of a failure
- * @param mayBeSilent whether closing without an answer is right, because the request never ends
+ * @param description the kind of defect, for failure messages
+ * @param mayBeSilent whether the server may close the connection without responding
  */
-record MalformedRequest(String what, byte[] bytes, boolean mayBeSilent) {
+record MalformedRequest(String description, byte[] bytes, boolean mayBeSilent) {
     private static final List<String> METHODS = List.of("PUT", "POST", "DELETE");
 
-    /** @param key what the request would write, without any byte that is special */
+    /** @param key the key that the request would write, which must need no escaping */
     static MalformedRequest draw(Random random, String key) {
         String method = METHODS.get(random.nextInt(METHODS.size()));
         String target = method.equals("POST") ? "/batch" : "/keys/" + key;
@@ -22,36 +21,36 @@ record MalformedRequest(String what, byte[] bytes, boolean mayBeSilent) {
                 ? "{\"operations\":[{\"op\":\"put\",\"key\":\"" + key + "\",\"value\":\"x\"}]}"
                 : "x".repeat(1 + random.nextInt(20));
         String line = method + " " + target + " HTTP/1.1";
-        String good = noise(random) + "Content-Length: " + body.length() + "\r\n";
+        String validHeaders = noise(random) + "Content-Length: " + body.length() + "\r\n";
         return switch (random.nextInt(12)) {
             case 0 ->
                 of(
                         "request line",
-                        requestLine(random, method, target) + "\r\nHost: x\r\n" + good + "\r\n" + body,
+                        requestLine(random, method, target) + "\r\nHost: x\r\n" + validHeaders + "\r\n" + body,
                         true);
-            case 1 -> of("no host, or two", line + "\r\n" + hosts(random) + good + "\r\n" + body, false);
+            case 1 -> of("no host, or two", line + "\r\n" + hosts(random) + validHeaders + "\r\n" + body, false);
             case 2 -> of("two framings", line + "\r\nHost: x\r\n" + noise(random) + framing(random, body), false);
             case 3 -> of("length", line + "\r\nHost: x\r\n" + noise(random) + length(random) + "\r\n" + body, false);
-            case 4 -> of("header line", line + "\r\nHost: x\r\n" + header(random) + good + "\r\n" + body, false);
+            case 4 -> of("header line", line + "\r\nHost: x\r\n" + header(random) + validHeaders + "\r\n" + body, false);
             case 5 ->
                 of("chunks", line + "\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n" + chunks(random, body), true);
             case 6 ->
                 of(
                         "huge header",
-                        line + "\r\nHost: x\r\n" + "X: " + "h".repeat(40_000 + random.nextInt(40_000)) + "\r\n" + good
+                        line + "\r\nHost: x\r\n" + "X: " + "h".repeat(40_000 + random.nextInt(40_000)) + "\r\n" + validHeaders
                                 + "\r\n" + body,
                         false);
-            case 7 -> of("cut", cut(random, line + "\r\nHost: x\r\n" + good + "\r\n" + body), true);
+            case 7 -> of("cut", cut(random, line + "\r\nHost: x\r\n" + validHeaders + "\r\n" + body), true);
             case 8 ->
-                of("target", method + " " + target(random) + " HTTP/1.1\r\nHost: x\r\n" + good + "\r\n" + body, true);
+                of("target", method + " " + target(random) + " HTTP/1.1\r\nHost: x\r\n" + validHeaders + "\r\n" + body, true);
             case 9 -> of("random bytes", random(random, 1 + random.nextInt(600)), true);
             case 10 ->
                 of(
                         "a good one behind a bad one",
-                        line + "\r\nHost: x\r\nBad Header: 1\r\n" + good + "\r\n" + body + line + "\r\nHost: x\r\n"
-                                + good + "\r\n" + body,
+                        line + "\r\nHost: x\r\nBad Header: 1\r\n" + validHeaders + "\r\n" + body + line + "\r\nHost: x\r\n"
+                                + validHeaders + "\r\n" + body,
                         false);
-            default -> of("older or other protocol", protocol(random, method, target, good, body), true);
+            default -> of("older or other protocol", protocol(random, method, target, validHeaders, body), true);
         };
     }
 
@@ -203,7 +202,7 @@ record MalformedRequest(String what, byte[] bytes, boolean mayBeSilent) {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
-    private static String protocol(Random random, String method, String target, String good, String body) {
+    private static String protocol(Random random, String method, String target, String validHeaders, String body) {
         return pick(
                 random,
                 method + " " + target + "\r\n\r\n",
@@ -211,14 +210,14 @@ record MalformedRequest(String what, byte[] bytes, boolean mayBeSilent) {
                 "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + random(random, 30),
                 "\u0016\u0003\u0001\u0002\u0000\u0001\u0000\u0001\u00fc\u0003\u0003" + random(random, 40),
                 "\u0002\u0001\u0001\u0000\u0001" + random(random, 60),
-                "PROXY TCP4 1.2.3.4 5.6.7.8 1 2\r\n" + method + " " + target + " HTTP/1.1\r\nHost: x\r\n" + good
+                "PROXY TCP4 1.2.3.4 5.6.7.8 1 2\r\n" + method + " " + target + " HTTP/1.1\r\nHost: x\r\n" + validHeaders
                         + "\r\n" + body,
                 "EHLO example.org\r\nMAIL FROM:<a@b>\r\n",
                 "*1\r\n$4\r\nPING\r\n",
                 "SSH-2.0-OpenSSH_9.2\r\n");
     }
 
-    /** Good headers, so that the bad one is not always the first. */
+    /** Returns up to three valid headers, so that the invalid header is not always the first. */
     private static String noise(Random random) {
         StringBuilder noise = new StringBuilder();
         for (int i = random.nextInt(4); i > 0; i--) {

@@ -36,7 +36,7 @@ final class MetricsRouteTest {
 
     @Test
     void shouldExposeExactlyTheCatalogMetrics() throws IOException {
-        Scrape scrape = Scrape.of(text());
+        Scrape scrape = Scrape.of(scrapeText());
         Map<String, String> expected = new TreeMap<>();
         for (MetricsCatalog metric : MetricsCatalog.values()) {
             expected.put(metric.metric(), metric.kind().name().toLowerCase(java.util.Locale.ROOT));
@@ -66,12 +66,12 @@ final class MetricsRouteTest {
             openMetrics = response.text();
         }
         assertThat(openMetrics).endsWith("# EOF\n");
-        assertThat(Scrape.of(openMetrics).series).isEqualTo(Scrape.of(text()).series);
+        assertThat(Scrape.of(openMetrics).series).isEqualTo(Scrape.of(scrapeText()).series);
     }
 
     @Test
     void shouldInitializeEverySeriesToZero() throws IOException {
-        assertThat(text())
+        assertThat(scrapeText())
                 .contains("kvstore_http_requests_total{method=\"PUT\",route=\"/keys/{key}\",status=\"5xx\"} 0.0")
                 .contains("kvstore_storage_operations_total{operation=\"get\",status=\"cache_hit\"} 0.0")
                 .contains("kvstore_storage_operations_total{operation=\"cas\",status=\"conflict\"} 0.0")
@@ -91,7 +91,7 @@ final class MetricsRouteTest {
             client.get("/no/such/path");
             client.request("POST", "/admin/snapshot", null);
         }
-        assertThat(text())
+        assertThat(scrapeText())
                 .contains("kvstore_http_requests_total{method=\"PUT\",route=\"/keys/{key}\",status=\"2xx\"} 1.0")
                 .contains("kvstore_http_requests_total{method=\"PUT\",route=\"/keys/{key}\",status=\"4xx\"} 1.0")
                 .contains("kvstore_http_requests_total{method=\"other\",route=\"unmatched\",status=\"4xx\"} 1.0")
@@ -108,14 +108,14 @@ final class MetricsRouteTest {
 
     @Test
     void shouldHaveTheBucketsThatAlertsDependOn() throws IOException {
-        assertThat(text())
+        assertThat(scrapeText())
                 .contains("kvstore_storage_operation_duration_seconds_bucket{operation=\"put\",le=\"0.1\"}")
                 .contains("raftkv_wal_fsync_duration_seconds_bucket{le=\"0.01\"}");
     }
 
     @Test
     void shouldExposeStatsAsMetrics() throws IOException {
-        assertThat(text())
+        assertThat(scrapeText())
                 .contains("kvstore_storage_keys_total 3.0")
                 .contains("raftkv_wal_segments_total 2.0")
                 .contains("raftkv_raft_log_entries_total 4.0")
@@ -126,7 +126,7 @@ final class MetricsRouteTest {
 
     @Test
     void shouldExposePerMemberMetrics() throws IOException {
-        assertThat(text())
+        assertThat(scrapeText())
                 .contains("raftkv_raft_follower_lag_entries{peer=\"node2\"} 5.0")
                 .contains("raftkv_raft_follower_last_contact_seconds{peer=\"node2\"} 1.5")
                 .contains("raftkv_raft_peer_sent_bytes_total{peer=\"node2\"} 7.0")
@@ -138,7 +138,7 @@ final class MetricsRouteTest {
 
     @Test
     void shouldKeepTheNumberOfSeriesBounded() throws IOException {
-        assertThat(Scrape.of(text()).series).hasSizeLessThan(2400);
+        assertThat(Scrape.of(scrapeText()).series).hasSizeLessThan(2400);
     }
 
     /**
@@ -155,7 +155,7 @@ final class MetricsRouteTest {
         assertThat(Files.readString(DOCUMENT)).contains(table);
     }
 
-    private String text() throws IOException {
+    private String scrapeText() throws IOException {
         try (RawClient client = server.client()) {
             RawClient.Answer response = client.get("/metrics");
             assertThat(response.status()).isEqualTo(200);

@@ -28,12 +28,16 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The HTTP port with and without TLS, and what it tells an operator about its clients. */
+/**
+ * Tests an HTTP port that serves both TLS and plaintext while a cluster is being secured, and its list of the clients
+ * that a secured cluster would reject. A node sends plaintext to other members in mode {@code USED}, and TLS in mode
+ * {@code ACCEPTED}.
+ */
 final class MixedPortTest {
     private static final String PIPELINED = "PUT /keys/a HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nv"
             + "GET /version HTTP/1.1\r\nHost: x\r\n\r\nGET /absent HTTP/1.1\r\nHost: x\r\n\r\n";
     private static final String ADMIN = "Authorization: Bearer " + Tokens.of("admin");
-    private static final String GREETED = "kvstore_http_requests_total.*\"/version\".*2xx.* 1(\\.0)?";
+    private static final String WARM_UP_REQUEST_METRIC = "kvstore_http_requests_total.*\"/version\".*2xx.* 1(\\.0)?";
     private static final String HELLO = "{\"node_id\":\"node2\"}";
 
     @TempDir
@@ -67,8 +71,8 @@ final class MixedPortTest {
                 assertAnsweredInOrder(client);
             }
         }
-        try (RawClient whole = encrypted(server);
-                RawClient inPieces = over(new ByteByByte(server.port()))) {
+        try (RawClient whole = tlsClient(server);
+                RawClient inPieces = tlsClientOver(new ByteByByte(server.port()))) {
             for (RawClient client : List.of(whole, inPieces)) {
                 client.send(PIPELINED);
                 assertAnsweredInOrder(client);
@@ -105,15 +109,15 @@ final class MixedPortTest {
             }
         }
         assertThat(server.kv.asked).hasValue(0);
-        assertThat(access().path("unprotected")).isEmpty();
-        assertThat(access().path("watched_ms").asLong()).isZero();
+        assertThat(getAccessStatus().path("unprotected")).isEmpty();
+        assertThat(getAccessStatus().path("watched_ms").asLong()).isZero();
     }
 
     @Test
     void shouldListOnlyClientsThatSecuredClusterWouldReject() throws IOException {
-        changingOver(server, PlaintextMode.ACCEPTED).start();
+        configureMigration(server, PlaintextMode.ACCEPTED).start();
         try (RawClient plain = server.client();
-                RawClient encrypted = encrypted(server)) {
+                RawClient encrypted = tlsClient(server)) {
             plain.put("/keys/private", "v", "User-Agent: curl/8.5.0 (more)");
             plain.put("/keys/other", "v", "User-Agent: curl/8.5.0");
             plain.get("/health");
@@ -126,18 +130,18 @@ final class MixedPortTest {
             plain.put("/keys/a", "v", "X-Raftkv-Forwarded: 1");
         }
 
-        assertThat(unprotected())
+        assertThat(insecureClients())
                 .containsExactlyInAnyOrder(
                         "[\"tls\",\"credentials\"] PUT /keys/{key} curl/8.5.0 - 2",
                         "[\"tls\"] GET /health - - 1",
                         "[\"tls\"] GET /keys - ann 1",
                         "[\"credentials\"] GET /whoami " + "x".repeat(64) + " - 1");
-        assertThat(access().path("watched_ms").asLong()).isPositive();
+        assertThat(getAccessStatus().path("watched_ms").asLong()).isPositive();
     }
 
     @Test
     void shouldListClientThatDoesNotTrustTheCa() throws IOException {
-        changingOver(server, PlaintextMode.ACCEPTED).start();
+        configureMigration(server, PlaintextMode.ACCEPTED).start();
         Path other = TestAuthority.put(
                 directory.resolve("other.pem"), TestAuthority.named("other").pem());
         try (RawClient client =
@@ -148,13 +152,13 @@ final class MixedPortTest {
         Await.that(
                 "the handshake is listed",
                 Duration.ofSeconds(30),
-                () -> unprotected().equals(List.of("[\"handshake\"] - - - 1")));
-        assertThat(access().findValuesAsText("address")).containsExactly("127.0.0.1");
+                () -> insecureClients().equals(List.of("[\"handshake\"] - - - 1")));
+        assertThat(getAccessStatus().findValuesAsText("address")).containsExactly("127.0.0.1");
     }
 
     @Test
     void shouldKeepMostRecentInsecureClients() throws IOException {
-        changingOver(server, PlaintextMode.ACCEPTED).start();
+        configureMigration(server, PlaintextMode.ACCEPTED).start();
         try (RawClient client = server.client()) {
             for (int i = 0; i <= InsecureClientLog.ENTRIES_MAX; i++) {
                 client.get("/version", "User-Agent: steady");
@@ -162,16 +166,16 @@ final class MixedPortTest {
             }
         }
 
-        assertThat(access().findValuesAsText("program"))
+        assertThat(getAccessStatus().findValuesAsText("program"))
                 .hasSize(InsecureClientLog.ENTRIES_MAX)
                 .contains("steady", "once/2", "once/100");
     }
 
     @Test
     void shouldForwardOverTlsAndSendSecretsOnlyOnceAllNodesSupportTls() throws IOException {
-        changingOver(server, PlaintextMode.ACCEPTED).start();
+        configureMigration(server, PlaintextMode.ACCEPTED).start();
         for (PlaintextMode plain : List.of(PlaintextMode.USED, PlaintextMode.ACCEPTED)) {
-            try (TestServer follower = changingOver(new TestServer(), plain).start();
+            try (TestServer follower = configureMigration(new TestServer(), plain).start();
                     RawClient client = follower.client()) {
                 follower.cluster.before =
                         () -> CompletableFuture.failedFuture(new NotLeaderException(Optional.of(server.url())));
@@ -182,7 +186,7 @@ final class MixedPortTest {
             }
         }
 
-        try (RawClient client = encrypted(server)) {
+        try (RawClient client = tlsClient(server)) {
             JsonNode entries = client.get("/admin/audit", ADMIN).json().path("entries");
             assertThat(entries).hasSize(2);
             assertThat(entries)
@@ -198,11 +202,11 @@ final class MixedPortTest {
 
     @Test
     void shouldWarmUpTlsConnectionToOtherFollowerWhenForwarding() throws IOException {
-        changingOver(server, PlaintextMode.ACCEPTED).start();
+        configureMigration(server, PlaintextMode.ACCEPTED).start();
         try (TestServer next =
-                        changingOver(new TestServer(), PlaintextMode.ACCEPTED).start();
+                        configureMigration(new TestServer(), PlaintextMode.ACCEPTED).start();
                 TestServer follower =
-                        changingOver(new TestServer(), PlaintextMode.ACCEPTED).start();
+                        configureMigration(new TestServer(), PlaintextMode.ACCEPTED).start();
                 RawClient client = follower.client()) {
             follower.cluster.members = List.of(
                     new NodeView("node3", "node3:7000", "Voter", next.url(), "follower", "up", null, null, "1.1.0"));
@@ -212,17 +216,17 @@ final class MixedPortTest {
             client.post("/cluster/transfer", "{}", ADMIN);
 
             Await.that(
-                    "the other follower is greeted",
+                    "the other follower receives the warm-up request",
                     Duration.ofSeconds(30),
-                    () -> metrics(next).lines().anyMatch(line -> line.matches(GREETED)));
+                    () -> metrics(next).lines().anyMatch(line -> line.matches(WARM_UP_REQUEST_METRIC)));
         }
     }
 
     @Test
     void shouldNotListMemberForPlaintextWarmUpRequest() throws IOException {
-        changingOver(server, PlaintextMode.USED).start();
+        configureMigration(server, PlaintextMode.USED).start();
         try (TestServer follower =
-                        changingOver(new TestServer(), PlaintextMode.USED).start();
+                        configureMigration(new TestServer(), PlaintextMode.USED).start();
                 RawClient client = follower.client()) {
             follower.cluster.members = List.of(
                     new NodeView("node3", "node3:7000", "Voter", server.url(), "follower", "up", null, null, "1.1.0"));
@@ -232,15 +236,15 @@ final class MixedPortTest {
             client.post("/cluster/transfer", "{}", ADMIN);
 
             Await.that(
-                    "it is greeted",
+                    "the warm-up request arrives",
                     Duration.ofSeconds(30),
-                    () -> metrics(server).lines().anyMatch(line -> line.matches(GREETED)));
-            assertThat(unprotected()).isEmpty();
+                    () -> metrics(server).lines().anyMatch(line -> line.matches(WARM_UP_REQUEST_METRIC)));
+            assertThat(insecureClients()).isEmpty();
         }
     }
 
     private static String metrics(TestServer server) throws IOException {
-        try (RawClient client = encrypted(server)) {
+        try (RawClient client = tlsClient(server)) {
             return client.get("/metrics", ADMIN).text();
         }
     }
@@ -251,9 +255,10 @@ final class MixedPortTest {
         assertThat(client.answer(false).status()).isEqualTo(404);
     }
 
-    private List<String> unprotected() throws IOException {
+    /** Returns one line per listed client: missing protections, route, user agent, token name and request count. */
+    private List<String> insecureClients() throws IOException {
         List<String> lines = new ArrayList<>();
-        for (JsonNode kind : access().path("unprotected")) {
+        for (JsonNode kind : getAccessStatus().path("unprotected")) {
             lines.add(String.join(
                     " ",
                     kind.path("lacks").toString(),
@@ -265,13 +270,13 @@ final class MixedPortTest {
         return lines;
     }
 
-    private JsonNode access() throws IOException {
-        try (RawClient client = encrypted(server)) {
+    private JsonNode getAccessStatus() throws IOException {
+        try (RawClient client = tlsClient(server)) {
             return client.get("/admin/access", ADMIN).json();
         }
     }
 
-    private static TestServer changingOver(TestServer server, PlaintextMode plain) {
+    private static TestServer configureMigration(TestServer server, PlaintextMode plain) {
         server.tls = tls(plain, false);
         server.clusterToken = Optional.of("the-token-of-this-cluster");
         server.authenticator = Tokens.authenticator(server.clusterToken.get());
@@ -280,15 +285,15 @@ final class MixedPortTest {
     }
 
     private static TlsConfig tls(PlaintextMode plain, boolean clientAuth) {
-        Optional<Path> own = Optional.of(directory.resolve("node.pem"));
-        return new TlsConfig(true, own, own, Optional.of(directory.resolve("ca.pem")), clientAuth, plain);
+        Optional<Path> nodePem = Optional.of(directory.resolve("node.pem"));
+        return new TlsConfig(true, nodePem, nodePem, Optional.of(directory.resolve("ca.pem")), clientAuth, plain);
     }
 
-    private static RawClient encrypted(TestServer server) throws IOException {
-        return over(new Socket("127.0.0.1", server.port()));
+    private static RawClient tlsClient(TestServer server) throws IOException {
+        return tlsClientOver(new Socket("127.0.0.1", server.port()));
     }
 
-    private static RawClient over(Socket wire) throws IOException {
+    private static RawClient tlsClientOver(Socket wire) throws IOException {
         wire.setTcpNoDelay(true);
         wire.setSoTimeout(15_000);
         return RawClient.over(trusting.createSocket(wire, "127.0.0.1", wire.getPort(), true));

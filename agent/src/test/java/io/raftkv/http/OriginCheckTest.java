@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An open agent, and what a browser sends to it for a page without asking first. */
+/**
+ * Tests that an unsecured node rejects cross-site requests that a browser sends without a CORS preflight, and DNS
+ * rebinding.
+ */
 final class OriginCheckTest {
     private static final String BATCH = "{\"operations\":[{\"op\":\"put\",\"key\":\"k\",\"value\":\"v\"}]}";
 
@@ -24,7 +27,7 @@ final class OriginCheckTest {
         return send(request, host, origin, type, null);
     }
 
-    /** @param mode which browsers tell only to loopback and over https */
+    /** @param mode the {@code Sec-Fetch-Mode} header, which browsers send only to loopback addresses and over HTTPS */
     private RawClient.Answer send(String request, String host, String origin, String type, String mode)
             throws IOException {
         try (RawClient client = server.client()) {
@@ -88,7 +91,10 @@ final class OriginCheckTest {
                 .isEqualTo(200);
     }
 
-    /** Over plain http to another machine, no browser tells its mode. JSON from the others has come through a proxy. */
+    /**
+     * WebKit can send cross-site JSON without a preflight, and over plain HTTP only the user agent reveals it. Other
+     * browsers always send a preflight, so their request must be a same-site request that a proxy has rewritten.
+     */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -131,6 +137,7 @@ final class OriginCheckTest {
         "kv.example.rebound.example, 403"
     })
     void shouldAcceptOnlyConfiguredHostNames(String host, int status) throws IOException {
+        // "auto" allows IP addresses, names without a dot, and the members' host names.
         server.names = List.of("auto", "kv.example");
         server.start();
 

@@ -117,7 +117,7 @@ final class PreconditionTest {
     @ValueSource(strings = {"\"0\"", "\"-1\"", "\"01\"", "\"99999999999999999999\"", "\"\""})
     void shouldNotMatchNumbersThatAreNotRevisions(String tag) throws IOException {
         try (RawClient client = SERVER.client()) {
-            // Revision 0 means absent in a batch; as an entity tag it is no tag that this server ever sent.
+            // Revision 0 means "absent" in a batch, but the server never sends it as an entity tag.
             assertThat(client.put("/keys/never", "1", "If-Match: " + tag).status())
                     .isEqualTo(412);
         }

@@ -107,6 +107,7 @@ public final class RawClient implements AutoCloseable {
         return status;
     }
 
+    /** Reads the next response. {@code head} must be true if the request was a HEAD, whose response has no body. */
     public Answer answer(boolean head) throws IOException {
         String statusLine = line();
         Map<String, String> headers = new TreeMap<>();

@@ -18,7 +18,7 @@ public record RawResponses(String text, boolean reset) {
     private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 (\\d{3})");
     private static final int TIMEOUT_MILLIS = 30_000;
 
-    /** Sends the pieces, says that no more will come, and reads to the end. */
+    /** Sends the pieces, half-closes the connection, and reads until the server closes it. */
     public static RawResponses to(int port, byte[]... pieces) throws IOException {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
@@ -30,19 +30,19 @@ public record RawResponses(String text, boolean reset) {
                 }
                 socket.shutdownOutput();
             } catch (SocketException e) {
-                // Closed while we wrote: what it said before that is still to be read.
+                // The server closed the connection during the write, but its response may still be readable.
             }
             return read(socket);
         }
     }
 
-    /** Sends and goes away, as a client that dies does. */
+    /** Sends the bytes and resets the connection, like a client that crashes. */
     public static void abandoned(int port, byte[] bytes) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream().write(bytes);
             socket.setSoLinger(true, 0);
         } catch (SocketException e) {
-            // The server was quicker.
+            // The server closed the connection first.
         }
     }
 

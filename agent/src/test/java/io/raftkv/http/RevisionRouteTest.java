@@ -52,6 +52,7 @@ final class RevisionRouteTest {
         assertThat(get("/keys/a/1?wait=1s&revision=" + old).status()).isEqualTo(400);
     }
 
+    /** A very large batch erases the revision history. The header rejects a batch that replaces more than 12 MiB. */
     @Test
     void shouldRejectABatchThatRisksTheHistoryOnlyOnRequest() throws IOException {
         String writer = server.tokens.issue(new Grant(Role.WRITE, "a/"));
@@ -125,8 +126,11 @@ final class RevisionRouteTest {
         assertThat(get(next).code()).isEqualTo("COMPACTED");
     }
 
+    /**
+     * One prune removes at most {@code CHANGES_MAX} changes, so some changes below the compact revision remain stored.
+     */
     @Test
-    void shouldNotClaimEntriesThatAreCompactedButStillStored() throws IOException {
+    void shouldNotReportChangesThatAreCompactedButStillStored() throws IOException {
         for (int i = 0; i < Command.PruneHistory.CHANGES_MAX + 5; i++) {
             put("v", "a/1");
         }

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** {@code /sessions}, {@code ttl} and {@code session} on the wire. */
+/** Tests {@code /sessions} and the {@code ttl} and {@code session} parameters. A session is like an etcd lease. */
 final class SessionRouteTest {
     private final TestServer server = new TestServer();
     private RawClient client;
@@ -80,18 +80,18 @@ final class SessionRouteTest {
         client = server.start().client();
 
         for (String ttl : List.of("30", "0", "999ms", "367d", "-1s", "", "99999999999999999999d")) {
-            assertThat(refusal(client.put("/keys/a?ttl=" + ttl, "v")))
+            assertThat(badRequestMessage(client.put("/keys/a?ttl=" + ttl, "v")))
                     .as(ttl)
                     .isEqualTo("query parameter 'ttl' must be a duration from 1s to 366d, such as 30s or 5m");
         }
-        assertThat(refusal(client.put("/keys/a?ttl=1m&session=1", "v"))).contains("cannot be combined with a session");
-        assertThat(refusal(client.put("/keys/a?session=null", "v")))
+        assertThat(badRequestMessage(client.put("/keys/a?ttl=1m&session=1", "v"))).contains("cannot be combined with a session");
+        assertThat(badRequestMessage(client.put("/keys/a?session=null", "v")))
                 .contains("a session ID returned by POST /sessions");
-        assertThat(refusal(client.post("/sessions?ttl=11m", ""))).contains("from 1s to 10m");
-        assertThat(refusal(client.post("/sessions", "{\"TTL\":\"10s\"}"))).contains("accepts no body");
-        assertThat(refusal(client.post("/sessions?name=a%0Ab", ""))).contains("one line");
-        assertThat(refusal(client.put("/sessions", ""))).contains("'session' is missing");
-        assertThat(refusal(
+        assertThat(badRequestMessage(client.post("/sessions?ttl=11m", ""))).contains("from 1s to 10m");
+        assertThat(badRequestMessage(client.post("/sessions", "{\"TTL\":\"10s\"}"))).contains("accepts no body");
+        assertThat(badRequestMessage(client.post("/sessions?name=a%0Ab", ""))).contains("one line");
+        assertThat(badRequestMessage(client.put("/sessions", ""))).contains("'session' is missing");
+        assertThat(badRequestMessage(
                         client.post("/batch", "{\"operations\":[{\"op\":\"delete\",\"key\":\"a\",\"ttl\":\"1m\"}]}")))
                 .startsWith("operations[0] is a delete");
         assertThat(server.kv.writes).isZero();
@@ -134,7 +134,7 @@ final class SessionRouteTest {
                 .isEqualTo("FORBIDDEN");
     }
 
-    private static String refusal(RawClient.Answer response) {
+    private static String badRequestMessage(RawClient.Answer response) {
         assertThat(response.status()).as(response.text()).isEqualTo(400);
         return response.json().path("error").asText();
     }

@@ -14,10 +14,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** An overloaded node must not become slower by saying so. */
+/** Tests that slow operations are logged at most once per second, so that logging cannot worsen an overload. */
 final class SlowOperationLogTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger(SlowOperationLog.class);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    /** The tasks that the log has scheduled. Running one simulates the end of a second. */
     private final Queue<Runnable> nextSecond = new ArrayDeque<>();
     private final SlowOperationLog slow = new SlowOperationLog(Duration.ofNanos(1), nextSecond::add);
 

@@ -23,6 +23,7 @@ final class StalledAuditTest {
 
             Await.that(() -> health(client).contains("is stalled"));
             assertThat(client.put("/keys/a", "x").status()).isEqualTo(201);
+            // Opening the pipe's other end unblocks the audit log.
             Files.newOutputStream(Files.move(pipe, pipe.resolveSibling("pipe"))).close();
             Await.that(() -> !health(client).contains("is stalled"));
         }

@@ -48,7 +48,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** A real server on a free loopback port, over fakes; built by changing what a test cares about. */
+/** A real HTTP server on a free loopback port, backed by fake services. Set its fields before {@link #start}. */
 public final class TestServer implements AutoCloseable {
     final FakeEventLog eventLog = new FakeEventLog();
     UUID clusterId = FakeEventLog.CLUSTER;
@@ -74,11 +74,11 @@ public final class TestServer implements AutoCloseable {
     Optional<String> secondClusterToken = Optional.empty();
     List<EffectiveSetting> settings = List.of();
     List<String> names = List.of();
-    /** And metrics. */
+    /** Whether {@code /stats} and {@code /metrics} are served without credentials. */
     boolean publicStats = true;
 
     public Duration idleTimeout = Duration.ofSeconds(20);
-    /** Empty for a node whose history never begins. */
+    /** The node history's directory, or empty to record no history. */
     Optional<Path> history = Optional.empty();
 
     Optional<EtcdConfig> etcd = Optional.empty();
@@ -86,7 +86,7 @@ public final class TestServer implements AutoCloseable {
             new FeatureActivator(null, GatedFeature.NESTING, Command.RangeTransaction.ENABLE_NESTING, () -> true);
 
     int streamsMax = 100;
-    /** Empty for no watches. */
+    /** Empty to disable watches. */
     Optional<WatchLimits> watchLimits = Optional.of(WatchLimits.of(1 << 20, 256 << 20));
 
     private PortCertificateMonitor certificates;
@@ -134,6 +134,7 @@ public final class TestServer implements AutoCloseable {
         return this;
     }
 
+    /** Sets the request limits. {@code rate} is in requests per second, and 0 disables rate limiting. */
     public TestServer limits(long bodyBytes, int connections, Duration timeout, int rate) {
         limits = new LimitsConfig(bodyBytes, 4096, connections, timeout, rate, 256 << 20);
         return this;
@@ -192,8 +193,8 @@ public final class TestServer implements AutoCloseable {
         }
     }
 
-    /** Whether a write has arrived; it then waits, if nobody leads. */
-    boolean waitsForALeader() {
+    /** Returns whether a write has arrived. If there is no leader, that write is now waiting for an election. */
+    boolean hasReceivedWrite() {
         return kv.asked.get() > 0;
     }
 

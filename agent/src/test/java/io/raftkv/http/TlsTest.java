@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** TLS from PEM files; the keys are made by openssl for each run. */
+/** Tests TLS on the HTTP port, with PEM files that openssl generates for each run. */
 final class TlsTest {
     @TempDir
     private static Path directory;
@@ -40,7 +40,7 @@ final class TlsTest {
         }
         openssl("ecparam -genkey -name prime256v1 -noout -out ec.sec1");
         openssl("pkcs8 -topk8 -nocrypt -in ec.sec1 -out ec.key");
-        openssl("req -x509 -new -key ec.key -out ec.pem -days 2 -subj /CN=localhost");
+        openssl("req -x509 -new -key ec.key -CA ca.pem -CAkey ca.key -out ec.pem -days 2 -subj /CN=localhost");
     }
 
     private static void openssl(String arguments) throws Exception {
@@ -115,7 +115,9 @@ final class TlsTest {
         try (TestServer server = new TestServer()) {
             server.tls = tls("ec.pem", "ec.key", null, false);
             server.start();
-            assertThat(server.port()).isPositive();
+            try (RawClient client = client(server, "TLSv1.3", null)) {
+                assertThat(client.put("/keys/a", "x").status()).isEqualTo(201);
+            }
         }
     }
 
@@ -157,23 +159,23 @@ final class TlsTest {
     @Test
     void shouldFailToStartWithReasonOnInvalidTlsConfig() throws Exception {
         Files.writeString(directory.resolve("empty"), "");
-        refused(tls("node.pem", "other.key", null, false), "does not belong");
-        refused(tls("node.pem", "ec.key", null, false), "does not belong");
-        refused(tls("empty", "node.key", null, false), "no PEM certificate");
-        refused(tls("node.key", "node.key", null, false), "no PEM certificate");
-        refused(tls("node.pem", "empty", null, false), "openssl pkcs8");
-        refused(tls("absent", "node.key", null, false), "absent");
-        refused(tls("node.pem", "node.key", null, true), "tls.ca");
-        refused(tls("node.pem", "node.key", "empty", false), "no PEM certificate");
+        assertStartFails(tls("node.pem", "other.key", null, false), "does not belong");
+        assertStartFails(tls("node.pem", "ec.key", null, false), "does not belong");
+        assertStartFails(tls("empty", "node.key", null, false), "no PEM certificate");
+        assertStartFails(tls("node.key", "node.key", null, false), "no PEM certificate");
+        assertStartFails(tls("node.pem", "empty", null, false), "openssl pkcs8");
+        assertStartFails(tls("absent", "node.key", null, false), "absent");
+        assertStartFails(tls("node.pem", "node.key", null, true), "tls.ca");
+        assertStartFails(tls("node.pem", "node.key", "empty", false), "no PEM certificate");
     }
 
-    private static void refused(TlsConfig tls, String reason) {
+    private static void assertStartFails(TlsConfig tls, String reason) {
         TestServer server = new TestServer();
         server.tls = tls;
         assertThatThrownBy(server::start).isInstanceOf(IOException.class).hasMessageContaining(reason);
     }
 
-    /** @param name of the client's certificate, {@code null} for none */
+    /** @param name the base name of the client's certificate and key files, or {@code null} for no certificate */
     private static RawClient client(TestServer server, String protocol, String name) throws Exception {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, new char[0]);
@@ -182,16 +184,16 @@ final class TlsTest {
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(trusted);
         KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-        KeyStore own = KeyStore.getInstance("PKCS12");
-        own.load(null, new char[0]);
+        KeyStore clientKeys = KeyStore.getInstance("PKCS12");
+        clientKeys.load(null, new char[0]);
         if (name != null) {
-            own.setKeyEntry(
+            clientKeys.setKeyEntry(
                     "own",
                     PemFiles.privateKey(directory.resolve(name + ".key")),
                     new char[0],
                     PemFiles.certificates(directory.resolve(name + ".pem")).toArray(X509Certificate[]::new));
         }
-        keys.init(own, new char[0]);
+        keys.init(clientKeys, new char[0]);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
         SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("localhost", server.port());

@@ -33,7 +33,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code GET /watch} and {@code GET /keys/{key}?wait=} on the wire. */
+/**
+ * Tests watch streams and long polls: {@code GET /watch} and {@code GET /keys/{key}?wait=}. A bookmark is a line's
+ * top-level {@code revision}, up to which all changes have been delivered. {@code WatchClient.news} skips lines that
+ * contain only a bookmark.
+ */
 @Tag("slow")
 final class WatchRouteTest {
     private static final Duration LONG = Duration.ofSeconds(20);
@@ -67,8 +71,10 @@ final class WatchRouteTest {
         return watch;
     }
 
-    /** Returns when the request is the only one that waits, and has asked the node. */
-    private RawClient waiting(String target, String... headers) throws IOException {
+    /**
+     * Sends a long poll, and returns its connection once it is the only waiting request and has read from the store.
+     */
+    private RawClient startLongPoll(String target, String... headers) throws IOException {
         awaitMetric("raftkv_waiting_requests 0.0");
         AtomicInteger asked = new AtomicInteger();
         server.kv.before = () -> CompletableFuture.completedFuture(asked.incrementAndGet());
@@ -215,6 +221,7 @@ final class WatchRouteTest {
         awaitMetric("raftkv_waiting_requests 0.0");
     }
 
+    /** {@code install} simulates a snapshot from the leader, after which only revision 2 is available. */
     @Test
     void shouldRejectOrResetWhenRevisionIsUnavailable() throws IOException {
         start();
@@ -232,6 +239,7 @@ final class WatchRouteTest {
                         "{'revision':2,'reset':true,'changes':[{'op':'put','key':'a','value':'2','revision':2}]}\n"));
     }
 
+    /** The initial content is limited to 10,000 keys. Clients must list larger ranges page by page. */
     @Test
     void shouldLimitInitialContentToOnePage() throws IOException {
         start();
@@ -282,7 +290,7 @@ final class WatchRouteTest {
         server.limits(1 << 20, 64, Duration.ofMillis(100), 0);
         server.idleTimeout = Duration.ofSeconds(1);
         start();
-        RawClient waiter = waiting("/watch?key=a&after=0&wait=10m");
+        RawClient waiter = startLongPoll("/watch?key=a&after=0&wait=10m");
         client.put("/keys/b", "x");
         client.put("/keys/a", "1");
         assertThat(waiter.answer(false).text())
@@ -297,26 +305,26 @@ final class WatchRouteTest {
         assertThat(waiter.get("/metrics").text())
                 .contains("kvstore_http_requests_total{method=\"GET\",route=\"/watch\",status=\"2xx\"} 2.0")
                 .contains("kvstore_http_request_duration_seconds_count{method=\"GET\",route=\"/watch\"} 0");
-        assertThat(waiter.isClosedByServer()).as("when it is idle again").isTrue();
+        assertThat(waiter.isClosedByServer()).as("the idle timeout applies again after the long poll").isTrue();
     }
 
     @Test
     void shouldBlockKeyReadUntilRevisionChanges() throws IOException {
         start();
-        RawClient forKey = waiting("/keys/a?wait=10m&type=json");
+        RawClient forKey = startLongPoll("/keys/a?wait=10m&type=json");
         client.put("/keys/a", "{}");
         RawClient.Answer appeared = forKey.answer(false);
         assertThat(appeared.text() + appeared.header("ETag")).isEqualTo("{}\"1\"");
         assertThat(appeared.header("Content-Type")).isEqualTo("application/json");
 
-        RawClient forChange = waiting("/keys/a?w%61it=10m", "If-None-Match: \"1\"");
+        RawClient forChange = startLongPoll("/keys/a?w%61it=10m", "If-None-Match: \"1\"");
         server.kv.install("a", "2");
         assertThat(forChange.answer(false).text()).isEqualTo("2");
 
-        RawClient forEnd = waiting("/keys/a?wait=10m", "If-None-Match: *");
+        RawClient forDeletion = startLongPoll("/keys/a?wait=10m", "If-None-Match: *");
         client.put("/keys/a", "3");
         client.request("DELETE", "/keys/a", null);
-        assertThat(forEnd.answer(false).status()).isEqualTo(404);
+        assertThat(forDeletion.answer(false).status()).isEqualTo(404);
 
         assertThat(client.get("/keys/a?wait=10m", "If-None-Match: \"3\"").status())
                 .isEqualTo(404);
@@ -338,8 +346,8 @@ final class WatchRouteTest {
         awaitMetric("raftkv_watch_ended_total{reason=\"client\"} 1.0");
         awaitMetric("raftkv_watch_streams 0.0");
 
-        waiting("/watch?wait=10m").close();
-        waiting("/keys/a?wait=10m").close();
+        startLongPoll("/watch?wait=10m").close();
+        startLongPoll("/keys/a?wait=10m").close();
         awaitMetric("raftkv_waiting_requests 0.0");
     }
 
@@ -371,7 +379,7 @@ final class WatchRouteTest {
         awaitMetric("kvstore_http_requests_in_flight 1.0");
     }
 
-    /** There may be ten times as many of these as of ordinary connections. */
+    /** A node may have ten times as many long-polling connections as ordinary connections. */
     @Test
     void shouldSpendLittleMemoryOnConnectionsThatPollOrExceedTheLimit() throws IOException {
         server.limits(1 << 20, 8, LONG, 0);
@@ -404,16 +412,16 @@ final class WatchRouteTest {
     void shouldIsolateSlowClientAndNotifyItOfMissedChanges() throws IOException {
         start();
         WatchClient slow = watch("");
-        WatchClient renewed = watch("initial=true");
-        assertThat(renewed.next().reset()).isTrue();
+        WatchClient resetting = watch("initial=true");
+        assertThat(resetting.next().reset()).isTrue();
 
         flood(watch(""));
 
         assertThat(slow.end()).isEqualTo("COMPACTED");
-        while (renewed.next().reset() == null) {
+        while (resetting.next().reset() == null) {
             continue;
         }
-        assertThat(renewed.next().changes()).extracting(WatchChange::key).containsExactly("a");
+        assertThat(resetting.next().changes()).extracting(WatchChange::key).containsExactly("a");
     }
 
     @Test
@@ -428,11 +436,11 @@ final class WatchRouteTest {
         assertThatThrownBy(slow::end).isInstanceOf(IOException.class);
     }
 
-    /** More than the buffers of a socket and the history hold together. */
-    private void flood(WatchClient quick) throws IOException {
+    /** Writes more than the socket buffers and the watch buffer hold together, while {@code fastClient} keeps up. */
+    private void flood(WatchClient fastClient) throws IOException {
         for (int i = 0; i < 150; i++) {
             server.kv.set("a", "v".repeat(60_000));
-            assertThat(quick.news().revision()).isEqualTo(i + 1);
+            assertThat(fastClient.news().revision()).isEqualTo(i + 1);
         }
     }
 
@@ -452,7 +460,7 @@ final class WatchRouteTest {
         assertThat(watch("key=app/a", token).status()).isEqualTo(200);
         assertThat(watch("start=app/a&end=app/b", token).status()).isEqualTo(200);
         WatchClient watch = watch("prefix=app/", token);
-        RawClient waiter = waiting("/keys/app/a?wait=10m", token);
+        RawClient waiter = startLongPoll("/keys/app/a?wait=10m", token);
 
         server.tokens.revokeAll();
         server.kv.set("app/b", "secret");
@@ -467,7 +475,7 @@ final class WatchRouteTest {
         WatchClient watch = watch("key=quiet");
         watch.next();
         server.kv.set("other", "1");
-        RawClient waiter = waiting("/watch?wait=10m");
+        RawClient waiter = startLongPoll("/watch?wait=10m");
 
         server.kv.refusal = Optional.of(new ApiException(ErrorCode.DRAINING, "drained"));
 

@@ -27,17 +27,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Three agents go from open to closed and back, by nothing but changed files and restarts. */
+/**
+ * Migrates three nodes from unsecured to secured and back, using only configuration changes and restarts. In the two
+ * intermediate stages, a node serves both TLS and plaintext, and admits anonymous clients.
+ */
 @Tag("weekly-processes")
 class AccessMigrationStagesIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String SECRET = "a secret of this test, of more than 32 bytes";
 
     private enum Stage {
-        OPEN(null, "http"),
-        ABLE("used", "http"),
-        CHANGING("accepted", "https"),
-        CLOSED(null, "https");
+        UNSECURED(null, "http"),
+        SENDS_PLAINTEXT("used", "http"),
+        SENDS_TLS("accepted", "https"),
+        SECURED(null, "https");
 
         private final String plain;
         private final String scheme;
@@ -56,33 +59,33 @@ class AccessMigrationStagesIT {
             + new JwtCodec(List.of(SECRET), Optional.empty(), Clock.systemUTC())
                     .sign("ada", Role.ADMIN, Duration.ofHours(1));
     private Path ca;
-    private Path own;
+    private Path nodePem;
     private int written;
 
     @Test
     void shouldServeInEachPairOfAdjacentStagesUnderEitherLeader() throws IOException {
         TestAuthority authority = TestAuthority.named("stages");
         ca = TestAuthority.put(cluster.home().toAbsolutePath().resolve("ca.pem"), authority.pem());
-        own = TestAuthority.put(
+        nodePem = TestAuthority.put(
                 ca.resolveSibling("node.pem"), authority.member().pem());
         Http.trust(ca);
         TestNode first = cluster.newNode("node1").set("raft.bootstrap", "true");
-        stages.put(first, Stage.OPEN);
+        stages.put(first, Stage.UNSECURED);
         List<TestNode> others = Stream.of("node2", "node3")
-                .map(id -> configure(cluster.joining(id, first), Stage.ABLE))
+                .map(id -> configure(cluster.joining(id, first), Stage.SENDS_PLAINTEXT))
                 .toList();
         cluster.startTogether();
         shouldInteroperate();
 
-        // Restarts are what costs time, so the two sides leap over each other. They are always neighbours.
-        restart(List.of(first), Stage.CHANGING);
+        // To save restarts, each group advances two stages at a time. The groups' stages are always adjacent.
+        restart(List.of(first), Stage.SENDS_TLS);
         shouldInteroperate();
-        restart(others, Stage.CLOSED);
+        restart(others, Stage.SECURED);
         shouldInteroperate();
         assertThat(send(others.get(0), "POST", "/admin/snapshot", "").status()).isEqualTo(200);
-        restart(others, Stage.ABLE);
+        restart(others, Stage.SENDS_PLAINTEXT);
         shouldInteroperate();
-        restart(List.of(first), Stage.OPEN);
+        restart(List.of(first), Stage.UNSECURED);
         shouldInteroperate();
 
         assertThat(first.getServed("/keys").json().path("keys")).hasSize(written);
@@ -119,17 +122,19 @@ class AccessMigrationStagesIT {
 
     private void shouldHandleInsecureClientsAccordingToStage(Stage stage, TestNode node) throws IOException {
         TestResponse plain = Http.send("GET", "http://127.0.0.1:" + node.httpPort() + "/whoami", null);
-        assertThat(plain.status()).as("plain in %s", stage).isEqualTo(stage == Stage.CLOSED ? 400 : 200);
+        assertThat(plain.status()).as("plain in %s", stage).isEqualTo(stage == Stage.SECURED ? 400 : 200);
         assertThat(node.get("/whoami").status())
                 .as("anonymous in %s", stage)
-                .isEqualTo(stage == Stage.CLOSED ? 401 : 200);
-        if (stage == Stage.CHANGING) {
+                .isEqualTo(stage == Stage.SECURED ? 401 : 200);
+        if (stage == Stage.SENDS_TLS) {
             assertThat(send(node, "GET", "/admin/access", "").json().findValuesAsText("route"))
                     .containsOnly("GET /whoami");
         }
     }
 
-    /** A start asks the members that its snapshot names whether it still is one. */
+    /**
+     * A starting node contacts the members at the URLs in its snapshot, so it must replace outdated URLs on shutdown.
+     */
     private void shouldPersistNewUrlsOnShutdown(TestNode node) throws IOException {
         assertThat(snapshotManifests(node)).singleElement().asString().contains("https://");
         node.terminate();
@@ -147,7 +152,7 @@ class AccessMigrationStagesIT {
         return texts;
     }
 
-    /** Only an answered hello changes the record of a follower. */
+    /** Waits until all nodes list every member's current URL, which requires a successful hello between the members. */
     private void awaitUrls() {
         List<String> urls = cluster.nodes().stream()
                 .map(node -> stages.get(node).scheme + "://127.0.0.1:" + node.httpPort())
@@ -176,11 +181,11 @@ class AccessMigrationStagesIT {
 
     private TestNode configure(TestNode node, Stage stage) {
         stages.put(node, stage);
-        boolean on = stage != Stage.OPEN;
+        boolean on = stage != Stage.UNSECURED;
         for (String port : List.of("tls", "raft.tls")) {
             node.set(port + ".enabled", Boolean.toString(on))
-                    .set(port + ".certificate", on ? own.toString() : null)
-                    .set(port + ".key", on ? own.toString() : null)
+                    .set(port + ".certificate", on ? nodePem.toString() : null)
+                    .set(port + ".key", on ? nodePem.toString() : null)
                     .set(port + ".ca", on ? ca.toString() : null)
                     .set(port + ".plain", stage.plain);
         }

@@ -25,22 +25,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Backups of a cluster that is written to as fast as it takes it, some cut in the middle: each is absent or whole, and
- * each whole one restores to one instant of what the clients did.
+ * Takes backups under full write load, and interrupts some by disconnecting or by killing the node. An interrupted
+ * backup must fail verification. A complete backup must restore to a single point in the clients' writes.
  */
 @Tag("seeded")
 final class BackupUnderLoadIT {
     private static final int RUNS = 4;
     private static final int TORTURE_RUNS = 200;
     private static final int WRITERS = 4;
-    /** So slow that an end in the middle is in the middle. */
-    private static final String SLOWLY = "?rate=8000&stall=5";
+    /** Throttles the stream, so that the node is still sending when the backup is interrupted. */
+    private static final String THROTTLED = "?rate=8000&stall=5";
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
 
-    private int whole;
-    private int cut;
+    private int completeBackups;
+    private int interruptedBackups;
 
     @Test
     void shouldProduceCompleteConsistentBackupOrNone() throws Exception {
@@ -51,8 +51,8 @@ final class BackupUnderLoadIT {
             writers.awaitMore(2_000);
             Campaign.of("backups under load", RUNS, TORTURE_RUNS).forEachSeed(seed -> backUp(writers, seed));
         }
-        assertThat(whole).isPositive();
-        assertThat(cut).isPositive();
+        assertThat(completeBackups).isPositive();
+        assertThat(interruptedBackups).isPositive();
     }
 
     private void backUp(SequentialWriters writers, long seed) throws Exception {
@@ -63,8 +63,8 @@ final class BackupUnderLoadIT {
         double fraction = random.nextDouble() * 0.7;
         boolean complete;
         switch ((int) (seed % 4)) {
-            case 0 -> complete = StreamedBackup.of(source, SLOWLY).cutAt(archive, fraction);
-            case 1 -> complete = StreamedBackup.of(source, SLOWLY).readTo(archive, fraction, source::kill9);
+            case 0 -> complete = StreamedBackup.of(source, THROTTLED).cutAt(archive, fraction);
+            case 1 -> complete = StreamedBackup.of(source, THROTTLED).readTo(archive, fraction, source::kill9);
             default -> complete = StreamedBackup.of(source, "").readTo(archive, 1, () -> {});
         }
         long[] attempted = writers.attempted();
@@ -73,10 +73,10 @@ final class BackupUnderLoadIT {
             cluster.awaitReady(source);
         }
         if (complete) {
-            whole++;
-            requireOneInstant(archive, writers, acknowledged, attempted, "restored-" + seed);
+            completeBackups++;
+            assertRestoresToOnePointInTime(archive, writers, acknowledged, attempted, "restored-" + seed);
         } else {
-            cut++;
+            interruptedBackups++;
             assertThatThrownBy(() -> verify(archive)).isInstanceOf(BackupInvalidException.class);
         }
         Files.deleteIfExists(archive);
@@ -86,7 +86,7 @@ final class BackupUnderLoadIT {
         return new BackupVerifier(new LocalDisk()).verify(archive, BackupProgressListener.NONE);
     }
 
-    private void requireOneInstant(
+    private void assertRestoresToOnePointInTime(
             Path archive, SequentialWriters writers, long[] acknowledged, long[] attempted, String id)
             throws IOException {
         VerifiedBackup verified = verify(archive);

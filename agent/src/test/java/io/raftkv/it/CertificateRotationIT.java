@@ -256,8 +256,8 @@ class CertificateRotationIT {
         }
     }
 
-    private SocketFactory socketsPresenting(IssuedCertificate own) throws IOException {
-        Path file = put(cluster.home().resolve("caller.pem"), own.pem());
+    private SocketFactory socketsPresenting(IssuedCertificate identity) throws IOException {
+        Path file = put(cluster.home().resolve("caller.pem"), identity.pem());
         return new CertificateReloader(PortTlsFiles.ofHttp(file, file, Optional.of(caBundle)))
                 .current()
                 .context()
@@ -287,10 +287,10 @@ class CertificateRotationIT {
     }
 
     /** Updates the files as Kubernetes updates a mounted secret: it writes a new directory and swaps one symlink. */
-    private void publish(TestNode node, String own, String authorities) throws IOException {
+    private void publish(TestNode node, String identity, String authorities) throws IOException {
         Path next = Files.createTempDirectory(files(node), "..");
-        Files.writeString(next.resolve("node.pem"), own);
-        Files.writeString(next.resolve("certificate.pem"), own.replaceFirst("(?s)-----BEGIN PRIVATE.*", ""));
+        Files.writeString(next.resolve("node.pem"), identity);
+        Files.writeString(next.resolve("certificate.pem"), identity.replaceFirst("(?s)-----BEGIN PRIVATE.*", ""));
         Files.writeString(next.resolve("ca.pem"), authorities);
         Path link = Files.createSymbolicLink(files(node).resolve("..next"), next.getFileName());
         Files.move(link, files(node).resolve("..data"), StandardCopyOption.ATOMIC_MOVE);

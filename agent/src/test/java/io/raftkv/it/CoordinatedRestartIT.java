@@ -2,6 +2,7 @@ package io.raftkv.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.AgentExitCode;
 import io.raftkv.auth.Tokens;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.it.cluster.Await;
@@ -22,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@code raftkv-agent in-turn}, as the packages run it after an update. The test plays the service manager. */
+/**
+ * Tests {@code raftkv-agent in-turn}, which the packages run after an update. It runs a restart command once the
+ * cluster can spare the node, one node at a time. The test acts as the service manager.
+ */
 @Tag("weekly-processes")
 final class CoordinatedRestartIT {
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -32,18 +36,20 @@ final class CoordinatedRestartIT {
 
     private final List<Process> started = new ArrayList<>();
 
-    /** Its command makes a file to ask for the restart, and ends when the file is gone again. */
-    private record Waiting(TestNode node, Process process, Path request) {
+    /**
+     * A running {@code in-turn} process. Its restart command creates the request file, and exits once that is deleted.
+     */
+    private record PendingRestart(TestNode node, Process process, Path request) {
         boolean hasItsTurn() {
             return Files.exists(request);
         }
 
-        String words() throws IOException {
+        String output() throws IOException {
             return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
-    private Waiting inTurn(TestNode node, String wait) throws IOException {
+    private PendingRestart launchInTurn(TestNode node, String wait) throws IOException {
         Path request = cluster.home().resolve(node.id() + ".restart");
         ProcessBuilder builder = new ProcessBuilder(
                         TestNode.binaries().resolve("raftkv-agent").toString(),
@@ -59,7 +65,7 @@ final class CoordinatedRestartIT {
         builder.environment().put("JAVA_OPTS", TestNode.JAVA_OPTS);
         Process process = builder.start();
         started.add(process);
-        return new Waiting(node, process, request);
+        return new PendingRestart(node, process, request);
     }
 
     @AfterEach
@@ -74,37 +80,37 @@ final class CoordinatedRestartIT {
     void shouldSerializeConcurrentRestartsOfOldAgentsWithAuthEnabled() throws Exception {
         cluster.equip(node -> node.set("auth.enabled", "true").setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET));
         cluster.equip(node -> node.running(ReleasedAgent.V1_0_0.program()));
-        List<Waiting> waiting = new ArrayList<>();
+        List<PendingRestart> waiting = new ArrayList<>();
         for (TestNode node : cluster.voters(3)) {
-            waiting.add(inTurn(node, "5m"));
+            waiting.add(launchInTurn(node, "5m"));
         }
 
         while (!waiting.isEmpty()) {
-            Waiting next = Await.until(
+            PendingRestart next = Await.until(
                     "a turn",
                     SOON,
                     () -> waiting.stream()
-                            .filter(Waiting::hasItsTurn)
+                            .filter(PendingRestart::hasItsTurn)
                             .findFirst()
                             .orElse(null));
             waiting.remove(next);
             next.node().terminate();
             next.node().running(TestNode.binaries().resolve("raftkv-agent")).start();
-            assertThat(waiting).as("while %s is away", next.node().id()).noneMatch(Waiting::hasItsTurn);
+            assertThat(waiting).as("while %s is away", next.node().id()).noneMatch(PendingRestart::hasItsTurn);
             Files.delete(next.request());
-            assertThat(next.process().waitFor()).as(next.words()).isZero();
+            assertThat(next.process().waitFor()).as(next.output()).isZero();
             if (!waiting.isEmpty()) {
-                assertThat(makeToken(next.node()))
-                        .as("a token that old members would not know")
+                assertThat(createToken(next.node()))
+                        .as("tokens are rejected while a member runs the old version")
                         .isNotEqualTo(200);
             }
         }
-        Await.that("a token", SOON, () -> makeToken(cluster.awaitLeader()) == 200);
+        Await.that("a token", SOON, () -> createToken(cluster.awaitLeader()) == 200);
         assertThat(cluster.awaitLeader().json("/version").at("/formats/access").asInt())
                 .isEqualTo(2);
     }
 
-    private static int makeToken(TestNode node) throws IOException {
+    private static int createToken(TestNode node) throws IOException {
         String token = "{\"name\":\"app\",\"sha256\":\"" + "0".repeat(64) + "\",\"grants\":[{\"role\":\"read\"}]}";
         String admin = "Bearer " + Tokens.until("admin", Instant.now().getEpochSecond() + 3600);
         return Http.send(
@@ -122,29 +128,29 @@ final class CoordinatedRestartIT {
         TestNode down = cluster.awaitFollower().kill9();
         TestNode needed = cluster.awaitFollower();
 
-        Waiting refused = inTurn(needed, "2s");
+        PendingRestart refused = launchInTurn(needed, "2s");
 
-        assertThat(refused.words())
+        assertThat(refused.output())
                 .contains("its old process is still running", down.id() + " is down or behind")
                 .contains("raftkvctl node restart " + needed.id());
-        assertThat(refused.process().waitFor()).isEqualTo(6);
+        assertThat(refused.process().waitFor()).isEqualTo(AgentExitCode.REFUSED.value());
 
         new LocalDisk().deleteTree(needed.data().resolve("raft"));
-        Await.that("it says so", SOON, () -> needed.get("/health").text().contains("FILES_MISSING"));
-        Waiting lastCopy = inTurn(needed, "5m");
+        Await.that("the node reports its missing files", SOON, () -> needed.get("/health").text().contains("FILES_MISSING"));
+        PendingRestart lastCopy = launchInTurn(needed, "5m");
 
-        assertThat(lastCopy.words()).contains("was not restarted", "do not restart it");
-        assertThat(lastCopy.process().waitFor()).isEqualTo(6);
+        assertThat(lastCopy.output()).contains("was not restarted", "do not restart it");
+        assertThat(lastCopy.process().waitFor()).isEqualTo(AgentExitCode.REFUSED.value());
     }
 
     @Test
     void shouldRestartSingleNodeImmediately() throws Exception {
-        Waiting alone = inTurn(cluster.single(), "5m");
+        PendingRestart alone = launchInTurn(cluster.single(), "5m");
 
         Await.that("its turn", SOON, alone::hasItsTurn);
         Files.delete(alone.request());
 
-        assertThat(alone.words()).isEmpty();
+        assertThat(alone.output()).isEmpty();
         assertThat(alone.process().waitFor()).isZero();
     }
 }

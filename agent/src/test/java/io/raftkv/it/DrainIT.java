@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A node is taken out of service, and let in again. */
+/** Tests that a drained node gives up leadership and rejects clients until it is undrained. */
 @Tag("release-processes")
 class DrainIT {
     @RegisterExtension
@@ -41,7 +41,8 @@ class DrainIT {
             assertThat(drained.json("/admin/drain").path("status").asText()).isEqualTo("drained");
             writer.awaitMore(50);
 
-            // Leadership that comes back, here by an order, leaves again at once: whoever waits for it may miss it.
+            // A drained node gives up leadership again immediately, so the test may never
+            // observe it as the leader.
             drained.post("/cluster/transfer", "{\"node_id\":\"" + drained.id() + "\"}");
             Await.that(
                     "leadership leaves a drained node again",

@@ -379,6 +379,7 @@ final class ExamplesIT {
             return lines().get(index);
         }
 
+        /** Returns the local copy of the watched keys that the example printed on this line. */
         Map<String, String> copy(int index) throws IOException {
             return JSON.readValue(line(index), new TypeReference<Map<String, String>>() {});
         }
@@ -396,6 +397,9 @@ final class ExamplesIT {
             return number(1, 6);
         }
 
+        /**
+         * Parses one word of an output line. A lock holder prints the times of its first and last work steps on line 1.
+         */
         private long number(int line, int word) {
             return Long.parseLong(line(line).split(" ", -1)[word]);
         }

@@ -47,6 +47,7 @@ final class ExchangedAddressesIT {
 
         first.kill9();
         second.kill9();
+        // Swap the two addresses. The third node's hosts file still has the old ones.
         addresses.put(first, addresses.put(second, addresses.get(first)));
         launch(first);
         launch(second);

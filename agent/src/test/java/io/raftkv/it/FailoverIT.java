@@ -26,8 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Leaders are killed again and again, each as soon as the one before is back or some writes later. Other tests keep the
- * CPUs busy meanwhile, which slows elections down. Under torture, three clusters also share the kills at the same time.
+ * Repeatedly kills the leader, either as soon as the previous leader is back or some writes later. Other tests keep the
+ * CPUs busy meanwhile, which slows elections down. A long (torture) run spreads its kills over three concurrent
+ * clusters.
  */
 @Tag("seeded")
 @Tag("release-processes")
@@ -52,8 +53,8 @@ final class FailoverIT {
 
     private final AtomicLong slowestMillis = new AtomicLong();
 
-    /** A cluster and those who write to it. */
-    private record Served(TestCluster cluster, Writer writer) {}
+    /** A cluster and its write load. */
+    private record LoadedCluster(TestCluster cluster, Writer writer) {}
 
     @Test
     void shouldServeAtEverySurvivorSoonAfterTheLeaderWasKilled() {
@@ -62,63 +63,63 @@ final class FailoverIT {
         List<TestCluster> clusters = List.of(first, second, third).subList(0, Campaign.scaled(1, 3));
         ExecutorService threads = Executors.newFixedThreadPool(clusters.size());
         try {
-            List<CompletableFuture<Served>> latest = new ArrayList<>();
+            List<CompletableFuture<LoadedCluster>> latest = new ArrayList<>();
             clusters.forEach(cluster -> latest.add(CompletableFuture.supplyAsync(() -> start(cluster), threads)));
-            List<CompletableFuture<Served>> killed = new ArrayList<>();
+            List<CompletableFuture<LoadedCluster>> killed = new ArrayList<>();
             for (int kill = 1; kill <= kills; kill++) {
                 int number = kill;
                 long seed = campaign.firstSeed() + kill - 1;
-                // Nothing is done to a cluster any more in which a kill has failed.
+                // Each cluster's kills are chained, so a failure skips that cluster's remaining kills.
                 killed.add(latest.get(kill % clusters.size())
-                        .thenApplyAsync(served -> failOver(served, number, seed), threads));
+                        .thenApplyAsync(loaded -> failOver(loaded, number, seed), threads));
                 latest.set(kill % clusters.size(), killed.get(kill - 1));
             }
             campaign.forEachSeed(
                     seed -> killed.get((int) (seed - campaign.firstSeed())).join());
-            latest.forEach(served -> verify(served.join()));
+            latest.forEach(loaded -> verify(loaded.join()));
             System.out.println("slowest survivor after a kill: " + slowestMillis + " ms");
         } finally {
-            end(threads);
+            shutDown(threads);
         }
     }
 
-    private static Served start(TestCluster cluster) {
+    private static LoadedCluster start(TestCluster cluster) {
         cluster.voters(3);
-        return new Served(cluster, Writer.start(cluster, WRITERS));
+        return new LoadedCluster(cluster, Writer.start(cluster, WRITERS));
     }
 
-    private Served failOver(Served served, int kill, long seed) {
+    private LoadedCluster failOver(LoadedCluster loaded, int kill, long seed) {
         Random random = new Random(seed);
-        served.writer().awaitMore(random.nextBoolean() ? 0 : random.nextInt(WRITES_BETWEEN_MAX));
-        TestNode leader = served.cluster().awaitLeader();
+        loaded.writer().awaitMore(random.nextBoolean() ? 0 : random.nextInt(WRITES_BETWEEN_MAX));
+        TestNode leader = loaded.cluster().awaitLeader();
         long killedNanos = System.nanoTime();
         leader.kill9();
-        List<TestNode> survivors = served.cluster().alive();
-        List<String> silent = new ArrayList<>();
+        List<TestNode> survivors = loaded.cluster().alive();
+        List<String> notServing = new ArrayList<>();
         for (TestNode survivor : survivors) {
             Duration left = SERVES_WITHIN.minusNanos(System.nanoTime() - killedNanos);
             try {
                 awaitService(survivor, left, "kill " + kill);
             } catch (AssertionError unserved) {
-                silent.add(survivor.id() + ": " + unserved.getCause());
+                notServing.add(survivor.id() + ": " + unserved.getCause());
             }
         }
-        assertThat(silent)
+        assertThat(notServing)
                 .as(
                         "survivors in %s that do not serve %d s after kill %d, of %s, with seed %d",
-                        served.cluster().home(), SERVES_WITHIN.toSeconds(), kill, leader.id(), seed)
+                        loaded.cluster().home(), SERVES_WITHIN.toSeconds(), kill, leader.id(), seed)
                 .isEmpty();
         slowestMillis.accumulateAndGet(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedNanos), Math::max);
         leader.start();
-        served.cluster().awaitReady(leader);
+        loaded.cluster().awaitReady(leader);
         awaitService(leader, BACK_WITHIN, "return after kill " + kill);
-        served.cluster().awaitVoters(3);
-        return served;
+        loaded.cluster().awaitVoters(3);
+        return loaded;
     }
 
     /**
-     * Waits until a node answers a write and a linearizable read of it. While one of three is down, each of these needs
-     * both others.
+     * Waits until a node serves a write and a linearizable read. While one of three nodes is down, each request needs
+     * both survivors.
      */
     private static void awaitService(TestNode node, Duration limit, String value) {
         String url = node.url("/keys/served-by-" + node.id());
@@ -133,18 +134,18 @@ final class FailoverIT {
         });
     }
 
-    private static void verify(Served served) {
-        served.writer().close();
+    private static void verify(LoadedCluster loaded) {
+        loaded.writer().close();
         try {
-            for (TestNode node : served.cluster().nodes()) {
-                served.writer().verify(node);
+            for (TestNode node : loaded.cluster().nodes()) {
+                loaded.writer().verify(node);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static void end(ExecutorService threads) {
+    private static void shutDown(ExecutorService threads) {
         threads.shutdownNow();
         try {
             assertThat(threads.awaitTermination(INTERRUPTED_WITHIN.toSeconds(), TimeUnit.SECONDS))

@@ -73,19 +73,20 @@ class FencingIT {
 
         assertThat(third.awaitExit()).isNotZero();
         assertThat(third.logTail()).contains("old copy").contains("raftkvctl replace node3");
-        // Every start raises the counter that gave it away; a service is started again and again.
+        // Every start increments the boot counter that revealed the stale copy, so restarts must not hide it.
         for (int again = 0; again < 3; again++) {
             third.launch();
             assertThat(third.awaitExit()).as("start %s", again).isNotZero();
         }
         nodes.subList(0, 2).forEach(TestNode::terminate);
         third.launch();
-        assertThat(third.awaitExit()).as("with nobody to ask").isNotZero();
+        assertThat(third.awaitExit()).as("with all other members down").isNotZero();
     }
 
     /**
-     * Nobody has seen a later start of it, so only its log gives it away: the log of the members says that it was
-     * longer. The member that knows this lacks an acknowledged write itself, and together they would be a majority.
+     * The image was taken while the node ran, so its boot counter is current. Only its log reveals it, by being shorter
+     * than the members have recorded. The lagging member lacks an acknowledged write, which would be lost if the two
+     * formed a majority.
      */
     @Test
     void shouldLoseNoWritesWhenMemberIsRevertedToLiveDiskImage() throws IOException {
@@ -94,14 +95,14 @@ class FencingIT {
         TestNode imaged = nodes.get(1);
         TestNode lagging = nodes.get(2);
         assertThat(first.put("before", "1").status()).isEqualTo(201);
-        Await.that("it is recorded that node2 has it", SOON, () -> recordedIndex(imaged, lagging) > 0);
+        Await.that("node3 has recorded a match index for node2", SOON, () -> recordedIndex(imaged, lagging) > 0);
         cluster.shell("cp -a " + imaged.data() + " " + imaged.data() + ".image");
         long imageEnd = lastIndex(imaged);
         assertThat(first.put("after", "2").status()).isEqualTo(201);
-        Await.that("node3 knows that node2 went on", SOON, () -> recordedIndex(imaged, lagging) > imageEnd);
+        Await.that("node3 has recorded a match index beyond the image", SOON, () -> recordedIndex(imaged, lagging) > imageEnd);
         // A follower may apply an entry before it has written it.
         long applied = lagging.json("/admin/hash").path("index").asLong();
-        lagging.await("has that in its log", SOON, () -> lastIndex(lagging) >= applied);
+        lagging.await("has written the applied entries", SOON, () -> lastIndex(lagging) >= applied);
         lagging.kill9();
         assertThat(first.put("last", "3").status()).isEqualTo(201);
 
@@ -111,9 +112,9 @@ class FencingIT {
         imaged.launch().awaitStarted();
         lagging.start();
 
-        imaged.await("stays out", SOON, () -> imaged.put("new", "4").text().contains("old copy"));
+        imaged.await("refuses to serve", SOON, () -> imaged.put("new", "4").text().contains("old copy"));
         assertThat(lagging.get("/keys/last").status())
-                .as("nobody says that it was never there")
+                .as("the acknowledged key is not reported as absent")
                 .isEqualTo(503);
         imaged.terminate();
         imaged.launch();
@@ -146,13 +147,14 @@ class FencingIT {
         List<TestNode> nodes = cluster.voters(3);
         assertThat(nodes.get(0).put("a", "1").status()).isEqualTo(201);
         Await.that(
-                "node1 has it",
+                "node1 has applied the write",
                 SOON,
                 () -> nodes.get(0).get("/keys/a?consistency=stale").text().equals("1"));
         assertThat(nodes.get(0).post("/admin/snapshot", "").status()).isEqualTo(200);
         nodes.forEach(TestNode::terminate);
 
         TestNode bootstrapNode = nodes.get(0);
+        // Bootstrapping from the snapshot alone is a restore, which starts a new epoch.
         cluster.shell("rm -rf " + bootstrapNode.data() + "/raft " + bootstrapNode.data() + "/*.wal");
         bootstrapNode.start();
         cluster.awaitReady(bootstrapNode);

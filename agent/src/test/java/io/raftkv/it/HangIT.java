@@ -2,6 +2,7 @@ package io.raftkv.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.AgentExitCode;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import java.io.IOException;
@@ -19,7 +20,7 @@ import java.util.jar.Manifest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** An agent whose threads wait for each other ends by itself, and leaves the proof in its log. */
+/** Injects a deadlock with a Java agent. The node must log the threads involved and exit. */
 final class HangIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
@@ -36,7 +37,7 @@ final class HangIT {
 
         Files.createFile(trigger);
 
-        assertThat(node.awaitExit()).isEqualTo(75);
+        assertThat(node.awaitExit()).isEqualTo(AgentExitCode.HUNG.value());
         assertThat(node.logText())
                 .contains("ERROR FatalErrorHandler thread name=\"hang-one\" state=WAITING")
                 .contains("held_by=\"hang-other\" at=\"");
@@ -48,7 +49,7 @@ final class HangIT {
         cluster.awaitReady(node);
         assertThat(node.get("/keys/key").text()).isEqualTo("value");
         assertThat(node.get("/metrics").text().lines())
-                .as("the next process tells of it")
+                .as("the next process reports the hang")
                 .filteredOn(line -> line.startsWith("raftkv_hang_timestamp_seconds"))
                 .singleElement()
                 .asString()
@@ -72,13 +73,13 @@ final class HangIT {
         return jar;
     }
 
-    /** Runs in the agent. */
+    /** The Java agent, which runs in the node's process. */
     public static final class Hang {
         private static final long POLL_NANOS = 10_000_000;
 
         private Hang() {}
 
-        /** @param trigger a file; when it appears, two threads begin to wait for each other */
+        /** @param trigger the file whose creation makes two threads deadlock */
         public static void premain(String trigger) {
             Lock one = new ReentrantLock();
             Lock other = new ReentrantLock();

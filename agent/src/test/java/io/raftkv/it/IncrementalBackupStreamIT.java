@@ -92,6 +92,7 @@ final class IncrementalBackupStreamIT {
         requireRefused(
                 incrementalQuery(parent, parent.epoch() + 1, parent.last().term()), "epoch");
         requireRefused(incrementalQuery(parent, parent.epoch(), parent.last().term() + 1), "has term");
+        // Two snapshots let the node delete the log segments that follow the parent.
         write("c", 100);
         assertThat(node.post("/admin/snapshot", "").status()).isEqualTo(200);
         write("d", 100);

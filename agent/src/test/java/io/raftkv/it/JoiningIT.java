@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A node on its way into a cluster. */
+/** Tests how a new node joins a cluster and catches up. */
 @Tag("weekly-processes")
 class JoiningIT {
     private static final Duration SOON = Duration.ofSeconds(90);
@@ -45,7 +45,7 @@ class JoiningIT {
         assertThat(second.get("/health").status()).isEqualTo(200);
     }
 
-    /** The leader is due for many snapshots while the first one is on its way, and each would begin it anew. */
+    /** The leader's snapshot threshold is reached many times during the transfer, which must not restart each time. */
     @Test
     void shouldCatchUpUnderLoadDespiteSlowSnapshotTransfer() throws IOException {
         cluster.equip(node -> node.set("storage.snapshot_every", "50")
@@ -71,7 +71,7 @@ class JoiningIT {
         }
     }
 
-    /** The log is larger than the heap of either, and each of its entries goes in a message of its own. */
+    /** The log is larger than either node's heap, and each entry needs its own message. */
     @Test
     void shouldCatchUpFromALogOfLargeValues() throws IOException {
         TestNode first = cluster.voters(1).get(0);

@@ -3,6 +3,7 @@ package io.raftkv.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.TestCluster;
@@ -17,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Two of three are lost for good: the third goes on alone, the old ones stay out, new ones join. */
+/**
+ * Two of three voters are lost permanently. The survivor is recovered as a cluster of one, the old members are fenced,
+ * and they rejoin after their data has been wiped.
+ */
 @Tag("weekly-processes")
 class QuorumLossIT {
     private static final Duration SOON = Duration.ofSeconds(90);
@@ -33,7 +37,7 @@ class QuorumLossIT {
         assertThat(nodes.get(1).post("/admin/snapshot", "").status()).isEqualTo(200);
         writer.awaitMore(150);
         writer.close();
-        TestNode survivor = furthest(nodes);
+        TestNode survivor = withLongestLog(nodes);
         List<TestNode> lost = new ArrayList<>(nodes);
         lost.remove(survivor);
         lost.forEach(TestNode::kill9);
@@ -42,15 +46,15 @@ class QuorumLossIT {
                 SOON,
                 () -> survivor.put("lost", "x").status() >= 500);
 
-        assertThat(survivor.offline("inspect").exitCode()).isEqualTo(9);
+        assertThat(survivor.offline("inspect").exitCode()).isEqualTo(AgentExitCode.IN_USE.value());
         survivor.kill9();
         JsonNode before = json(survivor.offline("inspect", "-o", "json"));
         String clusterId = before.path("cluster_id").asText();
         assertThat(before.path("members").findValuesAsText("name"))
                 .containsExactlyInAnyOrder("node1", "node2", "node3");
-        TestNode.Offline silent = survivor.offline("recover");
-        assertThat(silent.exitCode()).isEqualTo(13);
-        assertThat(silent.text()).contains("--accept-data-loss=" + clusterId);
+        TestNode.Offline unconfirmed = survivor.offline("recover");
+        assertThat(unconfirmed.exitCode()).isEqualTo(AgentExitCode.CONFIRMATION_NEEDED.value());
+        assertThat(unconfirmed.text()).contains("--accept-data-loss=" + clusterId);
         String hash =
                 json(survivor.offline("hash", "-o", "json")).path("state_hash").asText();
 
@@ -70,10 +74,11 @@ class QuorumLossIT {
         writer.verify(survivor);
         TestResponse later = survivor.put("later", "1");
         assertThat(later.status()).isEqualTo(201);
+        // A recovery starts a new epoch, which raises revisions by 2^32.
         assertThat(later.revision()).isGreaterThan(1L << 32);
         assertThat(survivor.json("/version").path("cluster_id").asText()).isEqualTo(clusterId);
 
-        requireFenced(lost.get(0));
+        startAndRequireFenced(lost.get(0));
         for (TestNode wiped : lost) {
             if (wiped.isAlive()) {
                 wiped.kill9();
@@ -88,37 +93,40 @@ class QuorumLossIT {
             writer.verify(node);
         }
         requireNotCountedWhileFenced(lost.get(0));
-        requireEqualStates(nodes);
+        stopAndRequireEqualStates(nodes);
     }
 
-    /** A voter in the configuration that runs, answers, and votes for nobody: what is left tolerates no failure. */
+    /**
+     * Restarts a voter on its data from before the recovery. It responds but is fenced and does not vote, so the leader
+     * must report that no further failure is tolerated.
+     */
     private void requireNotCountedWhileFenced(TestNode voter) throws IOException {
         assertThat(voter.json("/health").path("votes").asBoolean()).isTrue();
         voter.terminate();
         cluster.shell(
                 "mv " + voter.data() + " " + voter.data() + ".new && mv " + voter.data() + ".old " + voter.data());
         TestNode leader = cluster.awaitLeader();
-        Await.that("the leader misses it", SOON, () -> toleratedBy(leader) == 0);
+        Await.that("the leader notices the stopped voter", SOON, () -> toleratedFailures(leader) == 0);
 
-        requireFenced(voter);
+        startAndRequireFenced(voter);
 
         assertThat(voter.json("/health").path("votes").asText()).isEqualTo("false");
         assertThat(leader.json("/health").path("votes").asBoolean()).isTrue();
         assertThat(leader.json("/cluster/nodes").path("nodes").findValuesAsText("suffrage"))
                 .containsExactly("Voter", "Voter", "Voter");
-        assertThat(toleratedBy(leader)).isZero();
+        assertThat(toleratedFailures(leader)).isZero();
         voter.terminate();
         cluster.shell("rm -rf " + voter.data() + " && mv " + voter.data() + ".new " + voter.data());
         voter.start();
         cluster.awaitReady(voter);
-        Await.that("a failure is tolerated again", SOON, () -> toleratedBy(leader) == 1);
+        Await.that("a failure is tolerated again", SOON, () -> toleratedFailures(leader) == 1);
     }
 
-    private static int toleratedBy(TestNode leader) throws IOException {
+    private static int toleratedFailures(TestNode leader) throws IOException {
         return leader.json("/stats").path("raft").path("tolerates").asInt();
     }
 
-    private static void requireFenced(TestNode old) throws IOException {
+    private static void startAndRequireFenced(TestNode old) throws IOException {
         old.start();
         Await.that(
                 old.id() + " says that it was superseded",
@@ -127,7 +135,7 @@ class QuorumLossIT {
         assertThat(old.get("/keys/later").code()).isEqualTo("SUPERSEDED");
     }
 
-    private static void requireEqualStates(List<TestNode> nodes) {
+    private static void stopAndRequireEqualStates(List<TestNode> nodes) {
         nodes.forEach(TestNode::terminate);
         TestNode.Offline same = nodes.get(0).offline("diff", nodes.get(1).data().toString());
         assertThat(same.exitCode()).as(same.text()).isZero();
@@ -137,8 +145,8 @@ class QuorumLossIT {
         }
     }
 
-    /** The rule of the runbook: the member that holds the most is the one to go on with. */
-    private static TestNode furthest(List<TestNode> nodes) throws IOException {
+    /** Returns the member with the longest log, which the runbook chooses as the survivor. */
+    private static TestNode withLongestLog(List<TestNode> nodes) throws IOException {
         TestNode furthest = nodes.get(0);
         long most = -1;
         for (TestNode node : nodes) {

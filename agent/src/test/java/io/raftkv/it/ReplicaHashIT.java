@@ -30,11 +30,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Replicas are compared while they run: never a false alarm, and one that differs is found and stops. */
+/**
+ * Running replicas compare their state hashes. Equal replicas must never raise an alarm, and a divergent replica must
+ * be detected and stop serving.
+ */
 final class ReplicaHashIT {
-    private static final String OFTEN = TestNode.JAVA_OPTS + " -Draftkv.stateHashInterval=20";
+    private static final String HASH_EVERY_20_ENTRIES = TestNode.JAVA_OPTS + " -Draftkv.stateHashInterval=20";
     private static final Duration SOON = Duration.ofSeconds(60);
-    /** Members introduce themselves every second here. */
+    /** Members exchange their hashes in hellos, which test nodes send every second. */
     private static final Duration TWO_HELLOS = Duration.ofSeconds(3);
 
     @RegisterExtension
@@ -44,9 +47,9 @@ final class ReplicaHashIT {
 
     @Test
     void shouldDetectOnlyTheDivergentReplica() throws IOException {
-        TestNode first = started(cluster.newNode("node1").set("raft.bootstrap", "true"));
+        TestNode first = startAndAwaitReady(cluster.newNode("node1").set("raft.bootstrap", "true"));
         for (String id : List.of("node2", "node3")) {
-            started(cluster.joining(id, first));
+            startAndAwaitReady(cluster.joining(id, first));
         }
         cluster.awaitVoters(3);
         write(150);
@@ -54,10 +57,10 @@ final class ReplicaHashIT {
         assertThat(third.post("/admin/snapshot", "").status()).isEqualTo(200);
         third.kill9();
         write(80);
-        started(third);
-        started(cluster.joining("node4", first));
+        startAndAwaitReady(third);
+        startAndAwaitReady(cluster.joining("node4", first));
         cluster.awaitVoters(4);
-        // Compared while they move: what one says of an older index meets what others say of it.
+        // Keep writing, so that the members compare hashes while they are at different indexes.
         for (long end = System.nanoTime() + TWO_HELLOS.toNanos(); System.nanoTime() < end; ) {
             write(5);
         }
@@ -74,7 +77,7 @@ final class ReplicaHashIT {
 
         assertThat(third.post("/admin/snapshot", "").status()).isEqualTo(200);
         third.terminate();
-        differ(third.data());
+        makeSnapshotDiverge(third.data());
         // The node may never become ready, because replicated node events alone can trigger the next comparison.
         int etcdPort = FreePorts.next();
         third.set("etcd.addr", "127.0.0.1:" + etcdPort).start();
@@ -107,14 +110,14 @@ final class ReplicaHashIT {
         write(20);
     }
 
-    private TestNode started(TestNode node) {
-        node.setEnvironment("JAVA_OPTS", OFTEN).start();
+    private TestNode startAndAwaitReady(TestNode node) {
+        node.setEnvironment("JAVA_OPTS", HASH_EVERY_20_ENTRIES).start();
         cluster.awaitReady(node);
         return node;
     }
 
     private void write(int count) throws IOException {
-        // Not a leader that all name: a replica that differs names none.
+        // awaitLeader needs all nodes to agree on the leader, but a divergent replica reports none.
         TestNode leader = Await.until("a leader that serves", SOON, () -> {
             for (TestNode node : cluster.alive()) {
                 boolean leads =
@@ -141,10 +144,10 @@ final class ReplicaHashIT {
     }
 
     /**
-     * Leaves a stopped node as a wrong apply before its last snapshot would have left it: one value is another, and the
-     * hash in state and manifest is that of the wrong state. Whole in itself, so that a start builds on it.
+     * Rewrites a stopped node's newest snapshot as if an entry had been applied incorrectly: one value and the state
+     * hash differ. The snapshot still passes validation, so the node starts from it.
      */
-    private static void differ(Path data) throws IOException {
+    private static void makeSnapshotDiverge(Path data) throws IOException {
         LocalDisk disk = new LocalDisk();
         SnapshotStore store = new SnapshotStore(disk, data);
         PublishedSnapshot newest = store.newest().orElseThrow();

@@ -10,27 +10,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A block of commands of the runbook, word for word, with what it must answer.
+ * A verbatim block of commands from the runbook, with its expected results.
  *
- * @param host where it runs; {@code null} for on each node
- * @param answers by mode; none where the block has no meaning
+ * @param host the host on which the block runs, or {@code null} for every node
+ * @param expectations the expected results for each mode, which are empty if the block does not apply to that mode
  */
 record RunbookBlock(
-        String chapter, String title, String host, String run, Map<RunbookMode, List<RunbookExpectation>> answers) {
+        String chapter, String title, String host, String run, Map<RunbookMode, List<RunbookExpectation>> expectations) {
     private static final Duration EVENTUALLY = Duration.ofSeconds(90);
 
     boolean appliesTo(RunbookMode mode) {
-        return !answers.get(mode).isEmpty();
+        return !expectations.get(mode).isEmpty();
     }
 
-    /** Runs it on every host that it is for. @return what is wrong, with what was seen; empty when all is well */
+    /** Runs the block on each of its hosts, and returns a description of every mismatch. */
     List<String> findings(OperatorShell shell, RunbookMode mode, List<TestNode> nodes) {
         List<String> findings = new ArrayList<>();
         for (String at :
                 host != null ? List.of(host) : nodes.stream().map(TestNode::id).toList()) {
             OperatorShell.Result result = shell.run(at, run);
             List<String> wrong = new ArrayList<>();
-            answers.get(mode).forEach(response -> wrong.addAll(response.findings(result)));
+            expectations.get(mode).forEach(expectation -> wrong.addAll(expectation.findings(result)));
             if (!wrong.isEmpty()) {
                 findings.add(chapter + ", " + title + ", on " + at + ": " + wrong + "\n" + run + "\n" + result);
             }
@@ -38,7 +38,7 @@ record RunbookBlock(
         return findings;
     }
 
-    /** Runs it once; it must answer as it should. */
+    /** Runs the block once, and fails unless it has the expected result. */
     void verify(OperatorShell shell, TestCluster cluster) {
         List<String> findings = findings(shell, RunbookMode.CLUSTER, cluster.alive());
         if (!findings.isEmpty()) {
@@ -46,7 +46,7 @@ record RunbookBlock(
         }
     }
 
-    /** Runs it until it answers as it should: it looks at something that takes its time. */
+    /** Repeats the block until it has the expected result. */
     void awaitVerified(OperatorShell shell, TestCluster cluster) {
         Await.until(title, EVENTUALLY, () -> {
             List<String> findings = findings(shell, RunbookMode.CLUSTER, cluster.alive());

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The runbook's own curl, jq and grep lines (test resource {@code runbook/lines.yaml}), run by bash as they stand. */
+/** Runs the runbook's curl, jq and grep commands verbatim in bash (test resource {@code runbook/lines.yaml}). */
 class RunbookCommandsIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -37,7 +37,7 @@ class RunbookCommandsIT {
         runAll(RunbookMode.SINGLE, Map.of());
     }
 
-    /** All of them are public but the snapshot, which shows its token, and changes of membership, which do not. */
+    /** Only the snapshot and membership commands need a token, and the runbook sends one only for the snapshot. */
     @Test
     @Tag("weekly-processes")
     void shouldRunRunbookCommandsWithAuthentication() throws IOException {
@@ -77,7 +77,7 @@ class RunbookCommandsIT {
         all.assertAll();
     }
 
-    /** The second read is a hit. */
+    /** Reads a key twice, so that the cache metrics show a hit. */
     private static void readTwice(TestNode node, String authorization) throws IOException {
         for (int i = 0; i < 2; i++) {
             assertThat(node.get("/keys/a", "Authorization", authorization).status())

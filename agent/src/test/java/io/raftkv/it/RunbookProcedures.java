@@ -7,7 +7,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 
-/** Blocks of a test resource, by title, and the shell in which they are carried out. */
+/** Runs the runbook blocks of a test resource by title, in an operator's shell. */
 final class RunbookProcedures implements AutoCloseable {
     private final TestCluster cluster;
     private final List<RunbookBlock> blocks;
@@ -18,7 +18,7 @@ final class RunbookProcedures implements AutoCloseable {
         blocks = RunbookYaml.read(resource);
     }
 
-    /** Once the test has begun, and its directory is there. */
+    /** Opens the shell. Must be called inside a test, once the cluster's directory exists. */
     RunbookProcedures open() {
         try {
             shell = new OperatorShell(cluster, Map.of());
@@ -28,12 +28,12 @@ final class RunbookProcedures implements AutoCloseable {
         }
     }
 
-    /** Runs a block once; it must answer as it should. */
+    /** Runs a block once, and fails unless it has the expected result. */
     void carryOut(String title) {
         block(title).verify(shell, cluster);
     }
 
-    /** Runs a block until it answers as it should: it looks at something that takes its time. */
+    /** Repeats a block until it has the expected result. */
     void await(String title) {
         block(title).awaitVerified(shell, cluster);
     }

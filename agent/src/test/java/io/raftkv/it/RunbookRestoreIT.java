@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The runbook's three restores on live agents, carried out as they stand (test resource {@code runbook/restores.yaml}):
- * afterwards exactly the data of the backup's instant is there on every node, under a new epoch.
+ * Runs the runbook's three restore procedures verbatim (test resource {@code runbook/restores.yaml}). Afterward, every
+ * node must have exactly the data from the time of the backup, in a new epoch.
  */
 @Tag("release-processes")
 class RunbookRestoreIT {
     private static final Duration SOON = Duration.ofSeconds(90);
 
-    /** By how much a new epoch raises the revisions: none of a lost future is given twice. */
+    /** The amount by which a new epoch raises revisions, so that discarded revisions are never reused. */
     private static final long EPOCH_STEP = 1L << 32;
 
     @RegisterExtension
@@ -35,25 +35,25 @@ class RunbookRestoreIT {
 
     private final RevisionInvariants revisions = new RevisionInvariants();
 
-    private JsonNode kept;
+    private JsonNode keysAtBackup;
 
     @Test
     void shouldRestoreASingleNode() throws IOException {
         TestNode node = cluster.single();
-        try (RunbookProcedures open = procedures.open()) {
+        try (RunbookProcedures runbook = procedures.open()) {
             writeBeforeTheBackup(node);
-            open.carryOut("single node, full data directory backup");
+            runbook.carryOut("single node, full data directory backup");
             cluster.awaitReady(node);
-            assertThat(listing(node, "linearizable")).isEqualTo(kept);
-            open.carryOut("single node, backup-raftkv.sh");
+            assertThat(listing(node, "linearizable")).isEqualTo(keysAtBackup);
+            runbook.carryOut("single node, backup-raftkv.sh");
             writeAfterTheBackup(node);
 
-            open.carryOut("single node, restore-raftkv.sh");
+            runbook.carryOut("single node, restore-raftkv.sh");
             assertRestored(List.of(node));
             long epoch = epoch(node);
             writeAfterTheBackup(node);
 
-            open.carryOut("single node, restore-raftkv.sh");
+            runbook.carryOut("single node, restore-raftkv.sh");
             cluster.awaitReady(node);
             assertThat(epoch(node)).isGreaterThan(epoch);
         }
@@ -69,9 +69,9 @@ class RunbookRestoreIT {
     @Test
     void shouldRestoreAllNodesOfACluster() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
-        try (RunbookProcedures open = procedures.open()) {
+        try (RunbookProcedures runbook = procedures.open()) {
             writeBeforeTheBackup(nodes.get(0));
-            open.carryOut("cluster backup");
+            runbook.carryOut("cluster backup");
             writeAfterTheBackup(nodes.get(0));
             for (TestNode node : nodes) {
                 revisions.lose(put(nodes.get(0), "later/snapshot", node.id()));
@@ -84,7 +84,7 @@ class RunbookRestoreIT {
                         .isGreaterThanOrEqualTo(acknowledged);
             }
 
-            open.carryOut("restore all nodes");
+            runbook.carryOut("restore all nodes");
         }
         cluster.awaitVoters(3);
         assertRestored(nodes);
@@ -104,23 +104,23 @@ class RunbookRestoreIT {
     void shouldRestoreOneNodeAndJoinOthersAfterCompleteClusterLoss() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         TestNode third = nodes.get(2);
-        try (RunbookProcedures open = procedures.open()) {
+        try (RunbookProcedures runbook = procedures.open()) {
             writeBeforeTheBackup(nodes.get(0));
-            open.carryOut("cluster backup");
+            runbook.carryOut("cluster backup");
             writeAfterTheBackup(nodes.get(0));
             nodes.forEach(TestNode::kill9);
             nodes.get(0).wipe();
             nodes.get(1).wipe();
 
-            open.carryOut("complete cluster loss, node1");
-            open.carryOut("complete cluster loss, node2");
+            runbook.carryOut("complete cluster loss, node1");
+            runbook.carryOut("complete cluster loss, node2");
             cluster.awaitVoters(2);
-            open.carryOut("complete cluster loss, node3");
+            runbook.carryOut("complete cluster loss, node3");
             Await.that(
-                    "node3, whose disk was not lost after all, keeps silent",
+                    "node3, which still has its old data, is fenced",
                     SOON,
                     () -> third.get("/keys/changed").code().equals("SUPERSEDED"));
-            open.carryOut("complete cluster loss, clean up a disk that turned up again");
+            runbook.carryOut("complete cluster loss, clean up a disk that turned up again");
         }
         cluster.awaitVoters(3);
         assertRestored(nodes);
@@ -136,8 +136,8 @@ class RunbookRestoreIT {
         put(node, "removed-later", "here");
         put(node, "removed", "gone");
         assertThat(node.delete("removed").status()).isEqualTo(204);
-        kept = listing(node, "linearizable");
-        assertThat(kept).hasSize(33);
+        keysAtBackup = listing(node, "linearizable");
+        assertThat(keysAtBackup).hasSize(33);
     }
 
     private void writeAfterTheBackup(TestNode node) throws IOException {
@@ -148,17 +148,19 @@ class RunbookRestoreIT {
         }
     }
 
-    /** Values and revisions of the backup's instant and nothing else, everywhere; writes go on, above all of before. */
+    /**
+     * Asserts that every node has exactly the backup's keys and revisions, and that new writes get higher revisions.
+     */
     private void assertRestored(List<TestNode> nodes) throws IOException {
         for (TestNode node : nodes) {
             cluster.awaitReady(node);
-            assertThat(listing(node, "stale")).as(node.id()).isEqualTo(kept);
+            assertThat(listing(node, "stale")).as(node.id()).isEqualTo(keysAtBackup);
             assertThat(node.get("/keys/later/0").status()).isEqualTo(404);
             assertThat(epoch(node)).isGreaterThan(1).isEqualTo(epoch(nodes.get(0)));
         }
         for (TestNode node : nodes) {
-            revisions.assertRules(node, kept);
-            assertThat(put(node, "after", node.id())).isGreaterThan(EPOCH_STEP + keptRevision());
+            revisions.assertRules(node, keysAtBackup);
+            assertThat(put(node, "after", node.id())).isGreaterThan(EPOCH_STEP + highestRevisionAtBackup());
         }
     }
 
@@ -166,9 +168,9 @@ class RunbookRestoreIT {
         return node.json("/version").path("epoch").asLong();
     }
 
-    private long keptRevision() {
+    private long highestRevisionAtBackup() {
         long highest = 0;
-        for (JsonNode entry : kept) {
+        for (JsonNode entry : keysAtBackup) {
             highest = Math.max(highest, entry.path("revision").asLong());
         }
         return highest;
@@ -180,7 +182,7 @@ class RunbookRestoreIT {
         return response.revision();
     }
 
-    /** Every key with value and revision; {@code stale} is what stands in this node's own state. */
+    /** Lists every key with its value and revision. A {@code stale} read returns this node's local state. */
     private static JsonNode listing(TestNode node, String consistency) throws IOException {
         TestResponse response = node.get("/keys?values=true&limit=10000&consistency=" + consistency);
         assertThat(response.status()).as(response.toString()).isEqualTo(200);

@@ -15,8 +15,8 @@ import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /**
- * The blocks of the runbook as they stand in a test resource: a list of blocks under each of the runbook's chapters. A
- * misspelt key is an error: it would be an expectation that nobody looks at.
+ * Parses a test resource that lists runbook blocks by chapter. An unknown key is an error, because a misspelled
+ * expectation would never be checked.
  */
 final class RunbookYaml {
     private RunbookYaml() {}

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** One node, {@code raft.enabled: false}: a cluster of one on the same path. */
+/** Tests a node with {@code raft.enabled: false}, which runs as a Raft cluster of one. */
 class SingleNodeIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
@@ -50,7 +50,7 @@ class SingleNodeIT {
         assertThat(node.get("/keys/a").text()).isEqualTo("1");
     }
 
-    /** Each moment is the line that the node has logged last when the signal arrives. */
+    /** Each startup phase is identified by a log line, after which the test sends the signal. */
     @Test
     @Tag("weekly-processes")
     void shouldExitOnSigtermInEveryStartupPhase() throws IOException {
@@ -58,17 +58,17 @@ class SingleNodeIT {
         assertThat(node.put("a", "1").status()).isEqualTo(201);
         node.terminate();
 
-        for (String moment :
+        for (String phase :
                 List.of("auth.enabled is false", "start decision", "raft engine started", "http listening")) {
             int before = node.logText().length();
             node.launch();
             Await.that(
-                    moment + " in " + node.log(),
+                    phase + " in " + node.log(),
                     Duration.ofSeconds(60),
-                    () -> node.logText().substring(before).contains(moment));
+                    () -> node.logText().substring(before).contains(phase));
 
-            assertThat(node.terminate()).as(moment).isZero();
-            assertThat(lastLine(node)).as(moment).contains("SIGTERM");
+            assertThat(node.terminate()).as(phase).isZero();
+            assertThat(lastLine(node)).as(phase).contains("SIGTERM");
         }
 
         assertThat(node.logText()).doesNotContain("is the port already in use");

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Three voters under load, and what survives when they are killed. */
+/** Kills the nodes of a three-voter cluster under write load, and checks that no acknowledged write is lost. */
 class ThreeNodesIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Three nodes that speak TLS everywhere, under an authority that no machine trusts by itself. */
+/** Tests three nodes that use TLS on both ports, with a private CA that is not in the system trust store. */
 @Tag("weekly-processes")
 class TlsClusterIT {
     @RegisterExtension
@@ -26,7 +26,7 @@ class TlsClusterIT {
         Http.trust(cluster.home().resolve("ca.pem"));
         List<TestNode> nodes = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
-            nodes.add(encrypted(cluster.newNode("node" + i)));
+            nodes.add(withTls(cluster.newNode("node" + i)));
         }
         nodes.get(0).set("raft.bootstrap", "true").start();
         cluster.awaitReady(nodes.get(0));
@@ -50,7 +50,7 @@ class TlsClusterIT {
         });
     }
 
-    private TestNode encrypted(TestNode node) {
+    private TestNode withTls(TestNode node) {
         String id = node.id();
         cluster.shell("openssl req -newkey rsa:2048 -nodes -keyout " + id + ".key -out " + id + ".csr -subj /CN=" + id
                 + " && openssl x509 -req -in " + id + ".csr -CA ca.pem -CAkey ca.key -CAcreateserial -days 2"

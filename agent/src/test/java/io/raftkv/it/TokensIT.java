@@ -27,7 +27,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Tokens in a cluster of real agents. */
+/**
+ * Tests the creation, rotation and revocation of tokens in a three-node cluster. The second argument of {@code rotate}
+ * is the overlap: the milliseconds for which the previous secret stays valid.
+ */
 final class TokensIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final long IN_AN_HOUR = Instant.now().getEpochSecond() + 3600;
@@ -47,7 +50,7 @@ final class TokensIT {
         CLUSTER.close(false);
     }
 
-    private static String create(String name) {
+    private static String createToken(String name) {
         return TOKENS.create(name, new Grant(Role.WRITE, "app/"));
     }
 
@@ -68,7 +71,7 @@ final class TokensIT {
 
     @Test
     void shouldAcceptTokenOnEveryNodeUntilRotatedOrRevoked() throws IOException {
-        String first = create("app");
+        String first = createToken("app");
         assertThat(statuses(first)).containsExactly(200);
 
         String second = TOKENS.rotate("app", 3_600_000);
@@ -95,7 +98,7 @@ final class TokensIT {
 
     @Test
     void shouldEndAnOverlapAndNameRejectedSecretsOnlyInTheAuditLog() throws IOException {
-        String first = create("audited");
+        String first = createToken("audited");
         String second = TOKENS.rotate("audited", 3_600_000);
         TOKENS.change("PUT /admin/tokens", new RotateTokenRequest("audited", TokenSecretFormat.hash(second), 0L, null));
         TestNode node = CLUSTER.awaitLeader();
@@ -132,14 +135,14 @@ final class TokensIT {
 
     @Test
     void shouldNeverServeTokenRevokedWhileNodeWasDown() throws IOException {
-        String kept = create("kept");
-        String revoked = create("revoked");
+        String kept = createToken("kept");
+        String revoked = createToken("revoked");
         assertThat(statuses(revoked)).containsExactly(200);
         TestNode restarted = CLUSTER.awaitFollower();
         assertThat(send(restarted, ADMIN, "POST /admin/snapshot", "").status()).isEqualTo(200);
         restarted.kill9();
         TOKENS.change("DELETE /admin/tokens?name=revoked", null);
-        String newer = create("newer");
+        String newer = createToken("newer");
 
         restarted.launch();
 
@@ -190,6 +193,7 @@ final class TokensIT {
                     "a round of hellos has restored the member's own address",
                     SOON,
                     () -> leader.get("/cluster/nodes").text().contains(member.url("")));
+            // The foreign server received one request, which had no Authorization header.
             assertThat(received).containsExactly("/version null");
             assertThat(send(leader, ADMIN, "POST /cluster/remove", "{\"node_id\":\"node9\"}")
                             .status())

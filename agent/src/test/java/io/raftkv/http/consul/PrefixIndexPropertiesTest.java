@@ -17,7 +17,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Compares a prefix's index with a model that records every change, on random logs of all commands. */
+/**
+ * Compares a prefix's {@code X-Consul-Index} with a model that records every change, on random logs of all commands.
+ * Deletions up to the floor revision may have been forgotten, so no index is below the floor.
+ */
 @Tag("seeded")
 final class PrefixIndexPropertiesTest {
     @Test

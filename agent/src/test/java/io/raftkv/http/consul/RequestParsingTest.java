@@ -73,6 +73,7 @@ final class RequestParsingTest {
         }
     }
 
+    /** As in Consul, a session expires after twice its requested TTL. */
     @Test
     void shouldDoubleSessionTtl() {
         assertThat(session("{\"TTL\":\"15s\"}").ttl()).hasSeconds(30);

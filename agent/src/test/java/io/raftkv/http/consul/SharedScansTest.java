@@ -16,6 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests that concurrent Consul queries for the same listing share a scan. The first scan blocks until a test completes
+ * {@code disk}, and queries that need newer data share one queued scan.
+ */
 final class SharedScansTest {
     private final FakeTransactions state = new FakeTransactions(new FakeKv());
     private final SharedScans shared = new SharedScans(state);
@@ -31,11 +35,11 @@ final class SharedScansTest {
 
     @Test
     void shouldShareScansWithoutHidingAnEarlierWrite() {
-        var early = List.of(names(""), names(""));
+        var early = List.of(listKeys(""), listKeys(""));
         state.set("b", "");
-        var later = names("");
+        var later = listKeys("");
         state.set("c", "");
-        var last = names("");
+        var last = listKeys("");
 
         disk.complete(null);
 
@@ -47,7 +51,7 @@ final class SharedScansTest {
     @Test
     void shouldNotShareBetweenDifferentPermissions() {
         state.set("b", "");
-        var queries = List.of(names(""), names("b"));
+        var queries = List.of(listKeys(""), listKeys("b"));
 
         disk.complete(null);
 
@@ -58,12 +62,12 @@ final class SharedScansTest {
     void shouldScanAgainAfterFailure() {
         disk.completeExceptionally(new ApiException(ErrorCode.TIMEOUT, "injected"));
 
-        assertThat(names("")).isCompletedExceptionally();
-        assertThat(names("")).isCompletedWithValue("[a]");
+        assertThat(listKeys("")).isCompletedExceptionally();
+        assertThat(listKeys("")).isCompletedWithValue("[a]");
     }
 
-    private CompletableFuture<String> names(String readable) {
-        Listing listing = new PrefixListing(Bytes.EMPTY, List.of(Bytes.utf8(readable)), Optional.of("/"), null);
+    private CompletableFuture<String> listKeys(String readablePrefix) {
+        Listing listing = new PrefixListing(Bytes.EMPTY, List.of(Bytes.utf8(readablePrefix)), Optional.of("/"), null);
         return shared.head(Client.UNKNOWN, listing, ReadConsistency.LINEARIZABLE)
                 .thenApply(head -> head.chunk().content().toUtf8().replace("\"", ""));
     }

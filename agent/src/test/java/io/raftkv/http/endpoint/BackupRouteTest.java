@@ -31,10 +31,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A stream that cannot pass for whole when it is not, and that nobody can keep a node busy with. */
+/**
+ * Tests {@code GET /admin/backup}. A truncated backup must never look complete, and slow or concurrent clients must not
+ * tie up the node.
+ */
 @Tag("slow")
 final class BackupRouteTest {
-    private static final int MANY = 2_000;
+    /** A backup of this many 100 kB pieces exceeds the socket buffers, so it blocks until the client reads. */
+    private static final int LARGE_BACKUP_PIECES = 2_000;
 
     private TestServer server;
 
@@ -52,12 +56,12 @@ final class BackupRouteTest {
     void shouldStreamArchiveWithDigestTrailer() throws Exception {
         FakeBackup backup = new FakeBackup(30);
         server.node.backup = () -> backup;
-        ByteArrayOutputStream wanted = new ByteArrayOutputStream();
+        ByteArrayOutputStream expected = new ByteArrayOutputStream();
         for (int number = 0; number < 30; number++) {
-            wanted.write(FakeBackup.piece(number));
+            expected.write(FakeBackup.piece(number));
         }
         HttpURLConnection connection = open("/admin/backup");
-        assertThat(connection.getInputStream().readAllBytes()).isEqualTo(wanted.toByteArray());
+        assertThat(connection.getInputStream().readAllBytes()).isEqualTo(expected.toByteArray());
         assertThat(connection.getHeaderField(BackupEndpoint.NAME)).isEqualTo(backup.name());
         assertThat(connection.getHeaderField(BackupEndpoint.LAST)).isEqualTo("77");
         assertThat(connection.getHeaderField(BackupEndpoint.CONTENT_BYTES)).isEqualTo("3000000");
@@ -67,8 +71,8 @@ final class BackupRouteTest {
         awaitMetric("raftkv_backup_streamed_bytes_total 3000000.0");
 
         String digest =
-                HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(wanted.toByteArray()));
-        assertThat(raw("/admin/backup")).endsWith("\r\n0\r\n" + BackupEndpoint.SHA256 + ": " + digest + "\r\n\r\n");
+                HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(expected.toByteArray()));
+        assertThat(getRawResponse("/admin/backup")).endsWith("\r\n0\r\n" + BackupEndpoint.SHA256 + ": " + digest + "\r\n\r\n");
     }
 
     @Test
@@ -80,7 +84,7 @@ final class BackupRouteTest {
                 .isInstanceOf(IOException.class);
         requireClosed(backup);
         awaitMetric("raftkv_backup_streams_total{result=\"failure\"} 1.0");
-        assertThat(raw("/admin/backup")).doesNotContain("\r\n0\r\n").doesNotContain(BackupEndpoint.SHA256 + ": ");
+        assertThat(getRawResponse("/admin/backup")).doesNotContain("\r\n0\r\n").doesNotContain(BackupEndpoint.SHA256 + ": ");
     }
 
     @Test
@@ -100,17 +104,17 @@ final class BackupRouteTest {
     void shouldRequireCompleteParentParametersForIncrementalBackup() throws IOException {
         server.node.backup = () -> new FakeBackup(1);
         String id = "00000000-0000-4000-8000-000000000002";
-        String whole = "/admin/backup?parent=b-1&cluster_id=" + id + "&epoch=7&after_term=3&after_index=12345678901";
-        assertThat(open(whole).getResponseCode()).isEqualTo(200);
+        String complete = "/admin/backup?parent=b-1&cluster_id=" + id + "&epoch=7&after_term=3&after_index=12345678901";
+        assertThat(open(complete).getResponseCode()).isEqualTo(200);
         assertThat(server.node.backupContinued)
                 .contains(new ParentBackup("b-1", UUID.fromString(id), 7, new LogPosition(3, 12_345_678_901L)));
         try (RawClient client = server.client()) {
-            RawClient.Answer half = client.get(whole.replace("&epoch=7", ""));
-            assertThat(half.status()).isEqualTo(400);
-            assertThat(half.text()).contains("also needs epoch");
-            assertThat(client.get(whole.replace("b-1", "..%2Fb")).status()).isEqualTo(400);
-            assertThat(client.get(whole.replace(id, "one")).status()).isEqualTo(400);
-            assertThat(client.get(whole.replace("=7", "=-7")).status()).isEqualTo(400);
+            RawClient.Answer incomplete = client.get(complete.replace("&epoch=7", ""));
+            assertThat(incomplete.status()).isEqualTo(400);
+            assertThat(incomplete.text()).contains("also needs epoch");
+            assertThat(client.get(complete.replace("b-1", "..%2Fb")).status()).isEqualTo(400);
+            assertThat(client.get(complete.replace(id, "one")).status()).isEqualTo(400);
+            assertThat(client.get(complete.replace("=7", "=-7")).status()).isEqualTo(400);
         }
     }
 
@@ -118,12 +122,13 @@ final class BackupRouteTest {
     void shouldSummarizeRepeatedIncrementalBackupsInTheAuditLog() throws IOException {
         server.node.backup = () -> new FakeBackup(1);
         for (int i = 0; i < 5; i++) {
-            raw("/admin/backup?parent=b-1&cluster_id=" + new UUID(0, 2) + "&epoch=7&after_term=3&after_index=" + i);
+            getRawResponse("/admin/backup?parent=b-1&cluster_id=" + new UUID(0, 2) + "&epoch=7&after_term=3&after_index=" + i);
             awaitMetric("raftkv_backup_streams_running 0.0");
         }
-        raw("/admin/backup");
+        getRawResponse("/admin/backup");
 
         try (RawClient client = server.client()) {
+            // Newest first: the summary of four repeated requests, the full backup, and the first incremental backup.
             assertThat(client.get("/admin/audit").json().path("entries"))
                     .extracting(entry -> entry.at("/target/requests").asInt(1))
                     .containsExactly(4, 1, 1);
@@ -147,7 +152,7 @@ final class BackupRouteTest {
 
     @Test
     void shouldDisconnectStalledClient() throws IOException {
-        FakeBackup backup = new FakeBackup(MANY);
+        FakeBackup backup = new FakeBackup(LARGE_BACKUP_PIECES);
         server.node.backup = () -> backup;
         try (Socket socket = request("/admin/backup?stall=1")) {
             assertThat(socket.getInputStream().read()).isEqualTo('H');
@@ -156,14 +161,14 @@ final class BackupRouteTest {
         }
     }
 
-    /** Longer than a connection may be idle; once the answer is whole, that limit holds again. */
+    /** A client may stall for longer than the idle timeout, which applies again once the response is complete. */
     @Test
     void shouldHonorRequestedStallTimeout() throws Exception {
         server.close();
         server = new TestServer();
         server.idleTimeout = Duration.ofMillis(300);
         server.start();
-        // More than the buffers of both sockets take.
+        // The backup is larger than both sockets' buffers.
         server.node.backup = () -> new FakeBackup(300);
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
             socket.setSoTimeout(15_000);
@@ -171,6 +176,7 @@ final class BackupRouteTest {
                     .write("GET /admin/backup?stall=600 HTTP/1.1\r\nHost: localhost\r\n\r\n"
                             .getBytes(StandardCharsets.ISO_8859_1));
             assertThat(socket.getInputStream().read()).isEqualTo('H');
+            // Stall for four idle timeouts, measured by waiting for the server to close idle connections.
             for (int times = 0; times < 4; times++) {
                 try (RawClient idle = server.client()) {
                     assertThat(idle.isClosedByServer()).isTrue();
@@ -185,7 +191,7 @@ final class BackupRouteTest {
 
     @Test
     void shouldReleaseBackupWhenClientDisconnects() throws IOException {
-        FakeBackup backup = new FakeBackup(MANY);
+        FakeBackup backup = new FakeBackup(LARGE_BACKUP_PIECES);
         server.node.backup = () -> backup;
         try (Socket socket = request("/admin/backup")) {
             assertThat(socket.getInputStream().read()).isEqualTo('H');
@@ -195,7 +201,7 @@ final class BackupRouteTest {
 
     @Test
     void shouldAllowAtMostTwoConcurrentBackups() throws IOException {
-        server.node.backup = () -> new FakeBackup(MANY);
+        server.node.backup = () -> new FakeBackup(LARGE_BACKUP_PIECES);
         try (Socket first = request("/admin/backup");
                 Socket second = request("/admin/backup")) {
             assertThat(first.getInputStream().read()).isEqualTo('H');
@@ -236,8 +242,8 @@ final class BackupRouteTest {
         return socket;
     }
 
-    /** Everything that comes until the connection ends. */
-    private String raw(String path) throws IOException {
+    /** Returns everything that the server sends until the connection ends, including the chunk framing. */
+    private String getRawResponse(String path) throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         try (Socket socket = request(path)) {
             InputStream in = socket.getInputStream();
@@ -246,7 +252,7 @@ final class BackupRouteTest {
                 all.write(buffer, 0, count);
             }
         } catch (SocketException cut) {
-            // A reset ends a connection as well.
+            // A reset also ends the response.
         }
         return all.toString(StandardCharsets.ISO_8859_1);
     }

@@ -23,9 +23,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** {@code PUT /keys/{key}?wait=} on the wire. */
+/**
+ * Tests {@code PUT /keys/{key}?wait=}, which queues a request until the key is absent and then acquires it as a lock.
+ * The key {@code lock} is initially held with the value {@code first}, at revision 1.
+ */
 final class LockWaitQueueTest {
-    private static final String ABSENT = "If-None-Match: *";
+    private static final String IF_ABSENT = "If-None-Match: *";
 
     private final TestServer server = new TestServer();
     private final List<AutoCloseable> opened = new ArrayList<>(List.of(server));
@@ -47,10 +50,10 @@ final class LockWaitQueueTest {
     void shouldKeepQueuePositionWhenSessionRetries() throws IOException {
         start();
         client.post("/sessions", "");
-        assertThat(client.put("/keys/lock?session=1&wait=1ms", "early", ABSENT).status())
+        assertThat(client.put("/keys/lock?session=1&wait=1ms", "early", IF_ABSENT).status())
                 .isEqualTo(412);
-        waiting("late");
-        RawClient repeated = waitingWith("session=1&wait=10m", "early");
+        enqueueWaiter("late");
+        RawClient repeated = enqueueWaiterWith("session=1&wait=10m", "early");
 
         client.request("DELETE", "/keys/lock", null);
 
@@ -61,13 +64,13 @@ final class LockWaitQueueTest {
     @Test
     void shouldServeWaitersInFifoOrderWithOneWriteEach() throws IOException {
         start();
-        List<RawClient> line = List.of(waiting("a"), waiting("b"), waiting("c"));
+        List<RawClient> waiters = List.of(enqueueWaiter("a"), enqueueWaiter("b"), enqueueWaiter("c"));
 
-        long fence = 1;
-        for (RawClient next : line) {
+        long fencingToken = 1;
+        for (RawClient next : waiters) {
             client.request("DELETE", "/keys/lock", null);
-            fence += 2;
-            assertThat(next.answer(false).header("ETag")).isEqualTo("\"" + fence + "\"");
+            fencingToken += 2;
+            assertThat(next.answer(false).header("ETag")).isEqualTo("\"" + fencingToken + "\"");
         }
 
         assertThat(holder()).contains("c");
@@ -78,9 +81,9 @@ final class LockWaitQueueTest {
     void shouldAcquireFreeKeyImmediatelyAndReturn412OnTimeout() throws IOException {
         start();
 
-        assertThat(client.put("/keys/free?wait=10m", "v", ABSENT).status()).isEqualTo(201);
-        RawClient first = waiting("a");
-        RawClient.Answer second = client.put("/keys/lock?wait=50ms", "b", ABSENT);
+        assertThat(client.put("/keys/free?wait=10m", "v", IF_ABSENT).status()).isEqualTo(201);
+        RawClient first = enqueueWaiter("a");
+        RawClient.Answer second = client.put("/keys/lock?wait=50ms", "b", IF_ABSENT);
 
         assertThat(second.status()).isEqualTo(412);
         assertThat(second.header("ETag")).isEqualTo("\"1\"");
@@ -91,8 +94,8 @@ final class LockWaitQueueTest {
     @Test
     void shouldSkipDisconnectedWaiter() throws IOException {
         start();
-        RawClient leaving = waiting("gone");
-        RawClient staying = waiting("here");
+        RawClient leaving = enqueueWaiter("gone");
+        RawClient staying = enqueueWaiter("here");
 
         leaving.close();
         awaitWaiting(1);
@@ -110,10 +113,12 @@ final class LockWaitQueueTest {
         client = client(server.limits(1 << 20, 64, Duration.ofSeconds(1), 0).start());
         server.kv.beforeWrites =
                 () -> CompletableFuture.failedFuture(new NotLeaderException(Optional.of(leader.url())));
-        RawClient waiter = waiting("a");
+        RawClient waiter = enqueueWaiter("a");
         Await.that(() -> leader.kv.asked.get() == 1);
+        // This long poll only lets the 1-second request timeout pass.
         assertThat(client.get("/keys/other?wait=1100ms").status()).isEqualTo(404);
 
+        // The lock is released on the leader. The follower then catches up with its creation and its release.
         leader.kv.clear();
         leader.kv.before = () -> new CompletableFuture<Boolean>().completeOnTimeout(true, 30, TimeUnit.MILLISECONDS);
         server.kv.set("lock", "first");
@@ -121,7 +126,7 @@ final class LockWaitQueueTest {
 
         RawClient.Answer response = waiter.answer(false);
         assertThat(response.status()).as(response.text()).isEqualTo(201);
-        assertThat(leader.kv.asked).as("it did not ask again and again").hasValue(2);
+        assertThat(leader.kv.asked).as("the follower retried only once").hasValue(2);
     }
 
     @Test
@@ -129,9 +134,9 @@ final class LockWaitQueueTest {
         server.authenticator = Tokens.authenticator(server.tokens);
         start();
         String kept = server.tokens.issue(new Grant(Role.WRITE, "lock"));
-        assertThat(client.put("/keys/other?wait=10m", "v", ABSENT, kept).code()).isEqualTo("FORBIDDEN");
-        RawClient revoked = waiting("a", server.tokens.issue("brief", new Grant(Role.WRITE, "lock")));
-        RawClient drained = waiting("b", kept);
+        assertThat(client.put("/keys/other?wait=10m", "v", IF_ABSENT, kept).code()).isEqualTo("FORBIDDEN");
+        RawClient revoked = enqueueWaiter("a", server.tokens.issue("brief", new Grant(Role.WRITE, "lock")));
+        RawClient drained = enqueueWaiter("b", kept);
 
         server.tokens.revoke("brief").join();
         assertThat(revoked.answer(false).code()).isEqualTo("UNAUTHENTICATED");
@@ -148,21 +153,21 @@ final class LockWaitQueueTest {
         assertThat(client.put("/keys/lock?wait=1s", "v").text()).contains("needs the header If-None-Match: *");
         assertThat(client.put("/keys/lock?wait=1s", "v", "If-Match: \"1\"").status())
                 .isEqualTo(400);
-        assertThat(client.put("/keys/lock?wait=1s", "v".repeat(4097), ABSENT).text())
+        assertThat(client.put("/keys/lock?wait=1s", "v".repeat(4097), IF_ABSENT).text())
                 .contains("4096 bytes, the most that a request with 'wait' may have");
         assertThat(holder()).contains("first");
     }
 
-    /** Returns when it stands in the line. */
-    private RawClient waiting(String value, String... headers) throws IOException {
-        return waitingWith("wait=10m", value, headers);
+    /** Sends a request for the lock, and returns its connection once the request is queued. */
+    private RawClient enqueueWaiter(String value, String... headers) throws IOException {
+        return enqueueWaiterWith("wait=10m", value, headers);
     }
 
-    private RawClient waitingWith(String query, String value, String... headers) throws IOException {
+    private RawClient enqueueWaiterWith(String query, String value, String... headers) throws IOException {
         AtomicInteger rounds = server.kv.rounds;
         int before = rounds.get();
         RawClient waiter = client(server);
-        waiter.send("PUT /keys/lock?" + query + " HTTP/1.1\r\nHost: localhost\r\n" + ABSENT + "\r\n"
+        waiter.send("PUT /keys/lock?" + query + " HTTP/1.1\r\nHost: localhost\r\n" + IF_ABSENT + "\r\n"
                 + String.join("\r\n", headers) + (headers.length == 0 ? "" : "\r\n")
                 + "Content-Length: " + value.length() + "\r\n\r\n" + value);
         Await.that(() -> rounds.get() > before);

@@ -112,7 +112,9 @@ final class GrpcFuzzTest {
                 .hasMessageContaining("too many operations");
     }
 
-    /** A command that the log cannot decode would stop every node. */
+    /**
+     * Also checks that an accepted command survives encoding, because an undecodable log entry would stop every node.
+     */
     private static boolean isAccepted(byte[] frame) {
         try {
             Command command =

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 final class RangeListingTest {
     @Test
     void shouldLimitAResponseToTwoGibibytes() {
+        // The gRPC prefix has the whole message's length at offset 1.
         assertThat(ByteBuffer.wrap(firstChunkOfMebibytes(2047)).getInt(1)).isGreaterThan(2047 << 20);
         assertThatThrownBy(() -> firstChunkOfMebibytes(2048)).hasMessageContaining("exceed 2 GiB");
     }

@@ -12,8 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import org.eclipse.jetty.http.HttpFields;
 import org.junit.jupiter.api.Test;
 
+/** Tests the endpoint that initializes a cluster through a node that waits to join. This class is the fake service. */
 final class InitEndpointTest implements InitService {
-    private final List<Boolean> requests = new ArrayList<>();
+    private final List<Boolean> restoredFlags = new ArrayList<>();
 
     @Override
     public InitStatus status() {
@@ -22,7 +23,7 @@ final class InitEndpointTest implements InitService {
 
     @Override
     public CompletableFuture<InitStatus> initialize(boolean restored) {
-        requests.add(restored);
+        restoredFlags.add(restored);
         return CompletableFuture.completedFuture(status());
     }
 
@@ -35,7 +36,7 @@ final class InitEndpointTest implements InitService {
         assertThat(endpoint.handle("POST", "", bearer("write"))).isCompletedExceptionally();
         assertThat(endpoint.handle("POST", InitStatus.RESTORED_QUERY, bearer("admin")))
                 .isCompleted();
-        assertThat(requests).containsExactly(true);
+        assertThat(restoredFlags).containsExactly(true);
     }
 
     @Test
@@ -46,7 +47,7 @@ final class InitEndpointTest implements InitService {
                 .isCompletedExceptionally();
         assertThat(endpoint.handle("POST", "?restore=true", HttpFields.EMPTY)).isCompletedExceptionally();
         assertThat(endpoint.handle("POST", "", HttpFields.EMPTY)).isCompleted();
-        assertThat(requests).containsExactly(false);
+        assertThat(restoredFlags).containsExactly(false);
     }
 
     private static HttpFields bearer(String role) {

@@ -23,9 +23,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that waits says so on its HTTP port. */
+/** Tests the temporary server that reports on the HTTP port why a starting node is still waiting. */
 final class StartupServerTest {
-    /** Fewer than the server's queue holds. */
+    /** Fewer connections than the server's accept queue holds. */
     private static final int CALLERS_MAX = 900;
 
     @TempDir
@@ -38,7 +38,7 @@ final class StartupServerTest {
             assertThatThrownBy(() -> RawClient.connect(port)).isInstanceOf(IOException.class);
             server.reportStatus("joining", "asks node1", false);
             server.reportStatus("joining", "node1 answered 503", false);
-            Await.until("the first answer, however starved the machine is", () -> answers(port));
+            Await.until("the first response", () -> responds(port));
             try (RawClient client = RawClient.connect(port)) {
                 for (String probe : new String[] {"/health", "/ready"}) {
                     RawClient.Answer response = client.get(probe);
@@ -60,7 +60,7 @@ final class StartupServerTest {
         }
     }
 
-    /** A script that waits for /ready with a plain curl would wait for ever. */
+    /** If such a connection stayed open, a script that polls {@code /ready} without a timeout would hang. */
     @Test
     void shouldCloseConnectionsOpenedDuringShutdown() throws Exception {
         int port = FreePorts.next();
@@ -75,7 +75,7 @@ final class StartupServerTest {
             }
             calling.join();
             for (Socket caller : callers) {
-                assertThat(hasEnded(caller))
+                assertThat(isClosedByServer(caller))
                         .as("a connection of round %s", round)
                         .isTrue();
             }
@@ -88,11 +88,11 @@ final class StartupServerTest {
                 callers.add(new Socket(InetAddress.getLoopbackAddress(), port));
             }
         } catch (IOException refused) {
-            // The server has ended.
+            // The server has stopped.
         }
     }
 
-    private static boolean hasEnded(Socket caller) {
+    private static boolean isClosedByServer(Socket caller) {
         try (caller) {
             caller.setSoTimeout(20_000);
             caller.getOutputStream().write('G');
@@ -104,7 +104,7 @@ final class StartupServerTest {
         }
     }
 
-    private static boolean answers(int port) {
+    private static boolean responds(int port) {
         try (RawClient client = RawClient.connect(port)) {
             return client.get("/health").status() == 503;
         } catch (IOException notYet) {
