@@ -24,7 +24,8 @@ final class CodeStyleTest {
     @Test
     void shouldHaveNoGenericClassNames() throws IOException {
         assertThat(sources()
-                        .filter(file -> GENERIC_CLASS_NAME.matcher(file.toString()).matches()))
+                        .filter(file ->
+                                GENERIC_CLASS_NAME.matcher(file.toString()).matches()))
                 .isEmpty();
     }
 

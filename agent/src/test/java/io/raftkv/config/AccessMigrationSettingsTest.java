@@ -61,10 +61,10 @@ final class AccessMigrationSettingsTest {
 
     @ParameterizedTest
     @CsvSource({
-    /**
-     * A secured node distrusts a recorded {@code http://} URL until it has caught up, because the URL may be outdated.
-     * A migrating node that still admits anonymous clients never sends credentials in plaintext.
-     */
+        /**
+         * A secured node distrusts a recorded {@code http://} URL until it has caught up, because the URL may be outdated.
+         * A migrating node that still admits anonymous clients never sends credentials in plaintext.
+         */
         "used,     admin, false, http,  false",
         "used,     none,  false, http,  true",
         "accepted, admin, true,  https, true",
@@ -73,7 +73,8 @@ final class AccessMigrationSettingsTest {
         "refused,  none,  true,  http,  true"
     })
     void shouldChooseSchemeAndCredentialsForMemberRecordedWithHttpUrl(
-            String plain, String anonymous, boolean caughtUp, String scheme, boolean sendsCredentials) throws Exception {
+            String plain, String anonymous, boolean caughtUp, String scheme, boolean sendsCredentials)
+            throws Exception {
         enableTlsAndAuth();
         flags.putAll(Map.of("tls.plain", plain, "auth.anonymous", anonymous));
         PeerConnectionPolicy policy = new PeerConnectionPolicy(load().config(), () -> caughtUp);
@@ -94,7 +95,14 @@ final class AccessMigrationSettingsTest {
                 TestAuthority.put(directory.resolve("ca.pem"), authority.pem()).toString();
         for (String port : List.of("tls", "raft.tls")) {
             flags.putAll(Map.of(
-                    port + ".enabled", "true", port + ".certificate", nodePem, port + ".key", nodePem, port + ".ca", ca));
+                    port + ".enabled",
+                    "true",
+                    port + ".certificate",
+                    nodePem,
+                    port + ".key",
+                    nodePem,
+                    port + ".ca",
+                    ca));
         }
         flags.putAll(Map.of("auth.enabled", "true", "auth.jwt_secret", "0123456789abcdef0123456789abcdef"));
     }

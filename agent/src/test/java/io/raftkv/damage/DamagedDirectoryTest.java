@@ -196,7 +196,10 @@ class DamagedDirectoryTest {
                         Outcome.REFUSED,
                         data -> flipBit(data, NEWER + "/000008.sst", 300),
                         "snapshot-121"),
-                of("the older manifest damaged", Outcome.SAME_DATA, data -> flipBit(data, OLDER + "/MANIFEST.json", 120)),
+                of(
+                        "the older manifest damaged",
+                        Outcome.SAME_DATA,
+                        data -> flipBit(data, OLDER + "/MANIFEST.json", 120)),
                 of(
                         "the older snapshot deleted",
                         Outcome.SAME_DATA,

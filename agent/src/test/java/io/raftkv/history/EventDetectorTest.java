@@ -160,8 +160,8 @@ final class EventDetectorTest {
     void shouldRecordTheStartAndEndOfAProblemWithItsCode() {
         ProblemDetector detector = new ProblemDetector();
 
-        assertThat(eventsOverOneMinute(
-                        second -> detector.detect(at(second), diskStallIf(second >= 10 && second < 40 && second != 20))))
+        assertThat(eventsOverOneMinute(second ->
+                        detector.detect(at(second), diskStallIf(second >= 10 && second < 40 && second != 20))))
                 .containsExactly(
                         HistoryEvent.of(at(10), HistoryEvent.PROBLEM_BEGAN, "problem", "DISK_STALLED"),
                         HistoryEvent.of(at(40), HistoryEvent.PROBLEM_ENDED, "problem", "DISK_STALLED"));

@@ -174,7 +174,8 @@ final class HistoryFileTest {
         SampleAggregator second = new SampleAggregator(historyFile, minute(1).plusSeconds(30), reading(0, 0, 0));
         second.write(minute(2), reading(30, 7, 103));
 
-        assertThat(secondsPutsAndKeys(HistoryResolution.MINUTE)).containsExactly(List.of(60L, 10L, 101L), List.of(50L, 12L, 103L));
+        assertThat(secondsPutsAndKeys(HistoryResolution.MINUTE))
+                .containsExactly(List.of(60L, 10L, 101L), List.of(50L, 12L, 103L));
         assertThat(secondsPutsAndKeys(HistoryResolution.HOUR)).containsExactly(List.of(110L, 22L, 103L));
     }
 

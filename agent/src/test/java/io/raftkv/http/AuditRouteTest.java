@@ -230,8 +230,10 @@ final class AuditRouteTest {
         assertThat(limited.path("more").asBoolean()).isTrue();
         assertThat(getAuditPage(server, "").path("entries")).hasSize(5);
         assertThat(getAuditPage(server, "").path("more").asBoolean()).isFalse();
-        assertThat(getAuditPage(server, "?since=2100-01-01T00:00:00Z").path("entries")).isEmpty();
-        assertThat(getAuditPage(server, "?until=2000-01-01T00:00:00Z").path("entries")).isEmpty();
+        assertThat(getAuditPage(server, "?since=2100-01-01T00:00:00Z").path("entries"))
+                .isEmpty();
+        assertThat(getAuditPage(server, "?until=2000-01-01T00:00:00Z").path("entries"))
+                .isEmpty();
         assertThat(send(server, "GET", "/admin/audit?limit=1001", null)).isEqualTo(400);
         assertThat(send(server, "GET", "/admin/audit?since=yesterday", null)).isEqualTo(400);
     }

@@ -72,13 +72,16 @@ final class EtcdLimitsTest {
         assertLimit(
                 10_000,
                 TOO_LARGE,
-                count -> client.txn(txnOf(op(putOf("k", "")), op(storeKeys(count).setCountOnly(true)))));
+                count ->
+                        client.txn(txnOf(op(putOf("k", "")), op(storeKeys(count).setCountOnly(true)))));
     }
 
     @Test
     void shouldLimitTheBytesThatAreReturnedOrDeletedAtOnce() {
         assertLimit(
-                8 * MIB, TOO_LARGE, bytes -> client.range(storeValues(bytes).setSortTarget(RangeRequest.SortTarget.MOD)));
+                8 * MIB,
+                TOO_LARGE,
+                bytes -> client.range(storeValues(bytes).setSortTarget(RangeRequest.SortTarget.MOD)));
         assertLimit(8 * MIB, TOO_LARGE, bytes -> client.txn(txnOf(op(storeValues(bytes)))));
         assertLimit(8 * MIB, TOO_LARGE, bytes -> client.txn(txnOf(op(deleteOf(storeValues(bytes))))));
     }

@@ -53,7 +53,8 @@ final class FakeCluster implements ClusterService {
 
     @Override
     public CompletableFuture<RemoveResponse> remove(RemoveRequest request, OptionalLong lease) {
-        return recordAndRespond(request, lease, new RemoveResponse(request.nodeId(), 2, 0, "2 voters tolerate no failure"));
+        return recordAndRespond(
+                request, lease, new RemoveResponse(request.nodeId(), 2, 0, "2 voters tolerate no failure"));
     }
 
     @Override

@@ -57,6 +57,7 @@ public final class FakeKv implements KvService, WatchBackend {
     volatile Optional<Long> historyFloor = Optional.empty();
     /** Counts the writes that have arrived, including those that are delayed or fail. */
     public final AtomicInteger asked = new AtomicInteger();
+
     public volatile Optional<ApiException> refusal = Optional.empty();
     volatile Optional<WatchHub> watches = Optional.empty();
 

@@ -295,7 +295,9 @@ final class ForwardingTest {
             for (int i = 0; i < 10 * RATE; i++) {
                 assertThat(client.put("/keys/a", "x").status()).isEqualTo(201);
             }
-            assertThat(hitsRateLimit(direct)).as("direct requests are rate-limited").isTrue();
+            assertThat(hitsRateLimit(direct))
+                    .as("direct requests are rate-limited")
+                    .isTrue();
             assertThat(client.put("/keys/a", "x").status()).isEqualTo(201);
         }
     }
@@ -316,7 +318,8 @@ final class ForwardingTest {
 
     @Test
     void shouldRateLimitUnverifiedForwardedRequestsBySourceAddress() throws IOException {
-        for (Optional<String> followerToken : List.of(Optional.<String>empty(), Optional.of("another token of members"))) {
+        for (Optional<String> followerToken :
+                List.of(Optional.<String>empty(), Optional.of("another token of members"))) {
             restartWithRateLimitedLeader(Optional.of(CLUSTER_TOKEN), followerToken);
             try (RawClient client = follower.client()) {
                 assertThat(hitsRateLimit(client)).isTrue();
@@ -328,7 +331,8 @@ final class ForwardingTest {
         }
     }
 
-    private void restartWithRateLimitedLeader(Optional<String> leaderToken, Optional<String> followerToken) throws IOException {
+    private void restartWithRateLimitedLeader(Optional<String> leaderToken, Optional<String> followerToken)
+            throws IOException {
         stop();
         leader = new TestServer().limits(1 << 20, 64, Duration.ofSeconds(10), RATE);
         leader.clusterToken = leaderToken;

@@ -64,7 +64,9 @@ final class KeyRouteTest {
             assertThat(unchanged.status()).isEqualTo(304);
             assertThat(unchanged.header("Content-Length")).isNull();
             assertThat(unchanged.header("Transfer-Encoding")).isNull();
-            assertThat(client.get("/keys/cached").text()).as("the next response").isEqualTo("x");
+            assertThat(client.get("/keys/cached").text())
+                    .as("the next response")
+                    .isEqualTo("x");
         }
     }
 

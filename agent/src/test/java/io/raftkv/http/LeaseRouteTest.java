@@ -33,15 +33,17 @@ final class LeaseRouteTest {
 
     @Test
     void shouldAcquireShowRenewAndReleaseLease() throws IOException {
-        JsonNode acquired =
-                sendToLeaseRoute("POST", "{\"holder\":\"alice@ops1\",\"operation\":\"node restart --all\",\"take_over\":6}");
+        JsonNode acquired = sendToLeaseRoute(
+                "POST", "{\"holder\":\"alice@ops1\",\"operation\":\"node restart --all\",\"take_over\":6}");
         assertThat(acquired.path("lease").asLong()).isEqualTo(1);
         assertThat(server.leases.lastRequest).isEqualTo(new LeaseRequest("alice@ops1", "node restart --all", null, 6L));
 
         assertThat(sendToLeaseRoute("GET", null).path("holder").asText()).isEqualTo("alice@ops1");
         assertThat(sendToLeaseRoute("PUT", "", "X-Raftkv-Lease: 1").path("held").asBoolean())
                 .isTrue();
-        assertThat(sendToLeaseRoute("DELETE", null, "X-Raftkv-Lease: 1").path("held").asBoolean())
+        assertThat(sendToLeaseRoute("DELETE", null, "X-Raftkv-Lease: 1")
+                        .path("held")
+                        .asBoolean())
                 .isFalse();
     }
 

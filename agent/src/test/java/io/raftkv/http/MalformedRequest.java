@@ -31,24 +31,28 @@ record MalformedRequest(String description, byte[] bytes, boolean mayBeSilent) {
             case 1 -> of("no host, or two", line + "\r\n" + hosts(random) + validHeaders + "\r\n" + body, false);
             case 2 -> of("two framings", line + "\r\nHost: x\r\n" + noise(random) + framing(random, body), false);
             case 3 -> of("length", line + "\r\nHost: x\r\n" + noise(random) + length(random) + "\r\n" + body, false);
-            case 4 -> of("header line", line + "\r\nHost: x\r\n" + header(random) + validHeaders + "\r\n" + body, false);
+            case 4 ->
+                of("header line", line + "\r\nHost: x\r\n" + header(random) + validHeaders + "\r\n" + body, false);
             case 5 ->
                 of("chunks", line + "\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n" + chunks(random, body), true);
             case 6 ->
                 of(
                         "huge header",
-                        line + "\r\nHost: x\r\n" + "X: " + "h".repeat(40_000 + random.nextInt(40_000)) + "\r\n" + validHeaders
-                                + "\r\n" + body,
+                        line + "\r\nHost: x\r\n" + "X: " + "h".repeat(40_000 + random.nextInt(40_000)) + "\r\n"
+                                + validHeaders + "\r\n" + body,
                         false);
             case 7 -> of("cut", cut(random, line + "\r\nHost: x\r\n" + validHeaders + "\r\n" + body), true);
             case 8 ->
-                of("target", method + " " + target(random) + " HTTP/1.1\r\nHost: x\r\n" + validHeaders + "\r\n" + body, true);
+                of(
+                        "target",
+                        method + " " + target(random) + " HTTP/1.1\r\nHost: x\r\n" + validHeaders + "\r\n" + body,
+                        true);
             case 9 -> of("random bytes", random(random, 1 + random.nextInt(600)), true);
             case 10 ->
                 of(
                         "a good one behind a bad one",
-                        line + "\r\nHost: x\r\nBad Header: 1\r\n" + validHeaders + "\r\n" + body + line + "\r\nHost: x\r\n"
-                                + validHeaders + "\r\n" + body,
+                        line + "\r\nHost: x\r\nBad Header: 1\r\n" + validHeaders + "\r\n" + body + line
+                                + "\r\nHost: x\r\n" + validHeaders + "\r\n" + body,
                         false);
             default -> of("older or other protocol", protocol(random, method, target, validHeaders, body), true);
         };

@@ -175,7 +175,8 @@ final class MixedPortTest {
     void shouldForwardOverTlsAndSendSecretsOnlyOnceAllNodesSupportTls() throws IOException {
         configureMigration(server, PlaintextMode.ACCEPTED).start();
         for (PlaintextMode plain : List.of(PlaintextMode.USED, PlaintextMode.ACCEPTED)) {
-            try (TestServer follower = configureMigration(new TestServer(), plain).start();
+            try (TestServer follower =
+                            configureMigration(new TestServer(), plain).start();
                     RawClient client = follower.client()) {
                 follower.cluster.before =
                         () -> CompletableFuture.failedFuture(new NotLeaderException(Optional.of(server.url())));
@@ -203,10 +204,10 @@ final class MixedPortTest {
     @Test
     void shouldWarmUpTlsConnectionToOtherFollowerWhenForwarding() throws IOException {
         configureMigration(server, PlaintextMode.ACCEPTED).start();
-        try (TestServer next =
-                        configureMigration(new TestServer(), PlaintextMode.ACCEPTED).start();
-                TestServer follower =
-                        configureMigration(new TestServer(), PlaintextMode.ACCEPTED).start();
+        try (TestServer next = configureMigration(new TestServer(), PlaintextMode.ACCEPTED)
+                        .start();
+                TestServer follower = configureMigration(new TestServer(), PlaintextMode.ACCEPTED)
+                        .start();
                 RawClient client = follower.client()) {
             follower.cluster.members = List.of(
                     new NodeView("node3", "node3:7000", "Voter", next.url(), "follower", "up", null, null, "1.1.0"));

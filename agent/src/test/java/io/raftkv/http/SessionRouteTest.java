@@ -84,11 +84,13 @@ final class SessionRouteTest {
                     .as(ttl)
                     .isEqualTo("query parameter 'ttl' must be a duration from 1s to 366d, such as 30s or 5m");
         }
-        assertThat(badRequestMessage(client.put("/keys/a?ttl=1m&session=1", "v"))).contains("cannot be combined with a session");
+        assertThat(badRequestMessage(client.put("/keys/a?ttl=1m&session=1", "v")))
+                .contains("cannot be combined with a session");
         assertThat(badRequestMessage(client.put("/keys/a?session=null", "v")))
                 .contains("a session ID returned by POST /sessions");
         assertThat(badRequestMessage(client.post("/sessions?ttl=11m", ""))).contains("from 1s to 10m");
-        assertThat(badRequestMessage(client.post("/sessions", "{\"TTL\":\"10s\"}"))).contains("accepts no body");
+        assertThat(badRequestMessage(client.post("/sessions", "{\"TTL\":\"10s\"}")))
+                .contains("accepts no body");
         assertThat(badRequestMessage(client.post("/sessions?name=a%0Ab", ""))).contains("one line");
         assertThat(badRequestMessage(client.put("/sessions", ""))).contains("'session' is missing");
         assertThat(badRequestMessage(

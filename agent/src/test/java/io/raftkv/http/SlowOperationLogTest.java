@@ -20,6 +20,7 @@ final class SlowOperationLogTest {
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     /** The tasks that the log has scheduled. Running one simulates the end of a second. */
     private final Queue<Runnable> nextSecond = new ArrayDeque<>();
+
     private final SlowOperationLog slow = new SlowOperationLog(Duration.ofNanos(1), nextSecond::add);
 
     @BeforeEach

@@ -305,7 +305,9 @@ final class WatchRouteTest {
         assertThat(waiter.get("/metrics").text())
                 .contains("kvstore_http_requests_total{method=\"GET\",route=\"/watch\",status=\"2xx\"} 2.0")
                 .contains("kvstore_http_request_duration_seconds_count{method=\"GET\",route=\"/watch\"} 0");
-        assertThat(waiter.isClosedByServer()).as("the idle timeout applies again after the long poll").isTrue();
+        assertThat(waiter.isClosedByServer())
+                .as("the idle timeout applies again after the long poll")
+                .isTrue();
     }
 
     @Test

@@ -136,7 +136,10 @@ final class CoordinatedRestartIT {
         assertThat(refused.process().waitFor()).isEqualTo(AgentExitCode.REFUSED.value());
 
         new LocalDisk().deleteTree(needed.data().resolve("raft"));
-        Await.that("the node reports its missing files", SOON, () -> needed.get("/health").text().contains("FILES_MISSING"));
+        Await.that(
+                "the node reports its missing files",
+                SOON,
+                () -> needed.get("/health").text().contains("FILES_MISSING"));
         PendingRestart lastCopy = launchInTurn(needed, "5m");
 
         assertThat(lastCopy.output()).contains("was not restarted", "do not restart it");

@@ -99,7 +99,10 @@ class FencingIT {
         cluster.shell("cp -a " + imaged.data() + " " + imaged.data() + ".image");
         long imageEnd = lastIndex(imaged);
         assertThat(first.put("after", "2").status()).isEqualTo(201);
-        Await.that("node3 has recorded a match index beyond the image", SOON, () -> recordedIndex(imaged, lagging) > imageEnd);
+        Await.that(
+                "node3 has recorded a match index beyond the image",
+                SOON,
+                () -> recordedIndex(imaged, lagging) > imageEnd);
         // A follower may apply an entry before it has written it.
         long applied = lagging.json("/admin/hash").path("index").asLong();
         lagging.await("has written the applied entries", SOON, () -> lastIndex(lagging) >= applied);
@@ -112,7 +115,8 @@ class FencingIT {
         imaged.launch().awaitStarted();
         lagging.start();
 
-        imaged.await("refuses to serve", SOON, () -> imaged.put("new", "4").text().contains("old copy"));
+        imaged.await(
+                "refuses to serve", SOON, () -> imaged.put("new", "4").text().contains("old copy"));
         assertThat(lagging.get("/keys/last").status())
                 .as("the acknowledged key is not reported as absent")
                 .isEqualTo(503);

@@ -16,7 +16,11 @@ import java.util.Map;
  * @param expectations the expected results for each mode, which are empty if the block does not apply to that mode
  */
 record RunbookBlock(
-        String chapter, String title, String host, String run, Map<RunbookMode, List<RunbookExpectation>> expectations) {
+        String chapter,
+        String title,
+        String host,
+        String run,
+        Map<RunbookMode, List<RunbookExpectation>> expectations) {
     private static final Duration EVENTUALLY = Duration.ofSeconds(90);
 
     boolean appliesTo(RunbookMode mode) {

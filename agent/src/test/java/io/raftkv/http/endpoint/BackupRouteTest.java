@@ -72,7 +72,8 @@ final class BackupRouteTest {
 
         String digest =
                 HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(expected.toByteArray()));
-        assertThat(getRawResponse("/admin/backup")).endsWith("\r\n0\r\n" + BackupEndpoint.SHA256 + ": " + digest + "\r\n\r\n");
+        assertThat(getRawResponse("/admin/backup"))
+                .endsWith("\r\n0\r\n" + BackupEndpoint.SHA256 + ": " + digest + "\r\n\r\n");
     }
 
     @Test
@@ -84,7 +85,9 @@ final class BackupRouteTest {
                 .isInstanceOf(IOException.class);
         requireClosed(backup);
         awaitMetric("raftkv_backup_streams_total{result=\"failure\"} 1.0");
-        assertThat(getRawResponse("/admin/backup")).doesNotContain("\r\n0\r\n").doesNotContain(BackupEndpoint.SHA256 + ": ");
+        assertThat(getRawResponse("/admin/backup"))
+                .doesNotContain("\r\n0\r\n")
+                .doesNotContain(BackupEndpoint.SHA256 + ": ");
     }
 
     @Test
@@ -122,7 +125,8 @@ final class BackupRouteTest {
     void shouldSummarizeRepeatedIncrementalBackupsInTheAuditLog() throws IOException {
         server.node.backup = () -> new FakeBackup(1);
         for (int i = 0; i < 5; i++) {
-            getRawResponse("/admin/backup?parent=b-1&cluster_id=" + new UUID(0, 2) + "&epoch=7&after_term=3&after_index=" + i);
+            getRawResponse(
+                    "/admin/backup?parent=b-1&cluster_id=" + new UUID(0, 2) + "&epoch=7&after_term=3&after_index=" + i);
             awaitMetric("raftkv_backup_streams_running 0.0");
         }
         getRawResponse("/admin/backup");

@@ -50,7 +50,8 @@ final class LockWaitQueueTest {
     void shouldKeepQueuePositionWhenSessionRetries() throws IOException {
         start();
         client.post("/sessions", "");
-        assertThat(client.put("/keys/lock?session=1&wait=1ms", "early", IF_ABSENT).status())
+        assertThat(client.put("/keys/lock?session=1&wait=1ms", "early", IF_ABSENT)
+                        .status())
                 .isEqualTo(412);
         enqueueWaiter("late");
         RawClient repeated = enqueueWaiterWith("session=1&wait=10m", "early");
@@ -134,7 +135,8 @@ final class LockWaitQueueTest {
         server.authenticator = Tokens.authenticator(server.tokens);
         start();
         String kept = server.tokens.issue(new Grant(Role.WRITE, "lock"));
-        assertThat(client.put("/keys/other?wait=10m", "v", IF_ABSENT, kept).code()).isEqualTo("FORBIDDEN");
+        assertThat(client.put("/keys/other?wait=10m", "v", IF_ABSENT, kept).code())
+                .isEqualTo("FORBIDDEN");
         RawClient revoked = enqueueWaiter("a", server.tokens.issue("brief", new Grant(Role.WRITE, "lock")));
         RawClient drained = enqueueWaiter("b", kept);
 

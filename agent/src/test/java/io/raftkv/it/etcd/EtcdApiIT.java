@@ -1,6 +1,5 @@
 package io.raftkv.it.etcd;
 
-import io.raftkv.it.cluster.TestCluster;
 import static io.raftkv.it.clients.EtcdMessages.create;
 import static io.raftkv.it.clients.EtcdMessages.deleteOf;
 import static io.raftkv.it.clients.EtcdMessages.op;
@@ -43,6 +42,7 @@ import io.raftkv.it.clients.EtcdClient;
 import io.raftkv.it.clients.EtcdStream;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
+import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import io.raftkv.it.cluster.TokenAdministrator;
 import io.raftkv.tls.IssuedCertificate;

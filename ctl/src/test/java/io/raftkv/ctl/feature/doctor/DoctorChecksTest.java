@@ -218,7 +218,8 @@ final class DoctorChecksTest {
         assertThat(codesWith("entries_total 9000.0", "entries_total 50001.0")).containsExactly("LOG_ENTRIES");
         assertThat(codesWith("last_failure_timestamp_seconds 1.6E9", "last_failure_timestamp_seconds 1.701E9"))
                 .containsExactly("SNAPSHOTS_FAIL");
-        assertThat(codesWith("scrub_errors_total 0.0", "scrub_errors_total 1.0")).containsExactly("SNAPSHOT_DAMAGED");
+        assertThat(codesWith("scrub_errors_total 0.0", "scrub_errors_total 1.0"))
+                .containsExactly("SNAPSHOT_DAMAGED");
         assertThat(codesWith(
                         "raftkv_scrub_errors_total 0.0",
                         "kvstore_http_top_client_connections{address=\"10.0.0.9\"} 5000.0"))

@@ -129,7 +129,8 @@ final class ModelCluster {
                         || node.crash().isPresent()) {
                     continue;
                 }
-                ModeledStart.Result result = node.start(receivesRaftRequests(node)).result();
+                ModeledStart.Result result =
+                        node.start(receivesRaftRequests(node)).result();
                 if (result == ModeledStart.Result.RESUMES || result == ModeledStart.Result.BOOTSTRAPS) {
                     node.service = Service.RUNNING;
                     node.restarted = true;

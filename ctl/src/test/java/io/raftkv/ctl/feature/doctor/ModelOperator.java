@@ -254,7 +254,8 @@ record ModelOperator(ModelCluster cluster, ClusterStatus status) {
             join(target);
         } else {
             require(
-                    target.service != Service.FROZEN && target.fault != Fault.HTTP_HUNG
+                    target.service != Service.FROZEN
+                            && target.fault != Fault.HTTP_HUNG
                             && target.fault != Fault.HTTP_BLOCKED,
                     "refused: the operation's node does not respond");
             target.fault = Fault.NONE;

@@ -89,7 +89,8 @@ final class KeyFlagsTest {
 
         assertThat(runWithStdin("", "kv export").out().replace('"', '\''))
                 .isEqualTo("{'key':'a','value':'1','encoding':'utf8','revision':1,'flags':'" + FLAGS_MAX + "'}\n");
-        assertThat(runWithStdin("", "kv export --dir " + home.resolve("tree")).err()).contains("1 key has flags");
+        assertThat(runWithStdin("", "kv export --dir " + home.resolve("tree")).err())
+                .contains("1 key has flags");
     }
 
     @ParameterizedTest
@@ -98,7 +99,8 @@ final class KeyFlagsTest {
         cluster.put(Bytes.utf8("a"), new byte[] {'1'}, new KeyTtl.Held("58"), -1);
 
         assertThat(runWithStdin("", command).out())
-                .contains(FLAGS_MAX).containsPattern("(held by session|holder)\\W+58");
+                .contains(FLAGS_MAX)
+                .containsPattern("(held by session|holder)\\W+58");
     }
 
     @Test
@@ -112,7 +114,8 @@ final class KeyFlagsTest {
         assertThat(run.err()).contains("'app/' is skipped", "1 key does not begin with 'app/'", "duplicate key b");
         assertThat(runWithStdin("", "kv list").outLines()).containsExactly("app/a", "b");
         assertThat(cluster.flags("app/a")).isEqualTo(7);
-        assertThat(runWithStdin("", "kv import --strip-prefix a --dir " + home).code()).isEqualTo(ExitCode.USAGE);
+        assertThat(runWithStdin("", "kv import --strip-prefix a --dir " + home).code())
+                .isEqualTo(ExitCode.USAGE);
     }
 
     private CtlRun runWithStdin(String input, String line) {

@@ -23,7 +23,9 @@ final class KeyHistoryBufferTest {
             buffer.add(putAt(i), GAP, 1, Optional.of(new KeyHistoryPosition(1, 0, 0)));
         }
 
-        assertThat(buffer.items()).hasSize(3).allSatisfy(item -> assertThat(item).isInstanceOf(KeyEvent.class));
+        assertThat(buffer.items())
+                .hasSize(3)
+                .allSatisfy(item -> assertThat(item).isInstanceOf(KeyEvent.class));
         assertThat(((KeyEvent) buffer.items().get(0)).revision()).isEqualTo(9_998);
         assertThat(buffer.omitted()).isEqualTo(9_997);
         assertThat(buffer.gaps()).containsExactly(GAP);

@@ -108,9 +108,7 @@ final class KeyHistoryPlanTest {
             if (segment.last()) {
                 break;
             }
-            CatalogEntry end = segment
-                    .archives()
-                    .get(segment.archives().size() - 1);
+            CatalogEntry end = segment.archives().get(segment.archives().size() - 1);
             known = Optional.of(
                     new KeyHistoryPosition(segment.epoch(), end.last().index(), end.lastStampMillis()));
         }

@@ -1,9 +1,9 @@
 package io.raftkv.ctl.feature.lock;
 
+import static io.raftkv.ctl.feature.lock.FakeLockAgents.ACQUIRE;
 import static io.raftkv.ctl.feature.lock.FakeLockAgents.CLOSE_SESSION;
 import static io.raftkv.ctl.feature.lock.FakeLockAgents.OPEN_SESSION;
 import static io.raftkv.ctl.feature.lock.FakeLockAgents.RENEW;
-import static io.raftkv.ctl.feature.lock.FakeLockAgents.ACQUIRE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ErrorCode;

@@ -68,7 +68,10 @@ final class ProcessTreeFixture implements AutoCloseable {
     }
 
     void awaitEnd() throws InterruptedException {
-        Await.that("all processes of the command have exited", SOON, () -> runningPids().isEmpty());
+        Await.that(
+                "all processes of the command have exited",
+                SOON,
+                () -> runningPids().isEmpty());
     }
 
     @Override

@@ -104,9 +104,8 @@ final class MemberChangeAdoptionTest {
 
     private static MemberChangeParameters rebuild(TwoAdministrators team) {
         NodeEntry node = team.inventory().get(1);
-        JoiningNode rebuilt =
-                new JoiningNode(MemberLocation.of(node), "node2:7000", "b2",
-                        setAsidePath(node), true, false, true, 0, null);
+        JoiningNode rebuilt = new JoiningNode(
+                MemberLocation.of(node), "node2:7000", "b2", setAsidePath(node), true, false, true, 0, null);
         return new MemberChangeParameters(FIRST, SimulatedCluster.ID, List.of(rebuilt), List.of(), List.of());
     }
 

@@ -99,7 +99,8 @@ final class MonitoringFilesTest {
                         .as(title)
                         .isNotEmpty();
                 JsonNode position = panel.path("gridPos");
-                assertThat(position.path("x").asInt() + position.path("w").asInt()).isLessThanOrEqualTo(COLUMNS);
+                assertThat(position.path("x").asInt() + position.path("w").asInt())
+                        .isLessThanOrEqualTo(COLUMNS);
                 for (int x = 0; x < position.path("w").asInt(); x++) {
                     for (int y = 0; y < position.path("h").asInt(); y++) {
                         String cell = (position.path("x").asInt() + x) + ","

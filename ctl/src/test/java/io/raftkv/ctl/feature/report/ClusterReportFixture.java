@@ -123,7 +123,8 @@ final class ClusterReportFixture {
         NODES.forEach(id -> reported.put(
                 id,
                 historyErrors.containsKey(id)
-                        ? PartialResult.absent(historyErrors.get(id)) : PartialResult.of(List.of(history(id)))));
+                        ? PartialResult.absent(historyErrors.get(id))
+                        : PartialResult.of(List.of(history(id)))));
         PartialResult<NodeHistory> histories = PartialResult.ofNodes(reported);
         return new ReportData(
                 new TimeRange(NOW.minus(period), NOW),

@@ -247,7 +247,12 @@ final class MaintenanceReportTest {
     @Test
     void shouldCountAQuorumLossAsOneIncidentAndNotAsARehearsal() {
         cluster.event("node1", hoursAgo(3), HistoryEvent.NO_LEADER, "silent", "node8,node9,");
-        cluster.event("node1", hoursAgo(2), HistoryEvent.STARTED, "epoch", "" + hoursAgo(2).getEpochSecond());
+        cluster.event(
+                "node1",
+                hoursAgo(2),
+                HistoryEvent.STARTED,
+                "epoch",
+                "" + hoursAgo(2).getEpochSecond());
         cluster.commands.add(new CompletedCommand(hoursAgo(2), "recover quorum", true));
 
         assertThat(due()).containsExactly(ChecklistItem.ERRORS);

@@ -138,7 +138,9 @@ final class KeyRestoreDiffTest {
                     List.of(),
                     directory.resolve("changes"));
 
-            assertThat(changes.writes().write(liveClient, kind -> true, written -> {}).count())
+            assertThat(changes.writes()
+                            .write(liveClient, kind -> true, written -> {})
+                            .count())
                     .isEqualTo(count);
             assertThat(live.life("t/gone")).isEqualTo(new KeyTtl.Timed(90_500));
             assertThat(live.life("t/older")).isEqualTo(new KeyTtl.Timed(4_000));
@@ -177,7 +179,9 @@ final class KeyRestoreDiffTest {
                     .isTrue();
             assertThat(changes.writes().anyKeyWithFlags(KeyDiffKind.DELETED::equals))
                     .isFalse();
-            assertThat(changes.writes().write(liveClient, kind -> true, written -> {}).count())
+            assertThat(changes.writes()
+                            .write(liveClient, kind -> true, written -> {})
+                            .count())
                     .isEqualTo(count);
             assertThat(live.flags("f/flags-only")).isEqualTo(-1);
             assertThat(live.life("f/is-held")).isEqualTo(held);

@@ -137,9 +137,8 @@ final class NewEpochStarterTest {
             nodes.add(new RecordingNode(id));
             locations.add(new DataLocation(directory.resolve(id), Optional.of(aside), "9f2c"));
         }
-        Timeouts timeouts =
-                new Timeouts(LONG_TIMEOUT, LONG_TIMEOUT, STALL_TIMEOUT, LONG_TIMEOUT,
-                        STALL_TIMEOUT.dividedBy(3), false);
+        Timeouts timeouts = new Timeouts(
+                LONG_TIMEOUT, LONG_TIMEOUT, STALL_TIMEOUT, LONG_TIMEOUT, STALL_TIMEOUT.dividedBy(3), false);
         return new NewEpochStarter(
                 new NodeGroup(SimulatedCluster.calm(1, 3).withPatience(timeouts), nodes),
                 locations,
