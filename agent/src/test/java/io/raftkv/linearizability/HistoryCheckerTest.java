@@ -14,7 +14,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests the checker on example histories that it must reject or accept. */
+/**
+ * Tests the linearizability checker on example histories that it must reject or accept.
+ *
+ * <p>Each step starts with the times of its invocation and its response, and ends with the reported revision:
+ * {@code put(0, 1, "x", "a", 5)} runs from time 0 to 1 and gets revision 5. A reported revision of 0 means that none is
+ * known. An {@code unknown} write never got a response, and {@code when(write, key, revision)} is a compare-and-set, in
+ * which revision 0 requires the key to be absent.
+ */
 class HistoryCheckerTest {
     private static final Request.Write BATCH_XY =
             new Request.Write(List.of(), List.of(new Request.Change("x", "x2"), new Request.Change("y", "y2")));

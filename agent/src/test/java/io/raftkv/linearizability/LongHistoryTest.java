@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("seeded")
 class LongHistoryTest {
     private static final int OPERATIONS_PER_COMPONENT = 100;
+    private static final int CONCURRENCY = 4;
 
     @ParameterizedTest
     @EnumSource
@@ -39,7 +40,7 @@ class LongHistoryTest {
         Campaign.of("long mutated histories by " + checkMode, 30, 3000).forEachSeed(seed -> {
             List<String> keys = List.of("x", "y", "z");
             RandomHistory random = new RandomHistory(seed, keys, 0, 0);
-            List<Operation> history = random.of(OPERATIONS_PER_COMPONENT, 4);
+            List<Operation> history = random.of(OPERATIONS_PER_COMPONENT, CONCURRENCY);
             Verdict verdict = HistoryChecker.check(random.mutate(random.mutate(history)), checkMode);
             assertThat(verdict).isNotInstanceOf(Verdict.Undecided.class);
             rejected[0] += verdict instanceof Verdict.Violation ? 1 : 0;
@@ -48,9 +49,12 @@ class LongHistoryTest {
                 "mutated histories rejected: %d, in %.1f s%n", rejected[0], (System.nanoTime() - started[0]) / 1e9);
     }
 
-    /** Components do not overlap in time, so revisions increase over time across all components. */
+    /**
+     * Returns a valid history on three keys of its own. Components do not overlap in time, so revisions increase over
+     * time across all components.
+     */
     private static List<Operation> component(int number) {
         List<String> keys = List.of(number + "/x", number + "/y", number + "/z");
-        return new RandomHistory(number, keys, number * 1_000_000L, number * 1_000L).of(OPERATIONS_PER_COMPONENT, 4);
+        return new RandomHistory(number, keys, number * 1_000_000L, number * 1_000L).of(OPERATIONS_PER_COMPONENT, CONCURRENCY);
     }
 }

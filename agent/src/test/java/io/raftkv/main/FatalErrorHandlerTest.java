@@ -16,21 +16,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** A process that ends itself says why, however many of its threads want it to end. */
+/** Tests that a fatal error is recorded before the process exits with code 70, even if several threads fail. */
 final class FatalErrorHandlerTest {
     @TempDir
     private Path data;
 
     private final List<String> events = new CopyOnWriteArrayList<>();
     private final CountDownLatch writing = new CountDownLatch(1);
-    private final CountDownLatch secondIsThere = new CountDownLatch(1);
+    private final CountDownLatch secondThreadWaiting = new CountDownLatch(1);
 
-    /** Writes its line only when another thread has failed, too. */
+    /** Blocks the first thread's log line until a second thread has also reported a fatal error. */
     private final class SlowAppender extends AppenderBase<ILoggingEvent> {
         @Override
         protected void append(ILoggingEvent event) {
             writing.countDown();
-            await(secondIsThere);
+            await(secondThreadWaiting);
             events.add("line");
         }
     }
@@ -49,18 +49,18 @@ final class FatalErrorHandlerTest {
         SlowAppender appender = new SlowAppender();
         appender.start();
         logger.addAppender(appender);
-        FatalErrorHandler stop = new FatalErrorHandler(
+        FatalErrorHandler handler = new FatalErrorHandler(
                 data, new HistoryRecorder(data, Optional.empty()), code -> events.add("exit " + code));
         try {
-            Thread first = new Thread(() -> stop.accept(new IOException("Input/output error")));
+            Thread first = new Thread(() -> handler.accept(new IOException("Input/output error")));
             first.start();
             await(writing);
-            Thread second = new Thread(() -> stop.accept(new IOException("the log is closed")));
+            Thread second = new Thread(() -> handler.accept(new IOException("the log is closed")));
             second.start();
             while (second.getState() != Thread.State.TIMED_WAITING && second.isAlive()) {
                 Thread.onSpinWait();
             }
-            secondIsThere.countDown();
+            secondThreadWaiting.countDown();
             first.join();
             second.join();
         } finally {
@@ -72,13 +72,13 @@ final class FatalErrorHandlerTest {
 
     @Test
     void shouldRecordDiskFailureForNextStart() throws IOException {
-        FatalErrorHandler stop = new FatalErrorHandler(data, new HistoryRecorder(data, Optional.empty()), code -> {});
+        FatalErrorHandler handler = new FatalErrorHandler(data, new HistoryRecorder(data, Optional.empty()), code -> {});
         double begun = System.currentTimeMillis() / 1000;
 
         new FatalErrorHandler(data, new HistoryRecorder(data, Optional.empty()), code -> {})
                 .accept(new IllegalStateException("a bug"));
         assertThat(FailureMarker.ofDisk(data).epochSeconds()).isZero();
-        stop.accept(new IllegalStateException(new IOException("Input/output error")));
+        handler.accept(new IllegalStateException(new IOException("Input/output error")));
 
         assertThat(FailureMarker.ofDisk(data).epochSeconds()).isBetween(begun, begun + 60);
         assertThat(data.resolve("disk-failure")).content().contains("Input/output error");

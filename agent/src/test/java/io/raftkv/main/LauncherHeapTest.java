@@ -17,8 +17,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The launcher itself, on a machine of 16 GiB that a directory describes. In place of a JVM it finds a script, which
- * shows the options that an agent would get, but answers the launcher's question for the heap with this build.
+ * Tests the heap size that the launcher script chooses: half of {@code limits.memory} if that is set, and otherwise a
+ * quarter of the available memory, up to 1 GiB.
+ *
+ * <p>A temporary directory replaces {@code /proc} and {@code /sys}, and describes a host with 16 GiB. A fake
+ * {@code java} prints the agent's {@code -Xmx} option. If the launcher starts a second JVM to parse the configuration,
+ * the fake creates {@code java.asked} and runs the real parser.
  */
 class LauncherHeapTest {
     private static final Path LAUNCHER = Path.of("src/main/dist/bin/raftkv-agent");
@@ -28,7 +32,7 @@ class LauncherHeapTest {
     private Path root;
 
     @BeforeEach
-    void describeTheMachine() throws Exception {
+    void createFakeHost() throws Exception {
         write("proc/meminfo", "MemTotal:       16777216 kB\n");
         write("proc/self/cgroup", "0::/system.slice/raftkv-agent.service\n");
         String launcher = Files.readString(LAUNCHER).replaceAll("/(proc|sys)/", root + "/$1/");
@@ -48,18 +52,18 @@ class LauncherHeapTest {
 
     @Test
     void shouldDefaultToQuarterOfHostMemoryUpToOneGibibyte() throws Exception {
-        assertThat(heap()).isEqualTo("-Xmx1024m");
+        assertThat(heapOption()).isEqualTo("-Xmx1024m");
         write("proc/meminfo", "MemTotal:       2097152 kB\n");
-        assertThat(heap()).isEqualTo("-Xmx512m");
+        assertThat(heapOption()).isEqualTo("-Xmx512m");
     }
 
     @Test
     void shouldHonorServiceAndParentSliceLimits() throws Exception {
         write("sys/fs/cgroup/system.slice/memory.max", "max\n");
         write("sys/fs/cgroup/system.slice/raftkv-agent.service/memory.max", "1073741824\n");
-        assertThat(heap()).isEqualTo("-Xmx256m");
+        assertThat(heapOption()).isEqualTo("-Xmx256m");
         write("sys/fs/cgroup/system.slice/memory.max", "805306368\n");
-        assertThat(heap()).isEqualTo("-Xmx192m");
+        assertThat(heapOption()).isEqualTo("-Xmx192m");
     }
 
     @Test
@@ -67,10 +71,10 @@ class LauncherHeapTest {
         write("proc/self/cgroup", "4:cpu:/\n3:memory:/system.slice/raftkv-agent.service\n0::/\n");
         write("sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712\n");
         write("sys/fs/cgroup/memory/system.slice/raftkv-agent.service/memory.limit_in_bytes", "1073741824\n");
-        assertThat(heap()).isEqualTo("-Xmx256m");
+        assertThat(heapOption()).isEqualTo("-Xmx256m");
         write("proc/self/cgroup", "3:memory:/docker/abc\n");
         write("sys/fs/cgroup/memory/memory.limit_in_bytes", "536870912\n");
-        assertThat(heap()).isEqualTo("-Xmx128m");
+        assertThat(heapOption()).isEqualTo("-Xmx128m");
     }
 
     @ParameterizedTest
@@ -82,26 +86,29 @@ class LauncherHeapTest {
                 "limits:\n  memory:\n    ${SIZE}\n",
                 "limits:\n  memory: 805306368 # bytes\n"
             })
-    void shouldReadTheFileAsTheAgentDoes(String file) throws Exception {
+    void shouldReadMemoryLimitInAnyYamlNotation(String file) throws Exception {
         Path config = write("config.yaml", file);
-        assertThat(heap("--config", config.toString())).isEqualTo("-Xmx384m");
+        assertThat(heapOption("--config", config.toString())).isEqualTo("-Xmx384m");
     }
 
     @Test
-    void shouldReadAFileFromWindows() throws Exception {
-        assertThat(heap("--config=" + INPUTS.resolve("04-crlf-memory.yaml").toAbsolutePath()))
+    void shouldReadMemoryLimitFromFileWithCrlf() throws Exception {
+        assertThat(heapOption("--config=" + INPUTS.resolve("04-crlf-memory.yaml").toAbsolutePath()))
                 .isEqualTo("-Xmx384m");
     }
 
     @Test
     void shouldPreferTheCommandLine() throws Exception {
-        assertThat(heap("--set", "limits.memory=768MiB")).isEqualTo("-Xmx384m");
+        Path config = write("config.yaml", "limits:\n  memory: 3GiB\n");
+
+        assertThat(heapOption("--config", config.toString(), "--set", "limits.memory=768MiB"))
+                .isEqualTo("-Xmx384m");
     }
 
     @Test
     void shouldStartNoSecondJvmWhenMemoryLimitIsAuto() throws Exception {
         Path config = write("config.yaml", "# memory\nlimits:\n  memory: auto   # half of the memory\n");
-        assertThat(heap("--config", config.toString())).isEqualTo("-Xmx1024m");
+        assertThat(heapOption("--config", config.toString())).isEqualTo("-Xmx1024m");
         assertThat(root.resolve("java/bin/java.asked")).doesNotExist();
     }
 
@@ -111,11 +118,11 @@ class LauncherHeapTest {
             value = {"3GiB|-Xmx1536m", "\"768MiB\"   # memory|-Xmx384m"})
     void shouldStartNoSecondJvmForAPlainSize(String size, String expected) throws Exception {
         Path config = write("config.yaml", "limits:\r\n  memory: " + size + "\r\n");
-        assertThat(heap("--config", config.toString())).isEqualTo(expected);
+        assertThat(heapOption("--config", config.toString())).isEqualTo(expected);
         assertThat(root.resolve("java/bin/java.asked")).doesNotExist();
     }
 
-    private String heap(String... arguments) throws Exception {
+    private String heapOption(String... arguments) throws Exception {
         List<String> command =
                 new ArrayList<>(List.of(root.resolve("dist/bin/raftkv-agent").toString()));
         command.addAll(List.of(arguments));

@@ -20,10 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * {@code CDPATH} lists directories in which {@code cd} looks first. Somebody who exports it must not get another
- * installation, or a path that is there twice because {@code cd} printed it.
- */
+/** Runs the launcher scripts of the agent and raftkvctl with a fake {@code java}, and checks the JVM's arguments. */
 final class LaunchersTest {
     private static final Pattern CD = Pattern.compile("(^|[\\s(;&|])cd [^/]");
     private static final Pattern CD_WITHOUT_SEARCH = Pattern.compile("CDPATH='' cd ");
@@ -31,6 +28,7 @@ final class LaunchersTest {
     @TempDir
     Path directory;
 
+    /** With an exported {@code CDPATH}, {@code cd} could enter another installation, and would print its path. */
     @ParameterizedTest
     @ValueSource(strings = {"src/main/dist/bin/raftkv-agent", "../ctl/src/main/dist/bin/raftkvctl"})
     void shouldFindOwnFilesRegardlessOfCdpath(Path launcher) throws Exception {
@@ -70,7 +68,7 @@ final class LaunchersTest {
                 .doesNotContain("java.io.tmpdir");
     }
 
-    /** RHEL 8 has Java 8 as the usual one. */
+    /** Java 8 is the default on RHEL 8. The launcher may skip it on the PATH, but not in {@code JAVA_HOME}. */
     @ParameterizedTest
     @ValueSource(strings = {"src/main/dist/bin/raftkv-agent", "../ctl/src/main/dist/bin/raftkvctl"})
     void shouldSearchForNewerJavaAndReportRequiredVersion(Path launcher) throws Exception {
@@ -79,7 +77,7 @@ final class LaunchersTest {
         String old = directory.resolve("jdk/bin") + ":" + System.getenv("PATH");
 
         assertThat(start(launcher, Map.of("JAVA_HOME", "", "PATH", old), "#!/bin/sh\necho too old\n", List.of(), 1))
-                .as("a Java of this machine, which finds no program in this directory")
+                .as("this host's real Java runs, and fails because the directory has no JARs")
                 .contains("io.raftkv.")
                 .doesNotContain("too old");
         assertThat(start(launcher, Map.of(), "#!/bin/sh\necho ran\n", List.of(), 1))
@@ -88,14 +86,14 @@ final class LaunchersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"src/main/dist/bin/raftkv-agent", "../ctl/src/main/dist/bin/raftkvctl"})
-    void shouldNameAWrongJavaHomeAndACommentInTheOptions(Path launcher) throws Exception {
+    void shouldReportWrongJavaHomeAndCommentInJavaOpts(Path launcher) throws Exception {
         assertThat(start(launcher, Map.of("JAVA_HOME", "/opt/removed-jdk"), "#!/bin/sh\n", List.of(), 1))
                 .contains("JAVA_HOME is '/opt/removed-jdk'");
         assertThat(start(launcher, Map.of("JAVA_OPTS", "-Xmx2g # since May"), "#!/bin/sh\n", List.of(), 1))
                 .contains("JAVA_OPTS contains a comment");
     }
 
-    /** The kernel shows a batch process as 3 and an idle one as 5, in the 41st field. */
+    /** Field 41 of {@code /proc/self/stat} is the scheduling policy: 3 is SCHED_BATCH, and 5 is SCHED_IDLE. */
     @ParameterizedTest
     @CsvSource({"--other, 3", "--idle, 5"})
     void shouldUseBatchSchedulingUnlessAnotherPolicyIsSet(String chosen, String policy) throws Exception {
@@ -149,7 +147,7 @@ final class LaunchersTest {
         assertThat(commandLine.contains("-XX:TrimNativeHeapInterval=")).isEqualTo(trims);
     }
 
-    /** Java 25.0.3 would take the cache, and run the classes of the program that was there before. */
+    /** Java 25.0.3 would accept an outdated cache, and run the previous version's classes. */
     @ParameterizedTest
     @ValueSource(strings = {"raftkv-agent-1.2.0.jar", "raftkv-core-1.2.0.jar"})
     void shouldUseAotCacheOnlyWithMatchingJar(String jarName) throws Exception {
@@ -174,6 +172,7 @@ final class LaunchersTest {
         assertThat(start(launcher, "JAVA_OPTS", "")).doesNotContain("AOTCache");
     }
 
+    /** A Java update breaks a running JVM's jspawnhelper, so commands that run for months must fork instead. */
     @ParameterizedTest
     @CsvSource({"backup follow, true", "kv watch a/ -- reload, true", "lock a -- watch date, false"})
     void shouldNotDependOnJspawnhelperInCommandsThatOutliveAJavaUpdate(String arguments, boolean forks)
@@ -188,14 +187,19 @@ final class LaunchersTest {
         assertThat(commandLine.contains("launchMechanism=FORK")).isEqualTo(forks);
     }
 
-    /** @return the command line with which it starts Java */
+    /** Runs the launcher with one environment variable, and returns the arguments that it passes to Java. */
     private String start(Path launcher, String variable, String value) throws Exception {
         return start(launcher, Map.of(variable, value), "#!/bin/sh\necho \"$@\"\n", List.of(), 0);
     }
 
-    /** @return what {@code java} prints, which stands in the place of Java */
+    /**
+     * Runs a copy of the launcher in {@code here/dist}, checks its exit status, and returns its output.
+     *
+     * @param fakeJava the script that replaces {@code java}
+     * @param wrapper a command that receives the launcher's command line as its arguments
+     */
     private String start(
-            Path launcher, Map<String, String> environment, String java, List<String> before, int exitStatus)
+            Path launcher, Map<String, String> environment, String fakeJava, List<String> wrapper, int exitStatus)
             throws Exception {
         Path bin = Files.createDirectories(directory.resolve("here/dist/bin"));
         Files.copy(launcher, bin.resolve("launcher"), StandardCopyOption.REPLACE_EXISTING);
@@ -204,10 +208,10 @@ final class LaunchersTest {
                 Files.createDirectories(bin.resolveSibling("lib")).resolve("launcher.sh"),
                 StandardCopyOption.REPLACE_EXISTING);
         Path program = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
-        Files.writeString(program, java);
+        Files.writeString(program, fakeJava);
         assertThat(program.toFile().setExecutable(true)).isTrue();
 
-        List<String> command = new ArrayList<>(before);
+        List<String> command = new ArrayList<>(wrapper);
         command.addAll(List.of("sh", "dist/bin/launcher"));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.resolve("here").toFile())
@@ -222,7 +226,7 @@ final class LaunchersTest {
     }
 
     @Test
-    void shouldLetNoScriptSearchCdpath() throws IOException {
+    void shouldDisableCdpathInEveryScriptThatUsesRelativeCd() throws IOException {
         List<Path> scripts = new ArrayList<>();
         for (String root : List.of("../packaging", "src/main", "core/src/main", "docs", "../ctl/src/main")) {
             try (Stream<Path> files = Files.walk(Path.of(root))) {

@@ -27,7 +27,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Failures of the log as they are scraped. */
+/** Tests that the WAL's compactions and errors appear in the Prometheus metrics. */
 class MetricsWalListenerTest {
     private static final int SEGMENT_BYTES = 4096;
 
@@ -44,6 +44,7 @@ class MetricsWalListenerTest {
                     .contains("{result=\"success\"} 1.0", "{result=\"failure\"} 0.0");
             assertThat(scraped("raftkv_compaction_reclaimed_bytes_total")).doesNotContain(" 0.0");
 
+            // The next fsync fails.
             disk.failForceAfter(0);
             assertThatThrownBy(() -> wal.truncatePrefix(15)).isInstanceOf(WalClosedException.class);
             assertThat(scraped("raftkv_compactions_total"))

@@ -16,10 +16,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs {@code prerequisites}, {@code build} and {@code verify} of {@code packaging} with fakes for the programs that they call. */
+/**
+ * Runs the scripts {@code prerequisites}, {@code build} and {@code verify} in {@code packaging/} with fakes for the
+ * programs that they call. The fake Maven prints its arguments, so the output shows which builds and tests would run.
+ */
 final class SetupScriptsTest {
     private static final Path PREREQUISITES = Path.of("../packaging/prerequisites");
     private static final String ONE_TEST = "<testcase name=\"steady\" classname=\"SomeIT\" time=\"1\"/>";
+
+    /** The Maven goals that appear in the output if a script compiles the project. */
     private static final String BUILD = "clean package";
     private static final Pattern PART_TAG = Pattern.compile("(release|weekly)-[a-z-]+");
 

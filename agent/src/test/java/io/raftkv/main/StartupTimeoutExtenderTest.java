@@ -12,43 +12,43 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A start gets more time as long as it reads, and none when it hangs. */
+/** Tests that systemd's start timeout is extended only if the process has read 16 MiB since the last check. */
 class StartupTimeoutExtenderTest {
     @TempDir
     Path directory;
 
-    private final List<Duration> given = new ArrayList<>();
+    private final List<Duration> extensions = new ArrayList<>();
 
     @Test
     void shouldExtendTimeoutOnlyWhileBytesAreRead() throws IOException {
         Path counters = directory.resolve("io");
-        StartupTimeoutExtender start = new StartupTimeoutExtender(counters, given::add);
-        long[] read = {100L << 20, 200L << 20, 201L << 20, 201L << 20, 300L << 20};
-        List<Integer> asked = new ArrayList<>();
-        for (long bytes : read) {
+        StartupTimeoutExtender extender = new StartupTimeoutExtender(counters, extensions::add);
+        long[] totalBytesRead = {100L << 20, 200L << 20, 201L << 20, 201L << 20, 300L << 20};
+        List<Integer> extensionCounts = new ArrayList<>();
+        for (long bytes : totalBytesRead) {
             Files.writeString(counters, "rchar: " + bytes + "\nwchar: 7\nread_bytes: 9\n");
-            start.checkProgress();
-            asked.add(given.size());
+            extender.checkProgress();
+            extensionCounts.add(extensions.size());
         }
-        assertThat(asked).containsExactly(1, 2, 2, 2, 3);
-        assertThat(given).containsOnly(StartupTimeoutExtender.EXTENSION);
+        assertThat(extensionCounts).containsExactly(1, 2, 2, 2, 3);
+        assertThat(extensions).containsOnly(StartupTimeoutExtender.EXTENSION);
     }
 
     @Test
     void shouldReadProcessIoCounters() throws IOException {
-        StartupTimeoutExtender start = new StartupTimeoutExtender(given::add);
-        start.checkProgress();
-        given.clear();
+        StartupTimeoutExtender extender = new StartupTimeoutExtender(extensions::add);
+        extender.checkProgress();
+        extensions.clear();
         Files.readAllBytes(Files.write(directory.resolve("snapshot"), new byte[17 << 20]));
-        start.checkProgress();
+        extender.checkProgress();
 
-        assertThat(given).hasSize(1);
+        assertThat(extensions).hasSize(1);
     }
 
     @Test
     void shouldNotExtendTimeoutWhenIoCountersAreUnavailable() {
-        new StartupTimeoutExtender(directory.resolve("absent"), given::add).checkProgress();
+        new StartupTimeoutExtender(directory.resolve("absent"), extensions::add).checkProgress();
 
-        assertThat(given).isEmpty();
+        assertThat(extensions).isEmpty();
     }
 }

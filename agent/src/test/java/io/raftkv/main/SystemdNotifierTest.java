@@ -7,51 +7,54 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Old versions of systemd lose messages, and kill a service whose readiness they did not hear of. */
+/**
+ * Old versions of systemd can lose a notification, and then kill the service when its start times out. The agent
+ * therefore repeats its readiness notification.
+ */
 final class SystemdNotifierTest {
-    private static final Duration TIME_FOR_A_START = Duration.ofMinutes(15);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(15);
 
     private final List<String> received = new ArrayList<>();
-    private Duration passed = Duration.ZERO;
+    private Duration elapsed = Duration.ZERO;
 
     @Test
     void shouldSignalReadinessDespiteLostNotifications() {
         int lost = 5;
-        List<String> output = new ArrayList<>();
-        SystemdNotifier supervisor = new SystemdNotifier(
+        List<String> sent = new ArrayList<>();
+        SystemdNotifier notifier = new SystemdNotifier(
                 true,
                 message -> {
-                    output.add(message);
-                    if (output.size() > lost) {
+                    sent.add(message);
+                    if (sent.size() > lost) {
                         received.add(message);
                     }
                 },
-                pause -> passed = passed.plus(pause));
+                pause -> elapsed = elapsed.plus(pause));
 
-        supervisor.notifyReady();
+        notifier.notifyReady();
 
         assertThat(received).isNotEmpty().containsOnly("READY=1");
-        assertThat(passed).isLessThan(TIME_FOR_A_START.dividedBy(2));
+        assertThat(elapsed).isLessThan(START_TIMEOUT.dividedBy(2));
     }
 
     @Test
     void shouldNotSignalReadinessAfterStopping() {
-        SystemdNotifier[] supervisor = new SystemdNotifier[1];
-        supervisor[0] = new SystemdNotifier(true, received::add, pause -> supervisor[0].stopping());
+        SystemdNotifier[] notifier = new SystemdNotifier[1];
+        notifier[0] = new SystemdNotifier(true, received::add, pause -> notifier[0].stopping());
 
-        supervisor[0].notifyReady();
+        notifier[0].notifyReady();
 
         assertThat(received).containsExactly("READY=1", "STOPPING=1");
     }
 
     @Test
     void shouldSendNoNotificationsWithoutSystemd() {
-        SystemdNotifier supervisor = new SystemdNotifier(false, received::add, pause -> passed = passed.plus(pause));
+        SystemdNotifier notifier = new SystemdNotifier(false, received::add, pause -> elapsed = elapsed.plus(pause));
 
-        supervisor.notifyReady();
-        supervisor.stopping();
+        notifier.notifyReady();
+        notifier.stopping();
 
         assertThat(received).isEmpty();
-        assertThat(passed).isZero();
+        assertThat(elapsed).isZero();
     }
 }

@@ -11,12 +11,12 @@ final class JvmMetricsRegistrationTest {
     @Test
     void shouldRegisterSameSeriesAsLibraryDefaults() {
         PrometheusRegistry ours = new PrometheusRegistry();
-        PrometheusRegistry usual = new PrometheusRegistry();
+        PrometheusRegistry libraryDefaults = new PrometheusRegistry();
 
         JvmMetricsRegistration.register(ours);
-        JvmMetrics.builder().register(usual);
+        JvmMetrics.builder().register(libraryDefaults);
 
-        assertThat(names(ours)).contains("jvm_threads_current").containsExactlyInAnyOrderElementsOf(names(usual));
+        assertThat(names(ours)).contains("jvm_threads_current").containsExactlyInAnyOrderElementsOf(names(libraryDefaults));
     }
 
     private static List<String> names(PrometheusRegistry registry) {

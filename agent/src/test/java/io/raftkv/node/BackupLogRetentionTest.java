@@ -34,9 +34,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests how long a node retains WAL for the next incremental backup. A backup position has the last archived index, and
+ * a {@code keepIndex} from which a merge of backups or a running full backup will continue.
+ *
+ * <p>Each test starts with ten entries, one per segment, and a position at index 5. Compaction of the whole log has
+ * already been requested, so the WAL's first index shows what is retained. The limits are 20 segments and one hour.
+ */
 final class BackupLogRetentionTest {
     private static final UUID CLUSTER = new UUID(0, 1);
     private static final int SEGMENT_BYTES = 4096;
+    private static final long EPOCH = 1;
     private static final long POSITION = 5;
     private static final Duration MAX_AGE = Duration.ofHours(1);
 
@@ -52,7 +60,7 @@ final class BackupLogRetentionTest {
     private BackupLogRetention retention;
 
     @BeforeEach
-    void holdTheLogAtAPosition() throws IOException {
+    void retainLogFromPosition() throws IOException {
         wal = WalRecovery.open(new LocalDisk(), directory, new WalOptions(SEGMENT_BYTES, CLUSTER, 1), WalListener.NONE)
                 .wal();
         // This reserve has headroom until the first measurement.
@@ -60,7 +68,7 @@ final class BackupLogRetentionTest {
         lag = new BackupLagMeter(wal, () -> applied, () -> now);
         retention = newRetention();
         writeSegments(10);
-        record(1, POSITION, POSITION);
+        recordPosition(EPOCH, POSITION, POSITION);
         wal.truncatePrefix(wal.lastIndex());
         assertThat(wal.firstIndex()).isEqualTo(POSITION);
     }
@@ -72,34 +80,34 @@ final class BackupLogRetentionTest {
 
     @Test
     void shouldFreeTheLogAsThePositionAdvancesButKeepTheStartOfAMerge() {
-        record(1, 9, 7);
+        recordPosition(EPOCH, 9, 7);
 
         assertThat(wal.firstIndex()).isEqualTo(7);
         assertThat(retention.describe().orElseThrow()).contains("retained for incremental backups");
     }
 
     @Test
-    void shouldGiveUpAboveTheSizeLimit() throws IOException {
+    void shouldReleaseTheLogAboveTheSizeLimit() throws IOException {
         writeSegments(30);
         assertReleased();
     }
 
     @Test
-    void shouldGiveUpAboveTheAgeLimit() {
+    void shouldReleaseTheLogAboveTheAgeLimit() {
         now += MAX_AGE.toMillis() + 1;
         assertReleased();
         assertThat(retention.recentStatus()).singleElement().matches(BackupPositionStatus::behind);
     }
 
     @Test
-    void shouldGiveWayToScarceDiskSpace() {
+    void shouldReleaseTheLogWhenDiskSpaceIsLow() {
         reserve.measure();
         assertReleased();
     }
 
     @Test
-    void shouldGiveOnlyTheBaseOfAMergeToACompaction() {
-        record(1, 9, 7);
+    void shouldReleaseTheMergeBaseButNotThePositionForACompaction() {
+        recordPosition(EPOCH, 9, 7);
         retention.releaseMergeBasesUpTo(9);
 
         assertThat(wal.firstIndex()).isEqualTo(9);
@@ -109,7 +117,8 @@ final class BackupLogRetentionTest {
 
     @Test
     void shouldKeepTheLogOfARunningFullBackupThroughACompaction() {
-        record(1, 0, 7);
+        // Index 0 means that the first backup is still being created.
+        recordPosition(EPOCH, 0, 7);
         retention.releaseMergeBasesUpTo(9);
 
         assertThat(wal.firstIndex()).isEqualTo(7);
@@ -117,7 +126,7 @@ final class BackupLogRetentionTest {
 
     @Test
     void shouldIgnoreAPositionOfAnotherEpoch() {
-        record(2, POSITION, POSITION);
+        recordPosition(EPOCH + 1, POSITION, POSITION);
         assertReleased();
     }
 
@@ -127,18 +136,19 @@ final class BackupLogRetentionTest {
         applied = 7;
         retention = newRetention();
 
-        record(1, 2, 2);
+        recordPosition(EPOCH, 2, 2);
         beforeRestart.update();
         assertThat(wal.firstIndex()).isEqualTo(POSITION);
 
         applied = wal.lastIndex();
-        record(1, 6, 6);
+        recordPosition(EPOCH, 6, 6);
         assertThat(wal.firstIndex()).isEqualTo(6);
     }
 
     @Test
     void shouldMeasureTheLagFromTheFirstChangeAndIgnoreBookkeeping() throws IOException {
         long archived = applied;
+        // Match indexes ("reach") and backup positions are bookkeeping, but a token or a data key is a change.
         append(put(KeyNamespace.SYSTEM, "reach", 1));
         append(put(KeyNamespace.SYSTEM, "record/backup/main", 1));
         now += 60_000;
@@ -169,7 +179,7 @@ final class BackupLogRetentionTest {
         return new BackupLogRetention(self, config, wal, records, lag, reserve, () -> applied);
     }
 
-    private void record(long epoch, long index, long keepIndex) {
+    private void recordPosition(long epoch, long index, long keepIndex) {
         BackupPosition position =
                 new BackupPosition(new UUID(0, 3), "main", CLUSTER, epoch, index, now, keepIndex, 10_000);
         records.onApplied(

@@ -106,7 +106,7 @@ final class BackupServiceTest {
     /** The other members have committed an entry that this node has not written to its own log yet. */
     @Test
     void shouldWaitForLogWhenStateIsAhead() throws Exception {
-        StateHeader ahead = ahead();
+        StateHeader ahead = stateAheadOfLog();
         assertThatThrownBy(() -> {
                     state = () -> ahead;
                     backups.prepare(ReadConsistency.STALE, Optional.empty());
@@ -126,7 +126,7 @@ final class BackupServiceTest {
         written.forEach(CompletableFuture::join);
     }
 
-    private StateHeader ahead() {
+    private StateHeader stateAheadOfLog() {
         LogPosition last = nodeIncarnation.header().applied();
         return nodeIncarnation.header().withApplied(new LogPosition(last.term(), last.index() + 1));
     }
@@ -179,6 +179,7 @@ final class BackupServiceTest {
     @Test
     void shouldAbortBackupWhenDiskRunsLow() throws IOException {
         try (OutgoingBackup backup = backups.prepare(ReadConsistency.STALE, Optional.empty())) {
+            // The reserve exceeds any disk. The backup continues until it alone retains a WAL segment.
             reserve.measure();
             backup.writeTo(OutputStream.nullOutputStream(), true, () -> 0);
             nodeIncarnation.write("more-than-a-segment", 1500);

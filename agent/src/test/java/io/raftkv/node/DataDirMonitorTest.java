@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Tests when a node concludes that its data files were deleted, and how it reacts. */
+/**
+ * Tests when a node concludes that its data files were deleted, and how it reacts. Two consecutive failed checks
+ * confirm the loss. Every third check after that, the node leaves the cluster if the others are safe without it.
+ */
 final class DataDirMonitorTest {
     private boolean filesExist = true;
     private IOException checkFailure;

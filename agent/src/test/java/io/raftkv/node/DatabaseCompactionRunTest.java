@@ -20,6 +20,7 @@ final class DatabaseCompactionRunTest {
     @TempDir
     private Path directory;
 
+    /** On a full disk, a compaction first deletes the older snapshots, so it must verify the newest one. */
     @Test
     void shouldKeepOlderSnapshotsIfTheNewestIsDamaged() throws Exception {
         Path data = directory.resolve("data");

@@ -9,7 +9,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** Refuses growth below the reserve, and again allows it by itself. */
+/** Tests that writes are rejected while free disk space is below the reserve, and are accepted again afterward. */
 final class DiskReserveGuardTest {
     private static final Path DATA = Path.of("/data");
 
@@ -53,7 +53,7 @@ final class DiskReserveGuardTest {
         assertThat(reserve.rejection()).isEmpty();
     }
 
-    /** Only its free space is asked for. */
+    /** Returns a fake disk that only reports its free space. */
     private Disk disk() {
         return (Disk) Proxy.newProxyInstance(
                 Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {

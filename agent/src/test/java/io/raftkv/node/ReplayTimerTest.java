@@ -13,44 +13,46 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** The replay ends when everything is applied that was in the log, and not before. */
+/** Tests that the WAL replay at startup counts as finished once the log's last index has been applied. */
 final class ReplayTimerTest {
+    private static final long LAST_LOG_INDEX = 20;
+
     private final AtomicLong clock = new AtomicLong(100);
-    private final List<Long> received = new ArrayList<>();
+    private final List<Long> reportedNanos = new ArrayList<>();
     private long applied;
 
     @Test
     void shouldReportReplayDurationOnceLogIsApplied() {
-        ReplayTimer watch = new ReplayTimer(
+        ReplayTimer timer = new ReplayTimer(
                 new RaftEngineStub() {
                     @Override
                     public EngineStatus status() {
                         return HelloFixture.status(EngineRole.FOLLOWER, Optional.empty(), applied);
                     }
                 },
-                20,
+                LAST_LOG_INDEX,
                 new NodeListener() {
                     @Override
                     public void replayed(long durationNanos) {
-                        received.add(durationNanos);
+                        reportedNanos.add(durationNanos);
                     }
                 },
                 clock::get);
-        applied = 19;
+        applied = LAST_LOG_INDEX - 1;
         clock.set(150);
-        assertThat(watch.checkFinished()).isFalse();
-        assertThat(received).isEmpty();
+        assertThat(timer.checkFinished()).isFalse();
+        assertThat(reportedNanos).isEmpty();
 
-        applied = 20;
+        applied = LAST_LOG_INDEX;
         clock.set(180);
-        assertThat(watch.checkFinished()).isTrue();
-        assertThat(received).containsExactly(80L);
+        assertThat(timer.checkFinished()).isTrue();
+        assertThat(reportedNanos).containsExactly(80L);
     }
 
     @Test
     void shouldFinishImmediatelyWithNothingToReplay() {
-        ReplayTimer watch = new ReplayTimer(new StoppedEngine(3, 20), 20, NodeListener.NONE, clock::get);
+        ReplayTimer timer = new ReplayTimer(new StoppedEngine(3, LAST_LOG_INDEX), LAST_LOG_INDEX, NodeListener.NONE, clock::get);
 
-        assertThat(watch.checkFinished()).isTrue();
+        assertThat(timer.checkFinished()).isTrue();
     }
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/** Tests that one client's slow list requests cannot occupy all the threads that scan the database. */
 final class ScannerPoolTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -20,15 +20,18 @@ import io.raftkv.statemachine.StoredValue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A snapshot names exactly the configuration in force, with what the records know of each member. */
+/**
+ * Tests that a snapshot lists exactly the members of the active Raft configuration. A member's ID and HTTP address come
+ * from its replicated record. Without a record, its host name serves as its ID.
+ */
 final class SnapshotMemberResolverTest {
     private final MemoryKeySpace state = new MemoryKeySpace();
     private final ChangeSet changeSet = new ChangeSet();
 
     @Test
     void shouldListOnlyConfiguredMembers() {
-        record("node1", "a:7000", "http://a:8080");
-        record("gone", "d:7000", "http://d:8080");
+        putMemberRecord("node1", "a:7000", "http://a:8080");
+        putMemberRecord("gone", "d:7000", "http://d:8080");
         changeSet.putLocal(
                 "membership",
                 Bytes.wrap(GroupConfiguration.stable(new Membership(
@@ -46,12 +49,12 @@ final class SnapshotMemberResolverTest {
 
     @Test
     void shouldListNoMembersBeforeConfigurationIsRecorded() {
-        record("node1", "a:7000", "http://a:8080");
+        putMemberRecord("node1", "a:7000", "http://a:8080");
         state.commit(changeSet, StateHeader.EMPTY);
         assertThat(SnapshotMemberResolver.of(state)).isEmpty();
     }
 
-    private void record(String id, String address, String http) {
+    private void putMemberRecord(String id, String address, String http) {
         Mutation.Put put = (Mutation.Put)
                 MemberRecordCache.put(new MemberRecord(TestNodeDescriptions.at(id, address, http), MemberIntent.VOTER));
         changeSet.put(KeyNamespace.SYSTEM, put.key(), new StoredValue(1, put.value()));

@@ -36,110 +36,119 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests when a node takes an automatic snapshot: after enough operations and a minimum pause, when the WAL reaches the
+ * {@link ReplayLimit}, or when a snapshot would free enough disk space. A snapshot is deferred while a member receives
+ * the previous one, because the transfer would restart.
+ *
+ * <p>The fields describe the node's situation, and each check reads them with a new scheduler.
+ */
 final class SnapshotSchedulerTest {
     private static final long RESERVE = 1_000;
     private static final long ENOUGH_OPERATIONS = 100;
 
-    private long free = 10 * RESERVE;
+    private long freeBytes = 10 * RESERVE;
     private long operations = ENOUGH_OPERATIONS;
-    private long deletableLog = RESERVE;
+    private long deletableLogBytes = RESERVE;
     private long entries = 1;
-    private boolean sending;
-    private boolean logShortened;
+    private boolean sendingSnapshot;
+    private boolean logCompacted;
     private boolean snapshotsComplete;
     private Duration pause = Duration.ZERO;
-    private long memberIndex;
+    private long memberMatchIndex;
     private long memberSilenceMillis;
     private CompletableFuture<SnapshotManifest> snapshot;
     private final WriteThrottle throttle = new WriteThrottle(Duration.ofSeconds(10), () -> 0, () -> {});
 
     @Test
-    void shouldFollowThePolicy() {
-        assertThat(isSnapshotMade()).isTrue();
+    void shouldSnapshotOnlyAfterEnoughOperations() {
+        assertThat(checkStartsSnapshot()).isTrue();
         operations--;
-        assertThat(isSnapshotMade()).isFalse();
-        assertThat(logShortened).isFalse();
+        assertThat(checkStartsSnapshot()).isFalse();
+        assertThat(logCompacted).isFalse();
     }
 
     @Test
     void shouldNotRestartSnapshotTransferWhileClientsCanWrite() {
-        sending = true;
-        assertThat(isSnapshotMade()).isFalse();
+        sendingSnapshot = true;
+        assertThat(checkStartsSnapshot()).isFalse();
 
-        free = RESERVE;
-        assertThat(isSnapshotMade()).isFalse();
-        assertThat(logShortened).as("as far as that member allows").isTrue();
+        freeBytes = RESERVE;
+        assertThat(checkStartsSnapshot()).isFalse();
+        assertThat(logCompacted).as("low disk space compacts the log without a new snapshot").isTrue();
     }
 
     @Test
     void shouldSnapshotAfterFewButLargeWrites() {
         operations = 1;
-        deletableLog = ReplayLimit.BYTES;
-        assertThat(isSnapshotMade()).isTrue();
+        deletableLogBytes = ReplayLimit.BYTES;
+        assertThat(checkStartsSnapshot()).isTrue();
 
-        deletableLog--;
-        assertThat(isSnapshotMade()).isFalse();
+        deletableLogBytes--;
+        assertThat(checkStartsSnapshot()).isFalse();
     }
 
+    /** A write whose condition fails adds a log entry, but does not count as an operation. */
     @Test
     void shouldSnapshotWhenOnlyFailedWritesFillTheLog() {
         operations = 0;
-        deletableLog = ReplayLimit.BYTES;
-        assertThat(isSnapshotMade()).isTrue();
+        deletableLogBytes = ReplayLimit.BYTES;
+        assertThat(checkStartsSnapshot()).isTrue();
 
-        deletableLog = RESERVE;
-        free = RESERVE / 2;
-        assertThat(isSnapshotMade()).isTrue();
+        deletableLogBytes = RESERVE;
+        freeBytes = RESERVE / 2;
+        assertThat(checkStartsSnapshot()).isTrue();
 
         entries = 0;
-        assertThat(isSnapshotMade()).isFalse();
+        assertThat(checkStartsSnapshot()).isFalse();
     }
 
     /** Writes are blocked, so the operation threshold would never be reached. */
     @Test
     void shouldSnapshotToFreeWalSpaceBelowDiskReserve() {
-        free = RESERVE / 2;
+        freeBytes = RESERVE / 2;
         operations = 1;
-        assertThat(isSnapshotMade()).isTrue();
-        sending = true;
-        assertThat(isSnapshotMade()).isTrue();
+        assertThat(checkStartsSnapshot()).isTrue();
+        sendingSnapshot = true;
+        assertThat(checkStartsSnapshot()).isTrue();
     }
 
     @Test
     void shouldNotSnapshotRepeatedlyWhenOtherFilesFillTheDisk() {
-        free = RESERVE / 2;
-        deletableLog = RESERVE / 4;
+        freeBytes = RESERVE / 2;
+        deletableLogBytes = RESERVE / 4;
         operations = 1;
-        assertThat(isSnapshotMade()).isFalse();
+        assertThat(checkStartsSnapshot()).isFalse();
     }
 
     @Test
     void shouldSkipThePauseAtTheReplayLimitExceptDuringATransfer() {
         pause = Duration.ofHours(1);
-        assertThat(isSnapshotMade()).isFalse();
+        assertThat(checkStartsSnapshot()).isFalse();
         operations = ReplayLimit.CHANGES;
-        assertThat(isSnapshotMade()).isTrue();
+        assertThat(checkStartsSnapshot()).isTrue();
         operations = 1;
-        deletableLog = ReplayLimit.BYTES;
-        assertThat(isSnapshotMade()).isTrue();
-        sending = true;
-        assertThat(isSnapshotMade()).isFalse();
+        deletableLogBytes = ReplayLimit.BYTES;
+        assertThat(checkStartsSnapshot()).isTrue();
+        sendingSnapshot = true;
+        assertThat(checkStartsSnapshot()).isFalse();
     }
 
     @Test
     void shouldKeepThePauseWhileALiveMemberCatchesUp() {
         pause = Duration.ofHours(1);
-        deletableLog = ReplayLimit.BYTES;
-        memberIndex = -1; // below the index of the missing snapshot
-        assertThat(isSnapshotMade()).isFalse();
+        deletableLogBytes = ReplayLimit.BYTES;
+        // Without a snapshot, the snapshot index is 0, so this member is behind it.
+        memberMatchIndex = -1;
+        assertThat(checkStartsSnapshot()).isFalse();
         memberSilenceMillis = SnapshotScheduler.SILENCE_MILLIS_MAX;
-        assertThat(isSnapshotMade()).isTrue();
+        assertThat(checkStartsSnapshot()).isTrue();
     }
 
     @Test
     void shouldThrottleOnlyDuringASnapshotAndPauseAfterItFails() {
         pause = Duration.ofHours(1);
-        deletableLog = ReplayLimit.BYTES;
+        deletableLogBytes = ReplayLimit.BYTES;
         Mutation put = new Mutation.Put(Bytes.utf8("k"), Bytes.wrap(new byte[1 << 20]));
         Command large = new Command.Write(KeyNamespace.DATA, List.of(), Collections.nCopies(200, put));
         SnapshotScheduler scheduler = scheduler();
@@ -155,29 +164,29 @@ final class SnapshotSchedulerTest {
 
     @Test
     void shouldReplaceALargeLogWithASnapshotForANewMember() {
-        deletableLog = SnapshotScheduler.JOIN_LOG_BYTES_MIN - 1;
-        assertThat(isSnapshotMadeForNewMember()).isFalse();
+        deletableLogBytes = SnapshotScheduler.JOIN_LOG_BYTES_MIN - 1;
+        assertThat(newMemberStartsSnapshot()).isFalse();
 
-        deletableLog++;
-        assertThat(isSnapshotMadeForNewMember()).isTrue();
-        assertThat(logShortened).as("a member still needs the last entry").isFalse();
+        deletableLogBytes++;
+        assertThat(newMemberStartsSnapshot()).isTrue();
+        assertThat(logCompacted).as("a member still needs the last entry").isFalse();
 
-        memberIndex = entries;
-        assertThat(isSnapshotMadeForNewMember()).isTrue();
-        assertThat(logShortened).isTrue();
+        memberMatchIndex = entries;
+        assertThat(newMemberStartsSnapshot()).isTrue();
+        assertThat(logCompacted).isTrue();
 
-        sending = true;
-        assertThat(isSnapshotMadeForNewMember()).isFalse();
+        sendingSnapshot = true;
+        assertThat(newMemberStartsSnapshot()).isFalse();
     }
 
-    private boolean isSnapshotMadeForNewMember() {
+    private boolean newMemberStartsSnapshot() {
         snapshot = null;
         snapshotsComplete = true;
         scheduler().prepareForNewMember();
         return snapshot != null;
     }
 
-    private boolean isSnapshotMade() {
+    private boolean checkStartsSnapshot() {
         snapshot = null;
         scheduler().check();
         return snapshot != null;
@@ -194,7 +203,7 @@ final class SnapshotSchedulerTest {
             @Override
             public Map<PeerAddress, PeerProgress> progress() {
                 return Map.of(
-                        PeerAddress.parse("node2:7000"), new PeerProgress(memberIndex, memberSilenceMillis, sending));
+                        PeerAddress.parse("node2:7000"), new PeerProgress(memberMatchIndex, memberSilenceMillis, sendingSnapshot));
             }
 
             @Override
@@ -223,31 +232,31 @@ final class SnapshotSchedulerTest {
 
             @Override
             public void compactLog() {
-                logShortened = true;
+                logCompacted = true;
             }
         };
-        Disk disk = answering(Disk.class, Map.of("usableBytes", free));
+        Disk disk = stub(Disk.class, Map.of("usableBytes", freeBytes));
         DiskReserveGuard reserve = new DiskReserveGuard("node1", disk, Path.of("/data"), RESERVE);
         reserve.measure();
         StateHeader empty = StateHeader.EMPTY;
         StateHeader header =
                 new StateHeader(new LogPosition(entries, entries), operations, 0, empty.epoch(), 0, 0, empty.hash());
         ReplicatedStateMachine state =
-                answering(ReplicatedStateMachine.class, Map.of("header", header, "newestSnapshot", Optional.empty()));
+                stub(ReplicatedStateMachine.class, Map.of("header", header, "newestSnapshot", Optional.empty()));
         SnapshotPolicy policy = new SnapshotPolicy(ENOUGH_OPERATIONS, pause, Duration.ZERO);
         return new SnapshotScheduler(
                 engine,
                 state,
                 policy,
                 reserve,
-                () -> deletableLog,
-                (after, last) -> deletableLog,
+                () -> deletableLogBytes,
+                (after, last) -> deletableLogBytes,
                 throttle,
                 NodeListener.NONE);
     }
 
-    /** @param responses by the names of the methods; no other may be called */
-    private static <T> T answering(Class<T> type, Map<String, Object> responses) {
+    /** Returns a stub with a result for each method name. A call of any other method fails the test. */
+    private static <T> T stub(Class<T> type, Map<String, Object> responses) {
         return type.cast(
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     assertThat(responses).containsKey(method.getName());

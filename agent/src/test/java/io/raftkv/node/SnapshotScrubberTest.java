@@ -51,6 +51,7 @@ final class SnapshotScrubberTest {
                 .sum();
         try (SnapshotScrubber scrub =
                 new SnapshotScrubber(disk, store, () -> Optional.of(snapshot), listener, nanos::get)) {
+            // The first scrub is due an hour after startup, so only the second of these three calls runs one.
             scrub.scrubIfDue();
             nanos.addAndGet(Duration.ofHours(1).toNanos());
             scrub.scrubIfDue();

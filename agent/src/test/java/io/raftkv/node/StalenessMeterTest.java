@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
+/** Tests that a replica's staleness is the time since its last successful ReadIndex round began. */
 final class StalenessMeterTest {
     private CompletableFuture<Long> round = new CompletableFuture<>();
     private long nanos;

@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A leader of three voters has appended entry 11, and has committed entry 10. */
+/**
+ * Tests how a leader reacts to a stalled disk or to entries that do not commit. In each test, the leader of three
+ * voters has appended entry 11 and committed entry 10, and only one follower has entry 11.
+ */
 final class StallMonitorTest {
     private static final List<PeerAddress> VOTERS =
             Stream.of("a:1", "b:1", "c:1").map(PeerAddress::parse).toList();
@@ -31,10 +34,10 @@ final class StallMonitorTest {
     @Test
     void shouldStepDownOnlyIfTheOthersCanCommitAlone() {
         engine.stall = Optional.of(new DiskStall("a WAL write", Duration.ofSeconds(4)));
-        assertThat(problemsAfter(3)).containsExactly(HealthProblem.DISK_STALLED);
+        assertThat(problemsAfterChecks(3)).containsExactly(HealthProblem.DISK_STALLED);
         assertThat(engine.steppedDown).isFalse();
 
-        engine.slowestFollower = 11;
+        engine.slowestMatchIndex = 11;
         peersReportStall = true;
         monitor.check();
         assertThat(engine.steppedDown).isFalse();
@@ -46,14 +49,14 @@ final class StallMonitorTest {
 
     @Test
     void shouldReportEntriesThatAreNotCommittedButNotAnIdleLeader() {
-        assertThat(problemsAfter(StallMonitor.CHECKS_WITHOUT_PROGRESS_MAX - 1)).isEmpty();
-        assertThat(problemsAfter(1)).containsExactly(HealthProblem.NO_PROGRESS);
+        assertThat(problemsAfterChecks(StallMonitor.CHECKS_WITHOUT_PROGRESS_MAX - 1)).isEmpty();
+        assertThat(problemsAfterChecks(1)).containsExactly(HealthProblem.NO_PROGRESS);
 
         engine.committed = 11;
-        assertThat(problemsAfter(100)).isEmpty();
+        assertThat(problemsAfterChecks(100)).isEmpty();
     }
 
-    private List<String> problemsAfter(int checks) {
+    private List<String> problemsAfterChecks(int checks) {
         for (int i = 0; i < checks; i++) {
             monitor.check();
         }
@@ -63,7 +66,7 @@ final class StallMonitorTest {
     private static final class Engine extends RaftEngineStub {
         private Optional<DiskStall> stall = Optional.empty();
         private long committed = 10;
-        private long slowestFollower = 10;
+        private long slowestMatchIndex = 10;
         private boolean steppedDown;
 
         @Override
@@ -84,7 +87,7 @@ final class StallMonitorTest {
                     VOTERS.get(1),
                     new PeerProgress(11, 0, false),
                     VOTERS.get(2),
-                    new PeerProgress(slowestFollower, 0, false));
+                    new PeerProgress(slowestMatchIndex, 0, false));
         }
 
         @Override

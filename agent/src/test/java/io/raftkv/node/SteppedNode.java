@@ -101,8 +101,8 @@ public final class SteppedNode {
     private final EpochInitializer epoch;
     private final JoinProcedure joining;
     private final RemoveProcedure removal;
-    private final MembershipReconciler intents;
-    private final MatchIndexRecorder reach;
+    private final MembershipReconciler reconciler;
+    private final MatchIndexRecorder matchIndexRecorder;
     private final HelloHandler helloHandler;
     private final HelloSender exchange;
     private final MembershipService service;
@@ -148,7 +148,7 @@ public final class SteppedNode {
         RaftEngine none = new StoppedEngine(
                 keySpace.header().applied().index(), prepared.wal().wal().lastIndex());
         LocalMembership localMembership = new LocalMembership(
-                self, directory, matchIndexStore, prepared.wal().wal(), this::reflected);
+                self, directory, matchIndexStore, prepared.wal().wal(), this::appliedPosition);
         fence = new NodeFencer(self, localMembership, gate, prepared.identityFile(), fatal, Runnable::run);
         fence.restore(identity.allEvidence());
         hashes = new DivergenceDetector(self.nodeId(), directory::voters, fence::onDivergence, raised -> {});
@@ -171,8 +171,8 @@ public final class SteppedNode {
                 fatal);
         PeerUrlSupplier urls = new PeerUrlSupplier(
                 self, directory, matchIndexStore, config.raft().joinAddr());
-        StartupFenceCheck inquiry = new StartupFenceCheck(self, keySpace.header(), contacts);
-        engine = inquiry.mayParticipate(urls.beforeStart(prepared.membersOnDisk()), NO_TIME, fence)
+        StartupFenceCheck fenceCheck = new StartupFenceCheck(self, keySpace.header(), contacts);
+        engine = fenceCheck.mayParticipate(urls.beforeStart(prepared.membersOnDisk()), NO_TIME, fence)
                 ? engineMaker.make(state, events)
                 : none;
         fence.attachEngine(engine);
@@ -185,7 +185,7 @@ public final class SteppedNode {
                 () -> ClockReading.NONE,
                 clockNanos,
                 BatchLimit.NONE,
-                this::proposeAtOnce);
+                this::proposeQueued);
         CommandSubmitter writer = new CommandSubmitter(proposer, leaderTracker::writeFailure, LONG);
         PeerHelloCache peers = new PeerHelloCache(clockNanos);
         ClusterView view = new ClusterView(self, engine, directory, peers, new MatchIndexCache(), NO_TIME);
@@ -199,7 +199,7 @@ public final class SteppedNode {
                 self, true, directory, changes, new FakeAgents(Optional.empty(), false), Map::of, () -> {});
         removal = new RemoveProcedure(self, directory, changes, transfer);
         PromoteProcedure promotion = new PromoteProcedure(directory, changes);
-        intents = new MembershipReconciler(self, directory, changes, epoch, promotion, removal, upToDate);
+        reconciler = new MembershipReconciler(self, directory, changes, epoch, promotion, removal, upToDate);
         placement = new PlacementTask(
                 self,
                 new PlacementStore(records, directory),
@@ -210,7 +210,7 @@ public final class SteppedNode {
                 () -> false,
                 NodeListener.NONE,
                 clockNanos);
-        reach = new MatchIndexRecorder(
+        matchIndexRecorder = new MatchIndexRecorder(
                 self,
                 engine,
                 prepared.wal().wal(),
@@ -230,15 +230,15 @@ public final class SteppedNode {
                 matchIndexStore,
                 peers,
                 localMembership::members,
-                intents,
+                reconciler,
                 () -> null);
         HelloClient hellos = fence.evaluating(contacts::hello);
         FencingPeerUrlSupplier targets = new FencingPeerUrlSupplier(self, urls, matchIndexStore, keySpace::header);
         exchange = new HelloSender(hellos, targets::urls, helloHandler::localHello, helloHandler::onResponse);
-        HelloVerifier askingBack = new HelloVerifier(
+        HelloVerifier helloVerifier = new HelloVerifier(
                 self, true, directory, hellos, helloHandler::localHello, helloHandler::onResponse, clockNanos);
         service = new MembershipService(
-                null, gate, null, null, null, null, null, null, helloHandler, askingBack, null, placement);
+                null, gate, null, null, null, null, null, null, helloHandler, helloVerifier, null, placement);
         keyValues = new ReplicatedKvService(
                 engine,
                 writer,
@@ -254,15 +254,15 @@ public final class SteppedNode {
                 LONG);
     }
 
-    private boolean atOnce;
+    private boolean proposeOnSubmit;
 
-    private LogPosition reflected() {
+    private LogPosition appliedPosition() {
         return events.applied();
     }
 
-    private void proposeAtOnce() {
+    private void proposeQueued() {
         // The simulated clock advances on every read, so a pending batch is due soon.
-        for (int attempt = 0; atOnce && proposer.queued() > 0 && attempt < PROPOSE_ATTEMPTS_MAX; attempt++) {
+        for (int attempt = 0; proposeOnSubmit && proposer.queued() > 0 && attempt < PROPOSE_ATTEMPTS_MAX; attempt++) {
             proposer.proposeDue();
         }
     }
@@ -312,9 +312,9 @@ public final class SteppedNode {
 
     /** Runs the leader's reconciliation. The engine must complete each change synchronously. */
     public boolean reconcile() {
-        return waiting(() -> {
-            intents.reconcile();
-            reach.recordIfDue();
+        return runSynchronously(() -> {
+            reconciler.reconcile();
+            matchIndexRecorder.recordIfDue();
             return true;
         });
     }
@@ -322,7 +322,7 @@ public final class SteppedNode {
     /** Runs the leader's placement task, and returns the step that it has chosen, if any. */
     public Optional<PlacementStep> place() {
         try {
-            waiting(() -> {
+            runSynchronously(() -> {
                 placement.run();
                 return true;
             });
@@ -377,11 +377,12 @@ public final class SteppedNode {
         byGate.or(leaderTracker::notLeader).ifPresent(refusal -> {
             throw refusal;
         });
-        return waiting(request);
+        return runSynchronously(request);
     }
 
-    private <T> T waiting(java.util.concurrent.Callable<T> request) {
-        atOnce = true;
+    /** Runs a request that waits for its own writes, which are therefore proposed as soon as they are submitted. */
+    private <T> T runSynchronously(java.util.concurrent.Callable<T> request) {
+        proposeOnSubmit = true;
         try {
             return request.call();
         } catch (RuntimeException e) {
@@ -389,7 +390,7 @@ public final class SteppedNode {
         } catch (Exception e) {
             throw new AssertionError(e);
         } finally {
-            atOnce = false;
+            proposeOnSubmit = false;
         }
     }
 }

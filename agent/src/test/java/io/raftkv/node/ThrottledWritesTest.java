@@ -27,6 +27,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests the write path while a slow snapshot throttles writes. The clock stands still, so writes are first delayed and
+ * then rejected. Every delayed write must reach the proposer's queue, and no rejected write may.
+ */
 final class ThrottledWritesTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Mutation PUT = new Mutation.Put(Bytes.utf8("k"), Bytes.wrap(new byte[1 << 20]));
@@ -68,6 +72,7 @@ final class ThrottledWritesTest {
     @Test
     void shouldProposeDelayedWritesAndNeverRejectedWrites() {
         throttle.snapshotStarted(1);
+        // Only a rejected write completes, because nothing is ever committed.
         int admitted = 0;
         while (admitted < 500
                 && !service.write(List.of(), List.of(PUT), new RequestTrace()).isDone()) {

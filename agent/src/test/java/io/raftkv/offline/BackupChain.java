@@ -21,8 +21,8 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * A node that wrote, was started again in a higher term and wrote on; five archives of its log, of which the first has
- * a snapshot; and what its state was after every entry.
+ * A chain of one full and four incremental backups of a node that wrote random entries in two terms. It records the
+ * node's state and time after every entry, as the expected results of restores.
  */
 final class BackupChain {
     static final int ARCHIVES = 5;
@@ -41,16 +41,16 @@ final class BackupChain {
         data = home.resolve("node1");
         random = new Random(seed);
         try (NodeIncarnation nodeIncarnation =
-                StoppedNodeFixture.node(data).with("raft.bootstrap", "true").live(StoppedNodeFixture.TERM)) {
+                StoppedNodeFixture.node(data).with("raft.bootstrap", "true").startInTerm(StoppedNodeFixture.TERM)) {
             write(nodeIncarnation, ENTRIES);
             snapshotIndex = nodeIncarnation.snapshot().manifest().index();
             write(nodeIncarnation, ENTRIES);
         }
-        try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(data).live(StoppedNodeFixture.TERM + 1)) {
+        try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(data).startInTerm(StoppedNodeFixture.TERM + 1)) {
             write(nodeIncarnation, ENTRIES);
-            // Carries no time: it has that of the entry before.
+            // A configuration entry has no timestamp, so it inherits its predecessor's.
             nodeIncarnation.members("node1=node1:7000", "node2=node2:7000");
-            note(nodeIncarnation, stamps.lastEntry().getValue());
+            recordState(nodeIncarnation, stamps.lastEntry().getValue());
             write(nodeIncarnation, ENTRIES);
             lastIndex = nodeIncarnation.appliedIndex();
         }
@@ -64,11 +64,11 @@ final class BackupChain {
                     random.nextInt(4) == 0
                             ? new Mutation.Delete(key)
                             : new Mutation.Put(key, Bytes.utf8("x".repeat(random.nextInt(3000))))));
-            note(nodeIncarnation, FIRST_STAMP + nodeIncarnation.appliedIndex());
+            recordState(nodeIncarnation, FIRST_STAMP + nodeIncarnation.appliedIndex());
         }
     }
 
-    private void note(NodeIncarnation nodeIncarnation, long stampMillis) {
+    private void recordState(NodeIncarnation nodeIncarnation, long stampMillis) {
         long index = nodeIncarnation.appliedIndex();
         states.put(
                 index, new ArchivedStateSummary(index, nodeIncarnation.content().size(), nodeIncarnation.stateHash()));
@@ -101,7 +101,7 @@ final class BackupChain {
         return stamps.get(index);
     }
 
-    /** The last entry that is not later. */
+    /** Returns the index of the last entry at or before this time. */
     long indexAt(long stampMillis) {
         return stamps.entrySet().stream()
                 .filter(entry -> entry.getValue() <= stampMillis)

@@ -7,7 +7,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Set;
 
-/** A disk that fails at its n-th change, and at every one after it. */
+/** A disk whose n-th modifying call, and every later one, fails. */
 final class FailingDisk {
     static final String MESSAGE = "the disk is gone";
     private static final Set<String> CHANGES = Set.of(

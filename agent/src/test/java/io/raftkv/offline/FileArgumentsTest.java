@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Gives a pipe to each file argument of the offline commands. */
+/** Passes a named pipe as each file argument of the offline commands. */
 final class FileArgumentsTest {
 
     @TempDir
@@ -44,6 +44,7 @@ final class FileArgumentsTest {
                 .isZero();
     }
 
+    /** Fails if a command gains a file argument, which then needs a test in this class. */
     @Test
     void shouldTestEveryFileArgumentBelow() {
         assertThat(fileArguments(OfflineCommand.forArguments(List.of()).getCommandSpec()))

@@ -46,6 +46,10 @@ final class KeyExportWriterTest {
                         "{key:c" + common + "holder:9000}");
     }
 
+    /**
+     * Returns the byte 0xFF at revision 7, with all flag bits set. The number 9,000 is a session ID or a deadline,
+     * which is 8,000 ms after the test's clock.
+     */
     private static StoredValue value(ExpiryKind kind) {
         return new StoredValue(7, Bytes.wrap(new byte[] {-1}), new KeyExpiry(kind, 9_000), 7, -1, 0);
     }

@@ -3,6 +3,7 @@ package io.raftkv.offline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
@@ -15,7 +16,7 @@ import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.bootstrap.DataDirectoryReport;
 import io.raftkv.node.bootstrap.NodeIncarnation;
-import io.raftkv.offline.StoppedNodeFixture.Ended;
+import io.raftkv.offline.StoppedNodeFixture.CommandOutput;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.statemachine.KeyChange;
 import io.raftkv.statemachine.StoredValue;
@@ -143,7 +144,7 @@ class KeyHistoryReplayerTest {
             this.data = data;
             this.random = random;
             try (NodeIncarnation nodeIncarnation =
-                    StoppedNodeFixture.node(data).with("raft.bootstrap", "true").live(StoppedNodeFixture.TERM)) {
+                    StoppedNodeFixture.node(data).with("raft.bootstrap", "true").startInTerm(StoppedNodeFixture.TERM)) {
                 revision = nodeIncarnation.header().revision();
                 for (int i = 0; i < 150; i++) {
                     if (i % 30 == 20) {
@@ -308,7 +309,7 @@ class KeyHistoryReplayerTest {
         Path data = home.resolve("node1");
         long before;
         try (NodeIncarnation nodeIncarnation =
-                StoppedNodeFixture.node(data).with("raft.bootstrap", "true").live(StoppedNodeFixture.TERM)) {
+                StoppedNodeFixture.node(data).with("raft.bootstrap", "true").startInTerm(StoppedNodeFixture.TERM)) {
             nodeIncarnation.write("other", 3).commit(List.of(put("app/é", "älter")));
             nodeIncarnation.snapshot();
             before = nodeIncarnation.appliedIndex();
@@ -317,7 +318,7 @@ class KeyHistoryReplayerTest {
         }
         Instant since = Instant.ofEpochMilli(FIRST_STAMP + before + 1);
 
-        Ended byKey = StoppedNodeFixture.run(
+        CommandOutput byKey = StoppedNodeFixture.run(
                 "history", "--key", "app/é", "--values", "2", "--since", since, "-o", "json", "--work-dir", home, data);
 
         List<JsonNode> lines = new ArrayList<>();
@@ -333,14 +334,14 @@ class KeyHistoryReplayerTest {
         assertThat(lines.get(2).path("replaced").asBoolean()).isTrue();
         assertThat(lines.get(2).path("size_bytes").asInt()).isEqualTo(5);
         assertThat(lines.get(3).path("change").asText()).isEqualTo("deleted");
-        Ended byPrefix = StoppedNodeFixture.run(
+        CommandOutput byPrefix = StoppedNodeFixture.run(
                 "history", "--prefix", "app", "--prefix", "app/", "--until", since, "--work-dir", home, data);
         assertThat(byPrefix.out().lines().filter(line -> line.contains("  put  ")))
                 .hasSize(3);
         assertThat(byPrefix.out()).contains("from the beginning, index 0").doesNotContain("deleted", "other", "newer");
         assertThat(StoppedNodeFixture.run("history", "--key", "!", "--base64", data)
                         .exitCode())
-                .isEqualTo(2);
+                .isEqualTo(AgentExitCode.USAGE.value());
     }
 
     private static Mutation put(String key, String value) {

@@ -4,13 +4,14 @@ import static io.raftkv.offline.StoppedNodeFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.backup.BackupExtractor;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.VerifiedBackup;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.offline.StoppedNodeFixture.Ended;
+import io.raftkv.offline.StoppedNodeFixture.CommandOutput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ class OfflineBackupTest {
         all[0] = "backup";
         System.arraycopy(arguments, 0, all, 1, arguments.length);
         all[all.length - 1] = archive;
-        Ended result = run(all);
+        CommandOutput result = run(all);
         assertThat(result.exitCode()).as(result.err()).isZero();
         return new BackupVerifier(new LocalDisk()).verify(archive, (done, total) -> {});
     }
@@ -54,14 +55,15 @@ class OfflineBackupTest {
         return Json.mapper().readTree(run("hash", "-o", "json", target).out());
     }
 
+    /** Without the other members, only the entries up to the newest snapshot are known to be committed. */
     @Test
     void shouldBackUpOnlyEntriesKnownToBeCommitted() throws Exception {
-        Map<String, String> before = StoppedNodeFixture.everyByte(node.data);
+        Map<String, String> before = StoppedNodeFixture.fileDigests(node.data);
 
         VerifiedBackup backup = backUp(node.data);
 
         assertThat(backup.last().index()).isEqualTo(node.secondSnapshotIndex);
-        assertThat(StoppedNodeFixture.everyByte(node.data)).isEqualTo(before);
+        assertThat(StoppedNodeFixture.fileDigests(node.data)).isEqualTo(before);
         assertThat(run("backup", "--dry-run", node.data).out())
                 .contains((node.lastIndex - node.secondSnapshotIndex) + " later entries are left out");
     }
@@ -78,7 +80,7 @@ class OfflineBackupTest {
     @Test
     void shouldSkipCorruptSnapshotWhenLogCoversIt() throws Exception {
         Path copy = node.copyTo(temporary.resolve("damaged"));
-        StoppedNodeFixture.flip(node.newestTableOf(copy, node.secondSnapshotIndex), 100);
+        StoppedNodeFixture.flipBit(node.newestTableOf(copy, node.secondSnapshotIndex), 100);
 
         VerifiedBackup backup = backUp("--whole-log", copy);
 
@@ -90,11 +92,11 @@ class OfflineBackupTest {
     @Test
     void shouldRefuseADamagedLog() throws Exception {
         Path copy = node.copyTo(temporary.resolve("damaged"));
-        StoppedNodeFixture.flip(StoppedNodeFixture.segments(copy).get(1), 200);
+        StoppedNodeFixture.flipBit(StoppedNodeFixture.segments(copy).get(1), 200);
 
-        Ended result = run("backup", "--whole-log", copy, temporary.resolve("backup.tar.gz"));
+        CommandOutput result = run("backup", "--whole-log", copy, temporary.resolve("backup.tar.gz"));
 
-        assertThat(result.exitCode()).isEqualTo(11);
+        assertThat(result.exitCode()).isEqualTo(AgentExitCode.DAMAGED.value());
         assertThat(result.err()).contains("the log is corrupt", "raftkv-agent offline repair --to DIR");
         assertThat(temporary.resolve("backup.tar.gz")).doesNotExist();
     }
@@ -105,10 +107,10 @@ class OfflineBackupTest {
         new LocalDisk().deleteTree(copy.resolve("snapshots"));
         Path work = java.nio.file.Files.createDirectory(temporary.resolve("work"));
 
-        Ended refused = run("backup", "--work-dir", work, copy, temporary.resolve("no.tar.gz"));
+        CommandOutput refused = run("backup", "--work-dir", work, copy, temporary.resolve("no.tar.gz"));
         VerifiedBackup backup = backUp("--work-dir", work, "--whole-log", copy);
 
-        assertThat(refused.exitCode()).isEqualTo(6);
+        assertThat(refused.exitCode()).isEqualTo(AgentExitCode.REFUSED.value());
         assertThat(refused.err()).contains("never created a snapshot", "--whole-log");
         assertThat(backup.snapshot().orElseThrow().index()).isEqualTo(node.lastIndex);
         assertThat(backup.snapshot().orElseThrow().members()).hasSize(3);
@@ -122,7 +124,7 @@ class OfflineBackupTest {
         backUp(node.data);
 
         assertThat(run("backup", node.data, temporary.resolve("backup.tar.gz")).exitCode())
-                .isEqualTo(6);
+                .isEqualTo(AgentExitCode.REFUSED.value());
     }
 
     @Test
@@ -132,14 +134,14 @@ class OfflineBackupTest {
         JsonNode forward = Json.mapper()
                 .readTree(run("snapshot-diff", "-o", "json", "--keys", 2, first, node.data)
                         .out());
-        Ended reverse = run("snapshot-diff", node.data, first);
+        CommandOutput reverse = run("snapshot-diff", node.data, first);
 
         assertThat(forward.path("added").path("keys").asInt()).isEqualTo(20);
         assertThat(forward.path("removed").path("keys").asInt()).isZero();
         assertThat(forward.path("b").path("index").asLong()).isEqualTo(node.secondSnapshotIndex);
         assertThat(forward.path("keys")).hasSize(2);
         assertThat(reverse.out()).contains("removed       20 keys, ").doesNotContain("KEY ");
-        assertThat(run("snapshot-diff", first, temporary).exitCode()).isEqualTo(4);
+        assertThat(run("snapshot-diff", first, temporary).exitCode()).isEqualTo(AgentExitCode.NOT_FOUND.value());
     }
 
     /** The snapshot alone is outdated, but a backup of it would be treated as the newest backup. */
@@ -150,9 +152,9 @@ class OfflineBackupTest {
             Files.delete(segment);
         }
 
-        Ended result = run("backup", copy, temporary.resolve("backup.tar.gz"));
+        CommandOutput result = run("backup", copy, temporary.resolve("backup.tar.gz"));
 
-        assertThat(result.exitCode()).isEqualTo(11);
+        assertThat(result.exitCode()).isEqualTo(AgentExitCode.DAMAGED.value());
         assertThat(result.err()).contains("this node's log is missing");
     }
 }

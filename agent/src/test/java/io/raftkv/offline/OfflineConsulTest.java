@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Offline commands replay, print and compare the commands and fields of format version 3. */
+/** Tests that the offline commands replay, print and compare the Consul API's data, which is format version 3. */
 final class OfflineConsulTest {
     private static final String SECRET = "secret".repeat(20);
 
@@ -150,7 +150,7 @@ final class OfflineConsulTest {
     private NodeIncarnation start() throws Exception {
         return StoppedNodeFixture.node(data)
                 .with("raft.bootstrap", "true")
-                .live(StoppedNodeFixture.TERM)
+                .startInTerm(StoppedNodeFixture.TERM)
                 .members("node1=node1:7000");
     }
 

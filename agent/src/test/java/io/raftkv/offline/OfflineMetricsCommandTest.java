@@ -14,7 +14,10 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code past} finds the history of the node that it is asked for, and of no other. */
+/**
+ * Tests which history file {@code offline metrics}, called by its alias {@code past}, reads for a data directory. A
+ * systemd service keeps the file in its cache directory, and any other agent keeps it in its data directory.
+ */
 final class OfflineMetricsCommandTest {
     @TempDir
     private Path cache;
@@ -24,8 +27,8 @@ final class OfflineMetricsCommandTest {
 
     @Test
     void shouldPreferServiceHistoryOverEarlierManualRun(@TempDir Path links) throws IOException {
-        started(data, data, "by-hand", 100);
-        started(cache, data, "service", 10);
+        writeStartEvent(data, data, "by-hand", 100);
+        writeStartEvent(cache, data, "service", 10);
         Path link = Files.createSymbolicLink(links.resolve("data"), data);
 
         assertThat(run("past", "--cache-dir", cache, link).out()).contains("version=service");
@@ -33,7 +36,7 @@ final class OfflineMetricsCommandTest {
 
     @Test
     void shouldReadHistoryWhenDataDirectoryIsMissing() throws IOException {
-        started(cache, data.resolve("gone"), "service", 10);
+        writeStartEvent(cache, data.resolve("gone"), "service", 10);
 
         assertThat(run("past", "--cache-dir", cache, data.resolve("gone") + "/").out())
                 .contains("version=service");
@@ -41,19 +44,20 @@ final class OfflineMetricsCommandTest {
 
     @Test
     void shouldNotUseServiceHistoryForPlayground() throws IOException {
-        started(cache, Path.of("/var/lib/raftkv"), "service", 10);
+        writeStartEvent(cache, Path.of("/var/lib/raftkv"), "service", 10);
         assertThat(run("past", "--cache-dir", cache, data).exitCode()).isEqualTo(AgentExitCode.NOT_FOUND.value());
 
-        started(data, data, "playground", 100);
+        writeStartEvent(data, data, "playground", 100);
         assertThat(run("past", "--cache-dir", cache, data).out()).contains("version=playground");
     }
 
-    private static void started(Path place, Path dataDirectory, String version, int secondsAgo) throws IOException {
+    /** Writes a history with one event, whose version identifies this history in the command's output. */
+    private static void writeStartEvent(Path historyDirectory, Path dataDirectory, String version, int secondsAgo) throws IOException {
         Instant then = Instant.now().minusSeconds(secondsAgo);
-        try (HistoryFile historyFile = HistoryFile.openForWriting(place)) {
+        try (HistoryFile historyFile = HistoryFile.openForWriting(historyDirectory)) {
             historyFile.add(HistoryEvent.of(
                     then, HistoryEvent.STARTED, "version", version, HistoryFile.DATA_DIRECTORY, dataDirectory));
         }
-        Files.setLastModifiedTime(place.resolve(HistoryFile.FILE_NAME), FileTime.from(then));
+        Files.setLastModifiedTime(historyDirectory.resolve(HistoryFile.FILE_NAME), FileTime.from(then));
     }
 }

@@ -4,10 +4,11 @@ import static io.raftkv.offline.StoppedNodeFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.bootstrap.NodeIncarnation;
-import io.raftkv.offline.StoppedNodeFixture.Ended;
+import io.raftkv.offline.StoppedNodeFixture.CommandOutput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests the output of {@code inspect}, {@code hash} and {@code diff} for stopped nodes, and that read-only commands
- * modify no files.
+ * modify no files. The node has written 20 keys, a snapshot, 20 more keys, another snapshot, and 5 more keys.
  */
 class OfflineReadingTest {
     @TempDir
@@ -36,14 +37,14 @@ class OfflineReadingTest {
 
     @Test
     void shouldNotModifyFilesInReadOnlyCommands() throws IOException {
-        Map<String, String> before = StoppedNodeFixture.everyByte(node.data);
+        Map<String, String> before = StoppedNodeFixture.fileDigests(node.data);
 
         assertThat(run("inspect", node.data).exitCode()).isZero();
         assertThat(run("check", node.data).exitCode()).isZero();
         assertThat(run("hash", "--work-dir", temporary, node.data).exitCode()).isZero();
         assertThat(run("recover", "--dry-run", node.data).exitCode()).isZero();
 
-        assertThat(StoppedNodeFixture.everyByte(node.data)).isEqualTo(before);
+        assertThat(StoppedNodeFixture.fileDigests(node.data)).isEqualTo(before);
         assertThat(temporary).isEmptyDirectory();
     }
 
@@ -71,13 +72,13 @@ class OfflineReadingTest {
     @Test
     void shouldReportTornTailWithoutRepairingIt() throws IOException {
         Path torn = tornCopy();
-        Map<String, String> before = StoppedNodeFixture.everyByte(torn);
+        Map<String, String> before = StoppedNodeFixture.fileDigests(torn);
 
-        Ended result = run("inspect", torn);
+        CommandOutput result = run("inspect", torn);
 
         assertThat(result.exitCode()).isZero();
         assertThat(result.out()).contains("torn tail", "never acknowledged");
-        assertThat(StoppedNodeFixture.everyByte(torn)).isEqualTo(before);
+        assertThat(StoppedNodeFixture.fileDigests(torn)).isEqualTo(before);
     }
 
     private Path tornCopy() throws IOException {
@@ -85,7 +86,7 @@ class OfflineReadingTest {
         Path last = StoppedNodeFixture.segments(torn)
                 .get(StoppedNodeFixture.segments(torn).size() - 1);
         long end = Files.size(last);
-        StoppedNodeFixture.flip(last, end - 8);
+        StoppedNodeFixture.flipBit(last, end - 8);
         return torn;
     }
 
@@ -117,9 +118,9 @@ class OfflineReadingTest {
 
     @Test
     void shouldReportAvailableIndexRange() {
-        Ended result = run("hash", "--at-index", node.lastIndex + 1, node.data);
+        CommandOutput result = run("hash", "--at-index", node.lastIndex + 1, node.data);
 
-        assertThat(result.exitCode()).isEqualTo(4);
+        assertThat(result.exitCode()).isEqualTo(AgentExitCode.NOT_FOUND.value());
         assertThat(result.err()).contains("one of: 0 to " + node.lastIndex + System.lineSeparator());
     }
 
@@ -128,7 +129,7 @@ class OfflineReadingTest {
         Path ahead = node.copyTo(temporary.resolve("ahead"));
         writeThreeKeys(ahead, "more");
 
-        Ended result = run("diff", "-o", "json", node.data, ahead);
+        CommandOutput result = run("diff", "-o", "json", node.data, ahead);
 
         assertThat(result.exitCode()).isZero();
         assertThat(json(result).path("same").asBoolean()).isTrue();
@@ -143,9 +144,9 @@ class OfflineReadingTest {
         writeThreeKeys(one, "mine");
         writeThreeKeys(other, "yours");
 
-        Ended result = run("diff", "--limit", 4, one, other);
+        CommandOutput result = run("diff", "--limit", 4, one, other);
 
-        assertThat(result.exitCode()).isEqualTo(14);
+        assertThat(result.exitCode()).isEqualTo(AgentExitCode.DIFFERENT.value());
         assertThat(result.out())
                 .contains("DIFFERENT: 6 keys", "mine0", "mine1", "mine2", "yours0", "only_a", "only_b")
                 .contains("and 2 more")
@@ -157,40 +158,40 @@ class OfflineReadingTest {
         Path otherCluster = temporary.resolve("other-cluster");
         try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(otherCluster)
                 .with("raft.bootstrap", "true")
-                .live(1)) {
+                .startInTerm(1)) {
             nodeIncarnation.write("a", 1);
         }
 
-        assertThat(run("diff", node.data, otherCluster).exitCode()).isEqualTo(6);
+        assertThat(run("diff", node.data, otherCluster).exitCode()).isEqualTo(AgentExitCode.REFUSED.value());
     }
 
     @Test
     void shouldRejectMissingEmptyOrLockedDataDirectory() throws Exception {
-        assertThat(run("inspect", temporary.resolve("nowhere")).exitCode()).isEqualTo(4);
-        assertThat(run("inspect", temporary).exitCode()).isEqualTo(4);
+        assertThat(run("inspect", temporary.resolve("nowhere")).exitCode()).isEqualTo(AgentExitCode.NOT_FOUND.value());
+        assertThat(run("inspect", temporary).exitCode()).isEqualTo(AgentExitCode.NOT_FOUND.value());
         assertThat(run("inspect", Files.createFile(temporary.resolve("file"))).exitCode())
-                .isEqualTo(4);
-        assertThat(run("inspect").exitCode()).isEqualTo(2);
+                .isEqualTo(AgentExitCode.NOT_FOUND.value());
+        assertThat(run("inspect").exitCode()).isEqualTo(AgentExitCode.USAGE.value());
         assertThat(temporary.resolve("nowhere")).doesNotExist();
 
         Path locked = node.copyTo(temporary.resolve("used"));
-        try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(locked).live(StoppedNodeFixture.TERM + 1)) {
+        try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(locked).startInTerm(StoppedNodeFixture.TERM + 1)) {
             assertThat(nodeIncarnation.appliedIndex()).isPositive();
             for (String command : new String[] {"inspect", "check", "hash", "recover"}) {
-                Ended result = run(command, locked);
-                assertThat(result.exitCode()).as(command).isEqualTo(9);
+                CommandOutput result = run(command, locked);
+                assertThat(result.exitCode()).as(command).isEqualTo(AgentExitCode.IN_USE.value());
                 assertThat(result.err()).contains("in use by another process");
             }
         }
     }
 
     private static void writeThreeKeys(Path data, String name) throws Exception {
-        try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(data).live(StoppedNodeFixture.TERM + 1)) {
+        try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(data).startInTerm(StoppedNodeFixture.TERM + 1)) {
             nodeIncarnation.write(name, 3);
         }
     }
 
-    private static JsonNode json(Ended result) throws IOException {
+    private static JsonNode json(CommandOutput result) throws IOException {
         return Json.mapper().readTree(result.out());
     }
 }

@@ -4,6 +4,7 @@ import static io.raftkv.offline.StoppedNodeFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.api.AgentExitCode;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.bootstrap.DataDirectoryReport;
@@ -14,7 +15,7 @@ import io.raftkv.node.bootstrap.IdentityFile;
 import io.raftkv.node.bootstrap.NodeIncarnation;
 import io.raftkv.node.bootstrap.PreparedNode;
 import io.raftkv.node.bootstrap.StoredIdentity;
-import io.raftkv.offline.StoppedNodeFixture.Ended;
+import io.raftkv.offline.StoppedNodeFixture.CommandOutput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code recover} gives the cluster to one member, only when asked by the right name, and whatever interrupts it. */
+/**
+ * Tests {@code raftkv-agent offline recover}, which makes a stopped member the only voter of a new epoch after quorum
+ * is lost, like etcd's {@code --force-new-cluster}. The member is node1 of three voters.
+ */
 class RecoverTest {
     private static final Disk DISK = new LocalDisk();
 
@@ -42,7 +46,7 @@ class RecoverTest {
     private StoredIdentity before;
 
     @BeforeAll
-    static void stopANode() throws Exception {
+    static void createStoppedNode() throws Exception {
         node = new StoppedNodeFixture(home.resolve("node1"));
     }
 
@@ -54,10 +58,10 @@ class RecoverTest {
 
     @Test
     void shouldRecoverAsSingleVoterWithAllDataInHigherEpoch() throws Exception {
-        Ended ended = run("recover", "--accept-data-loss=" + before.clusterId(), data);
+        CommandOutput result = run("recover", "--accept-data-loss=" + before.clusterId(), data);
 
-        assertThat(ended.exitCode()).as(ended.err()).isZero();
-        assertThat(ended.out()).contains("node2:7000", "node3:7000", "index " + node.lastIndex);
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out()).contains("node2:7000", "node3:7000", "index " + node.lastIndex);
         StoredIdentity after = identity(data);
         assertThat(after.clusterId()).isEqualTo(before.clusterId());
         assertThat(after.instanceId()).isEqualTo(before.instanceId());
@@ -85,16 +89,16 @@ class RecoverTest {
 
     @Test
     void shouldRequireClusterIdAsConfirmation() throws IOException {
-        Map<String, String> untouched = StoppedNodeFixture.everyByte(data);
+        Map<String, String> untouched = StoppedNodeFixture.fileDigests(data);
 
-        Ended silent = run("recover", data);
-        Ended mistaken = run("recover", "--accept-data-loss=7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11", data);
+        CommandOutput unconfirmed = run("recover", data);
+        CommandOutput wrongId = run("recover", "--accept-data-loss=7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11", data);
 
-        assertThat(silent.exitCode()).isEqualTo(13);
-        assertThat(silent.err()).contains("--accept-data-loss=" + before.clusterId(), "node2:7000");
-        assertThat(mistaken.exitCode()).isEqualTo(6);
-        assertThat(mistaken.err()).contains("--accept-data-loss=" + before.clusterId());
-        assertThat(StoppedNodeFixture.everyByte(data)).isEqualTo(untouched);
+        assertThat(unconfirmed.exitCode()).isEqualTo(AgentExitCode.CONFIRMATION_NEEDED.value());
+        assertThat(unconfirmed.err()).contains("--accept-data-loss=" + before.clusterId(), "node2:7000");
+        assertThat(wrongId.exitCode()).isEqualTo(AgentExitCode.REFUSED.value());
+        assertThat(wrongId.err()).contains("--accept-data-loss=" + before.clusterId());
+        assertThat(StoppedNodeFixture.fileDigests(data)).isEqualTo(untouched);
     }
 
     @Test
@@ -102,7 +106,7 @@ class RecoverTest {
         run("recover", "--accept-data-loss=" + before.clusterId(), data);
         StoredIdentity once = identity(data);
 
-        Ended again = run("recover", data);
+        CommandOutput again = run("recover", data);
 
         assertThat(again.exitCode()).isZero();
         assertThat(again.out()).contains("nothing to do");
@@ -121,26 +125,26 @@ class RecoverTest {
             } catch (IOException expected) {
                 assertThat(expected).hasMessage(FailingDisk.MESSAGE);
             }
-            requireWholeMember(copy, step);
+            assertOldOrRecoveredMember(copy, step);
 
-            Ended again = run("recover", "--accept-data-loss=" + before.clusterId(), copy);
+            CommandOutput again = run("recover", "--accept-data-loss=" + before.clusterId(), copy);
 
             assertThat(again.exitCode()).as("step %s: %s", step, again.err()).isZero();
-            DataDirectoryReport ended = DataDirectoryReport.of(DISK, copy);
-            assertThat(ended.refusal()).isEmpty();
-            assertThat(ended.isLoneVoter()).isTrue();
-            assertThat(ended.identity().orElseThrow().epoch()).isGreaterThan(before.epoch());
+            DataDirectoryReport result = DataDirectoryReport.of(DISK, copy);
+            assertThat(result.refusal()).isEmpty();
+            assertThat(result.isLoneVoter()).isTrue();
+            assertThat(result.identity().orElseThrow().epoch()).isGreaterThan(before.epoch());
         }
         assertThat(step).as("points of failure").isGreaterThan(10);
     }
 
-    /** Either the member of before, which must not vote again in a term that it voted in, or the founder. */
-    private void requireWholeMember(Path copy, int step) throws IOException {
-        DataDirectoryReport reading = DataDirectoryReport.of(DISK, copy);
-        assertThat(reading.refusal()).as("step %s", step).isEmpty();
-        boolean old = reading.identity().orElseThrow().epoch() == before.epoch();
-        assertThat(reading.isLoneVoter()).isEqualTo(!old);
-        long term = reading.termAndVote().orElseThrow().term();
+    /** An interrupted recovery must leave a node that can start, as the old member or as the new epoch's sole voter. */
+    private void assertOldOrRecoveredMember(Path copy, int step) throws IOException {
+        DataDirectoryReport report = DataDirectoryReport.of(DISK, copy);
+        assertThat(report.refusal()).as("step %s", step).isEmpty();
+        boolean old = report.identity().orElseThrow().epoch() == before.epoch();
+        assertThat(report.isLoneVoter()).isEqualTo(!old);
+        long term = report.termAndVote().orElseThrow().term();
         assertThat(term).isIn(termBefore(), StoppedNodeFixture.TERM + 1);
     }
 
@@ -151,7 +155,7 @@ class RecoverTest {
                 .term();
     }
 
-    private void fence(FenceEvidence... evidence) throws IOException {
+    private void storeFenceEvidence(FenceEvidence... evidence) throws IOException {
         new IdentityFile(DISK, data.resolve("raft")).saveEvidence(List.of(evidence));
     }
 
@@ -159,50 +163,51 @@ class RecoverTest {
         return new FenceEvidence(reason, "node2", "http://node2", epoch, 0, true);
     }
 
+    /** A member is superseded if a peer has reported that the cluster continued without it in a later epoch. */
     @Test
     void shouldRecoverASupersededMemberOnlyOnRequestAndAboveTheAbandonedEpoch() throws Exception {
-        long future = Instant.now().getEpochSecond() + 1_000_000;
-        fence(evidence(FenceReason.SUPERSEDED, future));
+        long laterEpoch = Instant.now().getEpochSecond() + 1_000_000;
+        storeFenceEvidence(evidence(FenceReason.SUPERSEDED, laterEpoch));
         String accept = "--accept-data-loss=" + before.clusterId();
 
-        Ended refused = run("recover", accept, data);
-        assertThat(refused.exitCode()).isEqualTo(6);
-        assertThat(refused.err()).contains("continued without node1 in epoch " + future, "--abandon-epoch " + future);
-        assertThat(run("recover", accept, "--abandon-epoch=" + (future - 1), data)
+        CommandOutput refused = run("recover", accept, data);
+        assertThat(refused.exitCode()).isEqualTo(AgentExitCode.REFUSED.value());
+        assertThat(refused.err()).contains("continued without node1 in epoch " + laterEpoch, "--abandon-epoch " + laterEpoch);
+        assertThat(run("recover", accept, "--abandon-epoch=" + (laterEpoch - 1), data)
                         .exitCode())
-                .isEqualTo(6);
+                .isEqualTo(AgentExitCode.REFUSED.value());
 
-        assertThat(run("recover", accept, "--abandon-epoch=" + (future + 5), data)
+        assertThat(run("recover", accept, "--abandon-epoch=" + (laterEpoch + 5), data)
                         .exitCode())
                 .isZero();
         StoredIdentity recovered = DataDirectoryReport.of(DISK, data).identity().orElseThrow();
-        assertThat(recovered.epoch()).isEqualTo(future + 6);
+        assertThat(recovered.epoch()).isEqualTo(laterEpoch + 6);
         assertThat(recovered.allEvidence()).isEmpty();
 
         assertThat(run("recover", "--take-back", data).exitCode()).isZero();
         assertThat(DataDirectoryReport.of(DISK, data).identity().orElseThrow().allEvidence())
-                .containsExactly(evidence(FenceReason.SUPERSEDED, future));
+                .containsExactly(evidence(FenceReason.SUPERSEDED, laterEpoch));
     }
 
     @Test
     void shouldNeverRecoverAStaleOrRemovedMemberEvenIfItIsAlsoSuperseded() throws Exception {
         for (FenceReason reason : List.of(FenceReason.OLD_COPY, FenceReason.OTHER_INSTANCE, FenceReason.REMOVED)) {
-            fence(evidence(reason, 1), evidence(FenceReason.SUPERSEDED, 99));
+            storeFenceEvidence(evidence(reason, 1), evidence(FenceReason.SUPERSEDED, 99));
 
-            Ended ended = run("recover", "--accept-data-loss=" + before.clusterId(), "--abandon-epoch=99", data);
+            CommandOutput result = run("recover", "--accept-data-loss=" + before.clusterId(), "--abandon-epoch=99", data);
 
-            assertThat(ended.exitCode()).as("%s", reason).isEqualTo(6);
+            assertThat(result.exitCode()).as("%s", reason).isEqualTo(AgentExitCode.REFUSED.value());
         }
     }
 
     @Test
     void shouldRefuseAMemberThatWouldNotStart() throws Exception {
-        StoppedNodeFixture.flip(StoppedNodeFixture.segments(data).get(0), 200);
+        StoppedNodeFixture.flipBit(StoppedNodeFixture.segments(data).get(0), 200);
 
-        Ended ended = run("recover", "--accept-data-loss=" + before.clusterId(), data);
+        CommandOutput result = run("recover", "--accept-data-loss=" + before.clusterId(), data);
 
-        assertThat(ended.exitCode()).isEqualTo(6);
-        assertThat(ended.err()).contains("would not start", "at byte");
+        assertThat(result.exitCode()).isEqualTo(AgentExitCode.REFUSED.value());
+        assertThat(result.err()).contains("would not start", "at byte");
         assertThatThrownBy(() -> ForcedRecovery.of(DISK, data, 0, Instant.now()))
                 .hasMessageContaining("recover another");
     }
@@ -210,22 +215,22 @@ class RecoverTest {
     @Test
     void shouldAllowRollbackUntilMemberIsStarted() throws Exception {
         run("recover", "--accept-data-loss=" + before.clusterId(), data);
-        long raised =
+        long raisedTerm =
                 DataDirectoryReport.of(DISK, data).termAndVote().orElseThrow().term();
 
         assertThat(run("recover", "--take-back", "--dry-run", data).out()).contains("planned");
         assertThat(identity(data)).isNotEqualTo(before);
-        Ended ended = run("recover", "--take-back", data);
-        Ended again = run("recover", "--take-back", data);
+        CommandOutput result = run("recover", "--take-back", data);
+        CommandOutput again = run("recover", "--take-back", data);
 
-        assertThat(ended.exitCode()).as(ended.err()).isZero();
+        assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(again.out()).contains("nothing to do");
-        DataDirectoryReport reading = DataDirectoryReport.of(DISK, data);
-        assertThat(reading.identity()).contains(before);
-        assertThat(reading.isLoneVoter()).isFalse();
-        assertThat(reading.termAndVote().orElseThrow().term())
-                .as("a term that it voted in must not come again")
-                .isEqualTo(raised);
+        DataDirectoryReport report = DataDirectoryReport.of(DISK, data);
+        assertThat(report.identity()).contains(before);
+        assertThat(report.isLoneVoter()).isFalse();
+        assertThat(report.termAndVote().orElseThrow().term())
+                .as("the term stays raised, so that the node cannot vote twice in one term")
+                .isEqualTo(raisedTerm);
         assertThat(run("recover", "--accept-data-loss=" + before.clusterId(), data)
                         .exitCode())
                 .isZero();
@@ -237,10 +242,10 @@ class RecoverTest {
         StoppedNodeFixture.node(data).start().close();
         StoredIdentity started = identity(data);
 
-        Ended ended = run("recover", "--take-back", data);
+        CommandOutput result = run("recover", "--take-back", data);
 
-        assertThat(ended.exitCode()).isEqualTo(6);
-        assertThat(ended.err()).contains("has been started since");
+        assertThat(result.exitCode()).isEqualTo(AgentExitCode.REFUSED.value());
+        assertThat(result.err()).contains("has been started since");
         assertThat(identity(data)).isEqualTo(started);
     }
 

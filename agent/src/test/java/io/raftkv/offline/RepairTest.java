@@ -1,17 +1,18 @@
 package io.raftkv.offline;
 
-import static io.raftkv.offline.StoppedNodeFixture.flip;
+import static io.raftkv.offline.StoppedNodeFixture.flipBit;
 import static io.raftkv.offline.StoppedNodeFixture.run;
 import static io.raftkv.offline.StoppedNodeFixture.segments;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.bootstrap.NodeIncarnation;
 import io.raftkv.node.bootstrap.StartingNode;
-import io.raftkv.offline.StoppedNodeFixture.Ended;
+import io.raftkv.offline.StoppedNodeFixture.CommandOutput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code repair} saves exactly a state that the node once had, the furthest that is proven, and touches nothing else.
+ * Tests {@code raftkv-agent offline repair}, which copies the newest verifiable state from a corrupt data directory to
+ * a new directory, and never modifies the original. The node has 45 keys, two snapshots and its whole WAL.
  */
 @Tag("seeded")
 class RepairTest {
@@ -40,7 +42,7 @@ class RepairTest {
     Path temporary;
 
     @BeforeAll
-    static void stopANode() throws Exception {
+    static void createStoppedNode() throws Exception {
         node = new StoppedNodeFixture(home.resolve("node1"));
         hashAt = new ArrayList<>();
         Path complete = node.copyTo(home.resolve("from-entry-1"));
@@ -66,12 +68,12 @@ class RepairTest {
     @Test
     void shouldAllowBootstrapFromSalvagedData() throws Exception {
         Path damaged = node.copyTo(temporary.resolve("damaged"));
-        flip(segments(damaged).get(0), 200);
+        flipBit(segments(damaged).get(0), 200);
         run("repair", "--to", temporary.resolve("saved"), damaged);
 
         try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(temporary.resolve("saved"))
                 .with("raft.bootstrap", "true")
-                .live(StoppedNodeFixture.TERM + 1)) {
+                .startInTerm(StoppedNodeFixture.TERM + 1)) {
             assertThat(nodeIncarnation.content()).hasSize(45);
         }
     }
@@ -79,7 +81,7 @@ class RepairTest {
     @Test
     void shouldUseSnapshotWhenCoveredLogIsCorrupt() throws Exception {
         Path damaged = node.copyTo(temporary.resolve("damaged"));
-        flip(segments(damaged).get(0), 200);
+        flipBit(segments(damaged).get(0), 200);
 
         JsonNode saved = json(run("repair", "-o", "json", "--to", temporary.resolve("saved"), damaged));
 
@@ -90,16 +92,16 @@ class RepairTest {
     @Test
     void shouldFallBackToIntactDataAndReportCorruptFiles() throws Exception {
         Path damaged = node.copyTo(temporary.resolve("damaged"));
-        flip(node.newestTableOf(damaged, node.secondSnapshotIndex), 100);
+        flipBit(node.newestTableOf(damaged, node.secondSnapshotIndex), 100);
         List<Path> segments = segments(damaged);
-        flip(segments.get(segments.size() - 2), 3000);
+        flipBit(segments.get(segments.size() - 2), 3000);
 
-        Ended ended = run("repair", "--to", temporary.resolve("saved"), damaged);
+        CommandOutput result = run("repair", "--to", temporary.resolve("saved"), damaged);
 
-        assertThat(ended.exitCode()).isZero();
-        assertThat(ended.out())
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.out())
                 .contains("Not salvaged", segments.get(segments.size() - 2).getFileName() + " at byte ");
-        assertThat(ended.err()).contains("A newer backup or another member may have more data");
+        assertThat(result.err()).contains("A newer backup or another member may have more data");
     }
 
     @Test
@@ -107,26 +109,27 @@ class RepairTest {
         Path damaged = node.copyTo(temporary.resolve("damaged"));
         new LocalDisk().deleteTree(damaged.resolve("snapshots"));
         Path third = segments(damaged).get(2);
-        flip(third, 0);
+        flipBit(third, 0);
 
         JsonNode saved = json(run("repair", "-o", "json", "--to", temporary.resolve("saved"), damaged));
 
+        // A segment's name is its sequence number, followed by its first index.
         long firstOfThird = Long.parseLong(third.getFileName().toString().substring(11, 30));
         assertThat(saved.path("last_index").asLong()).isEqualTo(firstOfThird - 1);
     }
 
     @Test
     void shouldReportWithoutWritingInDryRun() throws Exception {
-        Map<String, String> before = StoppedNodeFixture.everyByte(node.data);
+        Map<String, String> before = StoppedNodeFixture.fileDigests(node.data);
 
-        Ended ended = run("repair", "--dry-run", "--to", temporary.resolve("saved"), node.data);
+        CommandOutput result = run("repair", "--dry-run", "--to", temporary.resolve("saved"), node.data);
 
-        assertThat(ended.out()).contains("would copy", "index " + node.lastIndex);
+        assertThat(result.out()).contains("would copy", "index " + node.lastIndex);
         assertThat(temporary).isEmptyDirectory();
-        assertThat(StoppedNodeFixture.everyByte(node.data)).isEqualTo(before);
+        assertThat(StoppedNodeFixture.fileDigests(node.data)).isEqualTo(before);
     }
 
-    /** A node that founded twice on one snapshot: the second epoch's log does not know the snapshot's term either. */
+    /** The node bootstraps twice from one snapshot without writing, so neither epoch's log has the snapshot's term. */
     @Test
     void shouldSalvageLogWhoseEpochChangedBeforeFirstEntry() throws Exception {
         Path twice = temporary.resolve("twice");
@@ -136,7 +139,7 @@ class RepairTest {
         StartingNode bootstrapNode = StoppedNodeFixture.node(twice).with("raft.bootstrap", "true");
         bootstrapNode.start().close();
         new LocalDisk().deleteTree(twice.resolve("raft"));
-        try (NodeIncarnation nodeIncarnation = bootstrapNode.live(StoppedNodeFixture.TERM + 1)) {
+        try (NodeIncarnation nodeIncarnation = bootstrapNode.startInTerm(StoppedNodeFixture.TERM + 1)) {
             nodeIncarnation.write("after", 5);
         }
         long last = json(run("hash", "-o", "json", twice)).path("index").asLong();
@@ -153,10 +156,10 @@ class RepairTest {
     void shouldRefuseATargetThatExists() throws Exception {
         Files.createDirectory(temporary.resolve("saved"));
 
-        Ended ended = run("repair", "--to", temporary.resolve("saved"), node.data);
+        CommandOutput result = run("repair", "--to", temporary.resolve("saved"), node.data);
 
-        assertThat(ended.exitCode()).isEqualTo(6);
-        assertThat(ended.err()).contains("already exists");
+        assertThat(result.exitCode()).isEqualTo(AgentExitCode.REFUSED.value());
+        assertThat(result.err()).contains("already exists");
         assertThat(temporary.resolve("saved")).isEmptyDirectory();
     }
 
@@ -164,16 +167,16 @@ class RepairTest {
     void shouldReportWhenNothingCanBeSalvaged() throws Exception {
         Path damaged = node.copyTo(temporary.resolve("damaged"));
         new LocalDisk().deleteTree(damaged.resolve("snapshots"));
-        flip(segments(damaged).get(0), 0);
+        flipBit(segments(damaged).get(0), 0);
 
-        Ended ended = run("repair", "--to", temporary.resolve("saved"), damaged);
+        CommandOutput result = run("repair", "--to", temporary.resolve("saved"), damaged);
 
-        assertThat(ended.exitCode()).isEqualTo(11);
-        assertThat(ended.err()).contains("nothing can be salvaged", "try: restore a backup");
+        assertThat(result.exitCode()).isEqualTo(AgentExitCode.DAMAGED.value());
+        assertThat(result.err()).contains("nothing can be salvaged", "try: restore a backup");
         assertThat(temporary.resolve("saved")).doesNotExist();
     }
 
-    /** Flips, zeros, cuts and deletions anywhere: what is saved is a state that the node had, or nothing is. */
+    /** After random bit flips, zeroed ranges, truncations and deletions, repair salvages a past state or nothing. */
     @Test
     void shouldSalvageValidPastStateUnderRandomDamage() {
         Campaign.of("repair of damaged directories", 30, 2_000).forEachSeed(seed -> {
@@ -181,16 +184,16 @@ class RepairTest {
             Path damaged = node.copyTo(temporary.resolve("damaged" + seed));
             Path saved = temporary.resolve("saved" + seed);
             for (int i = random.nextInt(3); i >= 0; i--) {
-                spoil(damaged, random);
+                corruptRandomFile(damaged, random);
             }
-            Map<String, String> before = StoppedNodeFixture.everyByte(damaged);
+            Map<String, String> before = StoppedNodeFixture.fileDigests(damaged);
 
-            Ended ended = run("repair", "-o", "json", "--to", saved, damaged);
+            CommandOutput result = run("repair", "-o", "json", "--to", saved, damaged);
 
-            assertThat(StoppedNodeFixture.everyByte(damaged)).isEqualTo(before);
-            assertThat(ended.exitCode()).as(ended.err()).isIn(0, 11);
-            if (ended.exitCode() == 0) {
-                JsonNode report = json(ended);
+            assertThat(StoppedNodeFixture.fileDigests(damaged)).isEqualTo(before);
+            assertThat(result.exitCode()).as(result.err()).isIn(0, AgentExitCode.DAMAGED.value());
+            if (result.exitCode() == 0) {
+                JsonNode report = json(result);
                 assertThat(report.path("state_hash").asText())
                         .isEqualTo(hashAt.get((int) report.path("last_index").asLong()));
                 assertThat(run("check", saved).exitCode()).isZero();
@@ -202,7 +205,7 @@ class RepairTest {
         });
     }
 
-    private static void spoil(Path data, Random random) throws IOException {
+    private static void corruptRandomFile(Path data, Random random) throws IOException {
         List<Path> files;
         try (Stream<Path> all = Files.walk(data)) {
             files = all.filter(file -> file.toString().matches(".*(\\.wal|snapshot-\\d+/.*)"))
@@ -214,7 +217,7 @@ class RepairTest {
         Path file = files.get(random.nextInt(files.size()));
         byte[] bytes = Files.readAllBytes(file);
         int at = random.nextInt(bytes.length);
-        // A new file each time: a flip in place would reach the original through hard links between snapshots.
+        // Replaces the file, because a change in place would also affect the snapshots that share it by a hard link.
         Files.delete(file);
         switch (random.nextInt(4)) {
             case 0 -> bytes[at] ^= 1;
@@ -227,8 +230,8 @@ class RepairTest {
         Files.write(file, bytes);
     }
 
-    private static JsonNode json(Ended ended) throws IOException {
-        assertThat(ended.exitCode()).as(ended.err()).isZero();
-        return Json.mapper().readTree(ended.out());
+    private static JsonNode json(CommandOutput result) throws IOException {
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        return Json.mapper().readTree(result.out());
     }
 }

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Every line of the runbooks that begins with an offline command is one that can be typed. */
+/** Checks that the command line parser accepts every {@code raftkv-agent offline} command in the runbooks. */
 class RunbookOfflineCommandsTest {
     private static final Pattern LINE = Pattern.compile("(?:sudo -u raftkv )?raftkv-agent offline (.+)");
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the reader that draws a random sample of the data keys while another caller scans all keys through it. */
 class SamplingReaderTest {
     private static final int KEYS = 40;
 
@@ -30,7 +31,7 @@ class SamplingReaderTest {
 
     private List<SamplingReader.SampledKey> sample(int size, long seed) {
         SamplingReader sample = new SamplingReader(state, size, seed);
-        assertThat(StateTotals.of(sample)).as("who reads sees all").isEqualTo(StateTotals.of(state));
+        assertThat(StateTotals.of(sample)).as("the scan still sees every key").isEqualTo(StateTotals.of(state));
         return sample.keys();
     }
 

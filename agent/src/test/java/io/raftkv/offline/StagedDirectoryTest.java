@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A directory that is made appears whole, whatever else is made under its name. */
+/** Tests that a directory is created atomically, by filling {@code <name>.part} and then renaming it into place. */
 class StagedDirectoryTest {
     @TempDir
     Path home;
@@ -21,12 +21,12 @@ class StagedDirectoryTest {
     @Test
     void shouldRejectConcurrentCreationOfSameDirectory() throws Exception {
         Path target = home.resolve("restored");
-        StagedDirectory.of(disk, target).create(made -> {
-            Files.writeString(made.resolve("first"), "1");
+        StagedDirectory.of(disk, target).create(staging -> {
+            Files.writeString(staging.resolve("first"), "1");
             assertThatThrownBy(() -> StagedDirectory.of(disk, target).create(other -> {}))
                     .isInstanceOf(OfflineException.class)
                     .hasMessageContaining("is already creating");
-            Files.writeString(made.resolve("second"), "2");
+            Files.writeString(staging.resolve("second"), "2");
         });
         assertThat(disk.list(target)).containsExactly(target.resolve("first"), target.resolve("second"));
         assertThat(disk.list(home)).containsExactly(target);
@@ -39,7 +39,7 @@ class StagedDirectoryTest {
         Files.writeString(archive, "the only one");
 
         assertThatThrownBy(
-                        () -> StagedDirectory.of(disk, home.resolve("restored")).create(made -> {}))
+                        () -> StagedDirectory.of(disk, home.resolve("restored")).create(staging -> {}))
                 .isInstanceOf(OfflineException.class)
                 .hasMessageContaining("it contains backup.tar.gz");
         assertThat(archive).hasContent("the only one");
@@ -49,7 +49,7 @@ class StagedDirectoryTest {
     void shouldCleanUpAfterFailure() throws Exception {
         Path target = home.resolve("restored");
         StagedDirectory directory = StagedDirectory.of(disk, target);
-        assertThatThrownBy(() -> directory.create(made -> Files.delete(made.resolve("missing"))))
+        assertThatThrownBy(() -> directory.create(staging -> Files.delete(staging.resolve("missing"))))
                 .hasMessageContaining("missing");
         assertThat(disk.list(home)).isEmpty();
     }

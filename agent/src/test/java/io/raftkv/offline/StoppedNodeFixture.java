@@ -36,7 +36,7 @@ final class StoppedNodeFixture {
     StoppedNodeFixture(Path data) throws Exception {
         this.data = data;
         StartingNode node = node(data).with("raft.bootstrap", "true");
-        try (NodeIncarnation nodeIncarnation = node.live(TERM)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(TERM)) {
             nodeIncarnation.members("node1=node1:7000", "node2=node2:7000", "node3=node3:7000");
             firstSnapshotIndex =
                     nodeIncarnation.write("a" + LONG, 20).snapshot().manifest().index();
@@ -74,9 +74,9 @@ final class StoppedNodeFixture {
     }
 
     /** The exit code, standard output and standard error of a command. */
-    record Ended(int exitCode, String out, String err) {}
+    record CommandOutput(int exitCode, String out, String err) {}
 
-    static Ended run(Object... arguments) {
+    static CommandOutput run(Object... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         String[] words = Stream.of(arguments).map(Object::toString).toArray(String[]::new);
@@ -84,7 +84,7 @@ final class StoppedNodeFixture {
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(words);
-        return new Ended(exitCode, out.toString(), err.toString());
+        return new CommandOutput(exitCode, out.toString(), err.toString());
     }
 
     static List<Path> segments(Path data) throws IOException {
@@ -106,7 +106,7 @@ final class StoppedNodeFixture {
     }
 
     /** Flips one bit in place, as a faulty disk would, so that all hard links to the file are affected. */
-    static void flip(Path file, long offset) throws IOException {
+    static void flipBit(Path file, long offset) throws IOException {
         try (RandomAccessFile opened = new RandomAccessFile(file.toFile(), "rw")) {
             opened.seek(offset);
             int before = opened.read();
@@ -116,7 +116,7 @@ final class StoppedNodeFixture {
     }
 
     /** Returns the modification time and SHA-256 digest of every file, so that tests can detect any modification. */
-    static Map<String, String> everyByte(Path directory) throws IOException {
+    static Map<String, String> fileDigests(Path directory) throws IOException {
         Map<String, String> all = new TreeMap<>();
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.toList()) {

@@ -12,7 +12,7 @@ import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.offline.StoppedNodeFixture.Ended;
+import io.raftkv.offline.StoppedNodeFixture.CommandOutput;
 import io.raftkv.snapshot.SnapshotCandidate;
 import io.raftkv.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Any entry and any time of a chain of five backups restores to exactly the state that the node had then. */
+/**
+ * Tests {@code raftkv-agent offline unpack} on a chain of five backups, {@code b-1} to {@code b-5}. A restore to any
+ * index or time must yield exactly the state that the node had then.
+ */
 @Tag("seeded")
 class UnpackTest {
     @TempDir
@@ -49,7 +52,7 @@ class UnpackTest {
         return temporary.resolve("restored");
     }
 
-    private Ended unpack(List<Path> archives, Object... options) {
+    private CommandOutput unpack(List<Path> archives, Object... options) {
         List<Object> arguments = new ArrayList<>(List.of("unpack", "-o", "json"));
         arguments.addAll(List.of(options));
         arguments.addAll(archives);
@@ -57,13 +60,13 @@ class UnpackTest {
         return run(arguments.toArray());
     }
 
-    private static JsonNode json(Ended ended) throws IOException {
-        assertThat(ended.exitCode()).as(ended.err()).isZero();
-        return Json.mapper().readTree(ended.out());
+    private static JsonNode json(CommandOutput result) throws IOException {
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        return Json.mapper().readTree(result.out());
     }
 
-    /** By reading every key of the state that is rebuilt from what was unpacked. */
-    private void requireState(long index, String clusterId) throws IOException {
+    /** Rebuilds the state from the unpacked directory, and compares its hash with the node's hash at this index. */
+    private void assertRestoredState(long index, String clusterId) throws IOException {
         JsonNode hash = json(run("hash", "-o", "json", "--work-dir", temporary, target()));
         ArchivedStateSummary expected = chain.stateAt(index);
         assertThat(hash.path("index").asLong()).isEqualTo(index);
@@ -92,16 +95,16 @@ class UnpackTest {
             assertThat(unpacked.path("index").asLong()).isEqualTo(expected);
             assertThat(unpacked.path("stamp_millis").asLong()).isEqualTo(chain.stampAt(expected));
             String former = unpacked.path("former_cluster_id").asText();
-            requireState(expected, clusterId == null ? former : clusterId);
+            assertRestoredState(expected, clusterId == null ? former : clusterId);
             new LocalDisk().deleteTree(target());
         });
     }
 
-    /** Between the last entry of one archive and the first of the next: who resumes by index must find the same. */
+    /** A time between two archives must select the same restore point as the earlier archive's last index. */
     @Test
     void shouldFindSamePointByTimeAndIndexAtArchiveBoundaries() throws Exception {
         RestorePointSearch search = new RestorePointSearch(new LocalDisk(), Optional.empty());
-        int met = 0;
+        int boundariesChecked = 0;
         for (int count = 1; count < chain.archives.size(); count++) {
             long end = search.find(chain.archives.subList(0, count), RestoreTarget.LATEST, BackupProgressListener.NONE)
                     .last()
@@ -111,10 +114,10 @@ class UnpackTest {
                 assertThat(search.find(chain.archives, time, BackupProgressListener.NONE))
                         .isEqualTo(search.find(
                                 chain.archives, new RestoreTarget.AtIndex(end), BackupProgressListener.NONE));
-                met++;
+                boundariesChecked++;
             }
         }
-        assertThat(met).isPositive();
+        assertThat(boundariesChecked).isPositive();
     }
 
     @Test
@@ -124,22 +127,22 @@ class UnpackTest {
         assertThat(planned.path("state_hash").asText())
                 .isEqualTo(chain.stateAt(chain.lastIndex).stateHash());
         json(unpack(chain.archives));
-        requireState(chain.lastIndex, planned.path("cluster_id").asText());
-        assertThat(Files.getPosixFilePermissions(target())).hasSize(3);
+        assertRestoredState(chain.lastIndex, planned.path("cluster_id").asText());
+        assertThat(Files.getPosixFilePermissions(target())).as("rwx for the owner only").hasSize(3);
     }
 
     @Test
     void shouldRejectOutOfRangeTargetAndReportNearestPoint() throws Exception {
-        requireOutside("--to-index", chain.snapshotIndex - 1, chain.snapshotIndex);
-        requireOutside("--to-index", chain.lastIndex + 1, chain.lastIndex);
-        requireOutside("--to-time", Instant.ofEpochMilli(chain.stampAt(chain.snapshotIndex) - 1), chain.snapshotIndex);
-        requireOutside("--to-time", Instant.ofEpochMilli(chain.stampAt(chain.lastIndex) + 1), chain.lastIndex);
+        assertOutOfRange("--to-index", chain.snapshotIndex - 1, chain.snapshotIndex);
+        assertOutOfRange("--to-index", chain.lastIndex + 1, chain.lastIndex);
+        assertOutOfRange("--to-time", Instant.ofEpochMilli(chain.stampAt(chain.snapshotIndex) - 1), chain.snapshotIndex);
+        assertOutOfRange("--to-time", Instant.ofEpochMilli(chain.stampAt(chain.lastIndex) + 1), chain.lastIndex);
     }
 
-    private void requireOutside(String option, Object value, long nearest) {
-        Ended ended = unpack(chain.archives, option, value);
-        assertThat(ended.exitCode()).isEqualTo(AgentExitCode.NOT_FOUND.value());
-        assertThat(ended.err())
+    private void assertOutOfRange(String option, Object value, long nearest) {
+        CommandOutput result = unpack(chain.archives, option, value);
+        assertThat(result.exitCode()).isEqualTo(AgentExitCode.NOT_FOUND.value());
+        assertThat(result.err())
                 .contains("index " + nearest + " (" + Instant.ofEpochMilli(chain.stampAt(nearest)) + ")")
                 .contains("--to-index " + nearest);
         assertThat(target()).doesNotExist();
@@ -148,16 +151,16 @@ class UnpackTest {
     @Test
     void shouldRejectBrokenBackupChain() {
         List<Path> all = chain.archives;
-        requireRefused(all.subList(1, 3), "continues b-1");
-        requireRefused(List.of(all.get(0), all.get(2)), "it does not continue b-1.tar.gz");
-        requireRefused(List.of(all.get(0), all.get(1), all.get(1)), "it does not continue b-2.tar.gz");
-        requireRefused(List.of(all.get(0), all.get(0)), "it is a full backup");
+        assertRefused(all.subList(1, 3), "continues b-1");
+        assertRefused(List.of(all.get(0), all.get(2)), "it does not continue b-1.tar.gz");
+        assertRefused(List.of(all.get(0), all.get(1), all.get(1)), "it does not continue b-2.tar.gz");
+        assertRefused(List.of(all.get(0), all.get(0)), "it is a full backup");
     }
 
-    private void requireRefused(List<Path> archives, String reason) {
-        Ended ended = unpack(archives);
-        assertThat(ended.exitCode()).isEqualTo(AgentExitCode.DAMAGED.value());
-        assertThat(ended.err()).contains(reason);
+    private void assertRefused(List<Path> archives, String reason) {
+        CommandOutput result = unpack(archives);
+        assertThat(result.exitCode()).isEqualTo(AgentExitCode.DAMAGED.value());
+        assertThat(result.err()).contains(reason);
         assertThat(target()).doesNotExist();
     }
 
@@ -165,15 +168,15 @@ class UnpackTest {
     void shouldAcceptOptionsAnywhereAndRequireBothArguments() throws Exception {
         Path first = chain.archives.get(0);
         json(run("unpack", first, "--to-index", chain.snapshotIndex, "-o", "json", target()));
-        requireState(
+        assertRestoredState(
                 chain.snapshotIndex,
                 json(run("hash", "-o", "json", target())).path("cluster_id").asText());
-        Ended alone = run("unpack", first);
+        CommandOutput alone = run("unpack", first);
         assertThat(alone.exitCode()).isEqualTo(AgentExitCode.USAGE.value());
         assertThat(alone.err()).contains("ARCHIVE... TARGET_DIR");
     }
 
-    /** Hours for large data: what was verified on its way in is not read once more by the start. */
+    /** Startup verifies an imported snapshot in full, which can take hours and repeats what unpack has verified. */
     @Test
     void shouldMarkSnapshotAsLocalWhenUnpackingForStartup() throws Exception {
         Path copied = temporary.resolve("copied");
@@ -192,10 +195,10 @@ class UnpackTest {
     @Test
     void shouldAcceptOnlyEmptyTargetDirectory() throws Exception {
         Files.createDirectory(target());
-        // What a killed process left.
+        // A killed unpack has left its staging directory behind.
         Files.createDirectories(temporary.resolve("restored.part/restored/snapshots"));
         json(unpack(chain.archives.subList(0, 1)));
-        Ended again = unpack(chain.archives.subList(0, 1));
+        CommandOutput again = unpack(chain.archives.subList(0, 1));
         assertThat(again.exitCode()).isEqualTo(AgentExitCode.REFUSED.value());
         assertThat(again.err()).contains("not empty");
         try (var left = Files.list(temporary)) {

@@ -1,13 +1,14 @@
 package io.raftkv.offline;
 
-import static io.raftkv.offline.StoppedNodeFixture.flip;
+import static io.raftkv.offline.StoppedNodeFixture.flipBit;
 import static io.raftkv.offline.StoppedNodeFixture.run;
 import static io.raftkv.offline.StoppedNodeFixture.segments;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.offline.StoppedNodeFixture.Ended;
+import io.raftkv.offline.StoppedNodeFixture.CommandOutput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,7 +18,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code wal-dump} shows every entry with its place, as far as the log is whole, and says how it ends. */
+/**
+ * Tests that {@code raftkv-agent offline wal-dump} prints each entry up to any corruption, followed by a verdict on the
+ * log. The node's last entry puts the key {@code tail4} in term 3.
+ */
 class WalDumpTest {
     @TempDir
     static Path home;
@@ -28,7 +32,7 @@ class WalDumpTest {
     Path temporary;
 
     @BeforeAll
-    static void stopANode() throws Exception {
+    static void createStoppedNode() throws Exception {
         node = new StoppedNodeFixture(home.resolve("node1"));
     }
 
@@ -63,33 +67,33 @@ class WalDumpTest {
     @Test
     void shouldShowADamagedLogUpToTheDamageAndChangeNothing() throws IOException {
         Path damaged = node.copyTo(temporary.resolve("damaged"));
-        flip(segments(damaged).get(1), 200);
-        Map<String, String> before = StoppedNodeFixture.everyByte(damaged);
+        flipBit(segments(damaged).get(1), 200);
+        Map<String, String> before = StoppedNodeFixture.fileDigests(damaged);
 
-        Ended ended = run("wal-dump", "-o", "json", damaged);
+        CommandOutput result = run("wal-dump", "-o", "json", damaged);
 
-        assertThat(ended.exitCode()).isEqualTo(11);
-        List<JsonNode> lines = lines(ended);
+        assertThat(result.exitCode()).isEqualTo(AgentExitCode.DAMAGED.value());
+        List<JsonNode> lines = lines(result);
         JsonNode verdict = lines.get(lines.size() - 1);
         assertThat(verdict.path("usable").asBoolean()).isFalse();
         assertThat(verdict.path("verdict").asText())
                 .contains(segments(damaged).get(1).getFileName().toString(), "at byte");
         assertThat(verdict.path("last_index").asLong())
                 .isEqualTo(lines.get(lines.size() - 2).path("index").asLong());
-        assertThat(StoppedNodeFixture.everyByte(damaged)).isEqualTo(before);
+        assertThat(StoppedNodeFixture.fileDigests(damaged)).isEqualTo(before);
     }
 
     @Test
     void shouldRefuseARangeThatEndsBeforeItBegins() {
-        Ended ended = run("wal-dump", "--from", 9, "--to", 3, node.data);
+        CommandOutput result = run("wal-dump", "--from", 9, "--to", 3, node.data);
 
-        assertThat(ended.exitCode()).isEqualTo(2);
-        assertThat(ended.err()).contains("--to 3 is before --from 9", "try: --from 3 --to 9");
+        assertThat(result.exitCode()).isEqualTo(AgentExitCode.USAGE.value());
+        assertThat(result.err()).contains("--to 3 is before --from 9", "try: --from 3 --to 9");
     }
 
-    private static List<JsonNode> lines(Ended ended) throws IOException {
+    private static List<JsonNode> lines(CommandOutput result) throws IOException {
         List<JsonNode> lines = new ArrayList<>();
-        for (String line : ended.out().lines().toList()) {
+        for (String line : result.out().lines().toList()) {
             lines.add(Json.mapper().readTree(line));
         }
         return lines;

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waiting with a deadline: for a condition that another thread brings about, and for futures. */
+/** Waits for a condition or a future, and fails the test if the deadline passes. */
 public final class Await {
     public static final Duration DEADLINE = Duration.ofSeconds(60);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -21,7 +21,7 @@ public final class Await {
         long deadline = System.nanoTime() + DEADLINE.toNanos();
         while (!holds.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                fail("waited %s in vain until %s", DEADLINE, description);
+                fail("timed out after %s waiting until %s", DEADLINE, description);
             }
             LockSupport.parkNanos(POLL_NANOS);
         }

@@ -26,8 +26,16 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests group commit, in which the proposer combines commands into one log entry, called a batch or group. An entry
+ * stays in flight until the test calls {@code engine.apply} with its zero-based number.
+ *
+ * <p>The arguments of {@link ProposerOptions} are whether to batch, a batch's maximum commands, its maximum bytes, its
+ * maximum wait, and the queue's capacity.
+ */
 final class ProposerTest {
     private static final Duration NEVER = Duration.ofHours(1);
+    private static final long FSYNC_NANOS = 7;
 
     private final FakeEngine engine = new FakeEngine();
     private final AtomicLong clock = new AtomicLong(1000);
@@ -64,6 +72,7 @@ final class ProposerTest {
         assertThat(proposer.queued()).isEqualTo(1);
     }
 
+    /** A step with a prefix may load any number of keys, so it is the last command of its batch. */
     @Test
     void shouldEndBatchAtCommandThatMayLoadMuchStoredData() {
         proposer = onDemand(4, System::nanoTime);
@@ -90,8 +99,8 @@ final class ProposerTest {
         for (int i = 0; i < 20; i++) {
             results.add(proposer.submit(
                     put("key" + i),
-                    (queue, gathering, force, commit, apply) ->
-                            times.add(new long[] {queue, gathering, force, commit, apply})));
+                    (queue, batching, fsync, commit, apply) ->
+                            times.add(new long[] {queue, batching, fsync, commit, apply})));
         }
         proposer.proposeDue();
         proposer.proposeDue();
@@ -102,14 +111,14 @@ final class ProposerTest {
         long all = System.nanoTime() - begun;
 
         assertThat(times).hasSize(20).allSatisfy(parts -> {
-            assertThat(parts[2]).isEqualTo(7);
+            assertThat(parts[2]).isEqualTo(FSYNC_NANOS);
             assertThat(parts[0]).isNotNegative();
             assertThat(parts[1]).isNotNegative();
             assertThat(parts[3]).isPositive();
             assertThat(parts[4]).isPositive();
             assertThat(parts[0] + parts[1] + parts[3] + parts[4]).isBetween(1L, all);
         });
-        assertThat(times.subList(0, 10)).as("the first ten found room").allMatch(parts -> parts[0] == 0);
+        assertThat(times.subList(0, 10)).as("the first ten fit into the next batch, so they do not queue").allMatch(parts -> parts[0] == 0);
     }
 
     @Test
@@ -137,6 +146,7 @@ final class ProposerTest {
         assertThat(engine.groupSizes()).containsExactly(8, 8);
     }
 
+    /** The next batch waits a quarter of the last round trip for the large batch's clients to send again. */
     @Test
     void shouldLingerBrieflyAfterLargeBatch() {
         AtomicLong nanos = new AtomicLong();
@@ -226,7 +236,7 @@ final class ProposerTest {
     }
 
     @Test
-    void shouldFollowAClockThatIsSetBack() {
+    void shouldStampEntriesWithWallClockEvenIfItIsSetBack() {
         proposer = proposer(new ProposerOptions(true, 100, 1 << 20, NEVER, 1000));
         for (long now : new long[] {1000, 900, 1500}) {
             clock.set(now);
@@ -241,14 +251,16 @@ final class ProposerTest {
 
     @Test
     void shouldPropagateEngineFailureToWholeBatch() {
-        proposer = proposer(new ProposerOptions(true, 100, 1 << 20, NEVER, 1000));
-        CompletableFuture<CommandResult> result = proposer.submit(put("key"));
-        engine.awaitGroups(1);
+        proposer = onDemand(100, () -> 0);
+        List<CompletableFuture<CommandResult>> batch = List.of(proposer.submit(put("a")), proposer.submit(put("b")));
+        proposer.proposeDue();
+
         engine.fail(0, new OutcomeUnknownException("leader stepped down"));
 
-        assertThat(Await.failure(result)).isInstanceOf(OutcomeUnknownException.class);
+        assertThat(engine.groupSizes()).containsExactly(2);
+        assertThat(batch).map(Await::failure).hasOnlyElementsOfType(OutcomeUnknownException.class);
         CompletableFuture<CommandResult> next = proposer.submit(put("next"));
-        engine.awaitGroups(2);
+        proposer.proposeDue();
         engine.apply(1);
         Await.result(next);
     }
@@ -274,7 +286,7 @@ final class ProposerTest {
                 engine, options, clock::get, () -> ClockReading.NONE, BatchLimit.NONE, ProposerListener.NONE);
     }
 
-    /** Sends batches only when the test says so. */
+    /** Returns a proposer without a thread, which sends a batch only when the test calls {@code proposeDue}. */
     private Proposer onDemand(int batchSize, LongSupplier nanos) {
         return Proposer.onDemand(
                 engine,
@@ -308,7 +320,7 @@ final class ProposerTest {
                 KeyNamespace.DATA, List.of(), List.of(new Mutation.Put(Bytes.utf8(key), Bytes.utf8(value))));
     }
 
-    /** Takes entries and applies them when the test says so. */
+    /** Records the proposed entries, and completes each only when the test applies or fails it. */
     private static final class FakeEngine extends RaftEngineStub {
         private final List<CommandGroup> groups = new ArrayList<>();
         private final List<CompletableFuture<ProposalResult>> futures = new ArrayList<>();
@@ -365,7 +377,7 @@ final class ProposerTest {
             List<CommandResult> results = groups().get(index).commands().stream()
                     .map(command -> (CommandResult) new CommandResult.Written(index, List.of()))
                     .toList();
-            future(index).complete(new ProposalResult(new LogPosition(1, index + 1), results, System.nanoTime(), 7));
+            future(index).complete(new ProposalResult(new LogPosition(1, index + 1), results, System.nanoTime(), FSYNC_NANOS));
         }
 
         void fail(int index, RuntimeException cause) {

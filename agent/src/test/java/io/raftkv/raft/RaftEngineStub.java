@@ -5,7 +5,7 @@ import io.raftkv.snapshot.SnapshotManifest;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Fails on every call; a test overrides what it means to be called. */
+/** An engine whose methods fail the test, unless the test overrides them. */
 public class RaftEngineStub implements RaftEngine {
     @Override
     public CompletableFuture<ProposalResult> propose(CommandGroup group) {

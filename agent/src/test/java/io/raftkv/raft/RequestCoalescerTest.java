@@ -11,12 +11,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests how concurrent callers share rounds of one expensive operation, such as ReadIndex. A coalescer's {@code join()}
+ * does not block: it returns a future for the result of a round that starts after the call.
+ */
 final class RequestCoalescerTest {
     private final List<CompletableFuture<Integer>> rounds = new CopyOnWriteArrayList<>();
     private final AtomicLong nanos = new AtomicLong();
-    private final RequestCoalescer<Integer> shared = new RequestCoalescer<>(this::begin, 100);
+    private final RequestCoalescer<Integer> shared = new RequestCoalescer<>(this::startRound, 100);
 
-    private CompletableFuture<Integer> begin() {
+    private CompletableFuture<Integer> startRound() {
         rounds.add(new CompletableFuture<>());
         return rounds.get(rounds.size() - 1);
     }
@@ -60,7 +64,8 @@ final class RequestCoalescerTest {
 
     @Test
     void shouldRejectCallersAboveLimit() {
-        RequestCoalescer<Integer> small = new RequestCoalescer<>(this::begin, 2);
+        RequestCoalescer<Integer> small = new RequestCoalescer<>(this::startRound, 2);
+        // The first caller starts a round, and the next two reach the limit of waiting callers.
         small.join();
         small.join();
         small.join();
@@ -83,10 +88,10 @@ final class RequestCoalescerTest {
 
     @Test
     void shouldNotBlockLaterCallersOnStuckRound() {
-        RequestCoalescer<Integer> impatient =
-                new RequestCoalescer<>(this::begin, 100, Duration.ofMillis(20), 8, nanos::get);
-        CompletableFuture<Integer> stuck = impatient.join();
-        CompletableFuture<Integer> late = impatient.join();
+        RequestCoalescer<Integer> overlapping =
+                new RequestCoalescer<>(this::startRound, 100, Duration.ofMillis(20), 8, nanos::get);
+        CompletableFuture<Integer> stuck = overlapping.join();
+        CompletableFuture<Integer> late = overlapping.join();
         nanos.addAndGet(Duration.ofMillis(20).toNanos());
 
         Await.until("a second round begins", () -> rounds.size() == 2);
@@ -97,14 +102,14 @@ final class RequestCoalescerTest {
         assertThat(stuck).isNotDone();
         rounds.get(0).complete(1);
         assertThat(stuck).isCompletedWithValue(1);
-        impatient.join();
+        overlapping.join();
         assertThat(rounds).hasSize(3);
     }
 
     @Test
     void shouldPipelineALimitedNumberOfRoundsAtIntervals() {
         RequestCoalescer<Integer> pipelined =
-                new RequestCoalescer<>(this::begin, 100, Duration.ofHours(1), 8, nanos::get);
+                new RequestCoalescer<>(this::startRound, 100, Duration.ofHours(1), 8, nanos::get);
         List<CompletableFuture<Integer>> callers = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             callers.add(pipelined.join());
@@ -116,18 +121,19 @@ final class RequestCoalescerTest {
             rounds.get(round).complete(round);
         }
 
+        // Every second caller starts a round, until four are running. The last three callers share a fifth round.
         assertThat(callers).map(caller -> caller.getNow(-1)).containsExactly(0, 1, 1, 2, 2, 3, 3, 4, 4, 4);
     }
 
     @Test
     void shouldLimitConcurrentRounds() {
-        RequestCoalescer<Integer> impatient =
-                new RequestCoalescer<>(this::begin, 100, Duration.ofMillis(1), 2, System::nanoTime);
-        impatient.join();
-        impatient.join();
+        RequestCoalescer<Integer> overlapping =
+                new RequestCoalescer<>(this::startRound, 100, Duration.ofMillis(1), 2, System::nanoTime);
+        overlapping.join();
+        overlapping.join();
         Await.until("a second round begins", () -> rounds.size() == 2);
-        CompletableFuture<Integer> third = impatient.join();
-        CompletableFuture<Integer> fourth = impatient.join();
+        CompletableFuture<Integer> third = overlapping.join();
+        CompletableFuture<Integer> fourth = overlapping.join();
         assertThat(rounds).hasSize(2);
 
         rounds.get(0).complete(1);

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
+/**
+ * The policy requires 10,000 operations, and an interval of 30 seconds plus this node's offset of 3 seconds. The
+ * arguments of {@code isDue} are the operations and the time since the last snapshot, and that snapshot's duration.
+ */
 final class SnapshotPolicyTest {
     private final SnapshotPolicy policy = new SnapshotPolicy(10_000, Duration.ofSeconds(30), Duration.ofSeconds(3));
 

@@ -14,6 +14,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests how the key space is split into ranges of similar size for parallel scans. */
 class KeyRangeSplitterTest {
     private static final int KEYS = 20_000;
     private static final int VALUE_BYTES = 500;
@@ -21,7 +22,7 @@ class KeyRangeSplitterTest {
     @TempDir
     private Path directory;
 
-    /** More than the memtables hold, so that there are files to go by. */
+    /** Writes more than the memtables hold, because the split is based on the SST files. */
     private RocksKeySpace filled() {
         RocksKeySpace keySpace = RocksKeySpace.open(directory, RocksOptions.ofBudget(3 << 20));
         Random random = new Random(1);

@@ -38,6 +38,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests the RocksDB state that is rebuilt from a snapshot at each start, and that another snapshot can replace while it
+ * is being read. Each replacement is a new generation in its own directory.
+ */
 class RebuildableKeySpaceTest extends KeySpaceContract {
     private static final RocksOptions SMALL_BUDGET = RocksOptions.ofBudget(8 << 20);
 

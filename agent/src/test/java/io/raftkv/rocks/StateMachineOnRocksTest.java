@@ -14,7 +14,7 @@ import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The state machine comes to the same results and state on RocksDB as on maps, also across a snapshot. */
+/** Tests that the state machine behaves identically on RocksDB and in memory, even across a snapshot. */
 class StateMachineOnRocksTest {
     private static final RocksOptions SMALL = RocksOptions.ofBudget(8 << 20);
 
@@ -41,6 +41,7 @@ class StateMachineOnRocksTest {
                     disk.list(checkpoint).stream()
                             .map(file -> file.getFileName().toString())
                             .toList()));
+            // The first 100 of these entries are already in the snapshot, and must not be applied again.
             assertThat(machine.apply(log.subList(100, 400)).results().subList(100, 300))
                     .as("seed %s", seed)
                     .isEqualTo(expected.results().subList(200, 400));

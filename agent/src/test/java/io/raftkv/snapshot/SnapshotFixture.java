@@ -58,7 +58,7 @@ public final class SnapshotFixture implements AutoCloseable {
     }
 
     /** Backdates everything in {@code snapshots/} and the {@code published} marker by one hour. */
-    void letTimePass() throws IOException {
+    void backdateFiles() throws IOException {
         try (Stream<Path> paths = Stream.concat(Files.walk(store.directory()), Stream.of(data.resolve("published")))) {
             for (Path path : paths.toList()) {
                 FileTime time = Files.getLastModifiedTime(path);

@@ -20,6 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/**
+ * Tests which snapshot a node chooses at startup, and which snapshots it prunes. The {@code published} marker file
+ * identifies the node's own snapshots. Any other snapshot was imported ({@code broughtIn}) by an operator for a
+ * restore, so it takes precedence.
+ */
 class SnapshotStoreTest {
     @TempDir
     private Path directory;
@@ -62,7 +67,7 @@ class SnapshotStoreTest {
     void shouldPreferImportedSnapshotEvenIfOlder() throws Exception {
         PublishedSnapshot backup = backedUp(node.snapshot());
         node.snapshot();
-        node.letTimePass();
+        node.backdateFiles();
         SnapshotFixture.copyOver(backup.directory(), node.store.directory().resolve(name(backup)));
 
         SnapshotSelection choice = node.store.choose();
@@ -102,7 +107,7 @@ class SnapshotStoreTest {
     void shouldStopPreferringImportedSnapshotOnceAcknowledged() throws Exception {
         PublishedSnapshot backup = backedUp(node.snapshot());
         PublishedSnapshot own = node.snapshot();
-        node.letTimePass();
+        node.backdateFiles();
         SnapshotFixture.copyOver(backup.directory(), node.store.directory().resolve(name(backup)));
 
         node.store.markAllPublished();
@@ -115,7 +120,7 @@ class SnapshotStoreTest {
     void shouldNotFallBackToLocalSnapshotWhenImportedSnapshotIsCorrupt() throws Exception {
         PublishedSnapshot backup = backedUp(node.snapshot());
         node.snapshot();
-        node.letTimePass();
+        node.backdateFiles();
         Path copied = node.store.directory().resolve(name(backup));
         SnapshotFixture.copyOver(backup.directory(), copied);
         Corruption.FLIPPED_BYTE.apply(copied.resolve(anyFile(backup)));
@@ -135,6 +140,7 @@ class SnapshotStoreTest {
         PublishedSnapshot bad = node.snapshot();
         Path victim = bad.directory().resolve(corruption.victim(bad, good));
         corruption.apply(victim);
+        // Resets the modification times, so that the corrupt snapshot does not look imported.
         Files.setLastModifiedTime(bad.directory(), Files.getLastModifiedTime(good.directory()));
         if (Files.exists(victim)) {
             Files.setLastModifiedTime(victim, Files.getLastModifiedTime(good.directory()));
@@ -143,15 +149,13 @@ class SnapshotStoreTest {
         assertThatThrownBy(() -> SnapshotVerificationLevel.FULL.verify(node.disk, bad.directory()))
                 .isInstanceOf(SnapshotInvalidException.class)
                 .hasMessageContaining(bad.directory().toString());
-        if (corruption != Corruption.FLIPPED_BYTE) {
-            SnapshotSelection choice = node.store.choose();
-            assertThat(choice.chosen()).contains(good);
-            assertThat(choice.others().get(0).problem()).isNotEmpty();
-        }
+        SnapshotSelection choice = node.store.choose();
+        assertThat(choice.chosen()).contains(good);
+        assertThat(choice.others().get(0).problem()).isNotEmpty();
     }
 
     @Test
-    void shouldRefuseADirectoryWhoseNameIsNotItsIndex() throws Exception {
+    void shouldRejectSnapshotWhoseDirectoryNameHasAnotherIndex() throws Exception {
         PublishedSnapshot snapshot = node.snapshot();
         Files.move(snapshot.directory(), node.store.directory().resolve("snapshot-999999"));
         assertThat(node.store.candidates()).singleElement().satisfies(found -> {
@@ -243,7 +247,7 @@ class SnapshotStoreTest {
         MANIFEST_TRUNCATED,
         MANIFEST_ZEROED;
 
-        /** A file that the other snapshot does not share: damage to a shared one would be damage to both. */
+        /** Returns a file that the other snapshot does not share, so that only this snapshot is corrupted. */
         String victim(PublishedSnapshot snapshot, PublishedSnapshot other) {
             if (name().startsWith("MANIFEST")) {
                 return SnapshotManifest.FILE_NAME;
@@ -270,7 +274,9 @@ class SnapshotStoreTest {
         }
     }
 
-    /** A later force of the same directory may succeed and prove nothing. */
+    /**
+     * Closing a hold prunes, but cannot report a failed fsync. A later fsync may succeed although the change was lost.
+     */
     @Test
     void shouldNotPublishAfterUnreportedFsyncFailure() throws Exception {
         PublishedSnapshot first = node.snapshot();

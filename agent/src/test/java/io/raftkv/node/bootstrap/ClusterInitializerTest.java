@@ -1,5 +1,6 @@
 package io.raftkv.node.bootstrap;
 
+import static io.raftkv.node.bootstrap.StartingNode.LISTS_THIS_NODE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,7 +15,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests when {@code raftkvctl cluster init} may bootstrap a cluster from {@code raft.initial_members}. The node under
+ * test is the first of two listed members. Unless a test changes it, the second reports that it is empty.
+ */
 final class ClusterInitializerTest {
+    private static final boolean WITH_RESTORED_FLAG = true;
+    private static final boolean WITHOUT_FLAG = false;
+    private static final boolean EMPTY = true;
+    private static final boolean HAS_DATA = false;
     private static final String SECOND = "http://node2:8080";
     private static final List<String> MEMBERS = List.of("http://node1:8080", SECOND);
 
@@ -24,12 +33,12 @@ final class ClusterInitializerTest {
     void configureFirstMember(@TempDir Path directory) throws IOException {
         node = new StartingNode(directory.resolve("data"), "node1")
                 .with("raft.initial_members", "node1:8080,node2:8080");
-        secondReports(SECOND, MEMBERS, true);
+        secondReports(SECOND, MEMBERS, EMPTY);
     }
 
     @Test
     void shouldBootstrapOnceEveryMemberIsEmptyAndThenResume() throws Exception {
-        UUID cluster = initialize(false).clusterId();
+        UUID cluster = initialize(WITHOUT_FLAG).clusterId();
 
         try (PreparedNode restarted = node.start()) {
             restarted.wal().wal().close();
@@ -40,55 +49,56 @@ final class ClusterInitializerTest {
     @Test
     void shouldNotTreatAnUnreachableMemberAsEmpty() {
         node.initStatuses.clear();
-        assertRefused(false, "has not confirmed that it is empty");
+        assertRefused(WITHOUT_FLAG, "has not confirmed that it is empty");
     }
 
     @Test
     void shouldIgnoreTheBootstrapSettingOnAnEmptyDisk() {
         node.with("raft.bootstrap", "true").initStatuses.clear();
-        assertRefused(false, "has not confirmed");
+        assertRefused(WITHOUT_FLAG, "has not confirmed");
     }
 
     @Test
     void shouldRefuseIfAMemberHasDataOrACluster() {
-        secondReports(SECOND, MEMBERS, false);
-        assertRefused(false, "node2 is not empty");
+        secondReports(SECOND, MEMBERS, HAS_DATA);
+        assertRefused(WITHOUT_FLAG, "node2 is not empty");
+        // A node that already belongs to a cluster returns no status.
         node.initStatuses.put(SECOND, Optional.empty());
-        assertRefused(false, "already a member");
+        assertRefused(WITHOUT_FLAG, "already a member");
     }
 
     @Test
     void shouldRefuseIfAnUnlistedMemberSurvives() {
-        node.with("raft.join_addr", "node4:8080").answers("http://node4:8080", "node4", "7f3a", true);
-        assertRefused(false, "node4 still counts this node as a member");
+        node.with("raft.join_addr", "node4:8080").addPeer("http://node4:8080", "node4", "7f3a", LISTS_THIS_NODE);
+        assertRefused(WITHOUT_FLAG, "node4 still counts this node as a member");
     }
 
     @Test
     void shouldRefuseIfTheListsDifferOrANameLeadsToAnotherNode() {
-        secondReports(SECOND, List.of(SECOND, MEMBERS.get(0)), true);
-        assertRefused(false, "different raft.initial_members");
-        secondReports(MEMBERS.get(0), MEMBERS, true);
-        assertRefused(false, "does not advertise that address");
+        secondReports(SECOND, List.of(SECOND, MEMBERS.get(0)), EMPTY);
+        assertRefused(WITHOUT_FLAG, "different raft.initial_members");
+        secondReports(MEMBERS.get(0), MEMBERS, EMPTY);
+        assertRefused(WITHOUT_FLAG, "does not advertise that address");
     }
 
     @Test
     void shouldBootstrapOnlyOnTheFirstMember() {
         node.with("raft.initial_members", "node2:8080,node1:8080");
-        assertRefused(false, "only the first initial member");
+        assertRefused(WITHOUT_FLAG, "only the first initial member");
     }
 
     @Test
     void shouldNotStartEmptyIfRestoredDataIsExpected() {
-        assertRefused(true, "has no restored data");
+        assertRefused(WITH_RESTORED_FLAG, "has no restored data");
     }
 
     @Test
     void shouldStartFromExistingDataOnlyOnRequest() throws Exception {
-        StoredIdentity original = initialize(false);
+        StoredIdentity original = initialize(WITHOUT_FLAG);
         node.removeRaft();
-        assertRefused(false, "cluster init --restored");
+        assertRefused(WITHOUT_FLAG, "cluster init --restored");
 
-        StoredIdentity restored = initialize(true);
+        StoredIdentity restored = initialize(WITH_RESTORED_FLAG);
 
         assertThat(restored.clusterId()).isEqualTo(original.clusterId());
         assertThat(restored.epoch()).isGreaterThan(original.epoch());

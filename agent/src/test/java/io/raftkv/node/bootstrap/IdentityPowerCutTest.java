@@ -18,48 +18,48 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A lone voter over many whole starts, with the power cut or the process killed inside any of them: it founds one
- * cluster and stays the same data directory, no start has the number of an earlier one that members may have heard of,
- * and a fence or an epoch that was reported as kept is kept.
+ * Restarts a sole voter many times, while power cuts and kills interrupt random disk operations. The node must keep its
+ * cluster ID and instance ID, never reuse a boot counter, and never lose an epoch, a fence or a log entry that it has
+ * reported as stored.
  */
 @Tag("seeded")
 class IdentityPowerCutTest {
     private static final int RUNS = 60;
     private static final int TORTURE_RUNS = 2_000;
-    private static final int LIVES = 10;
+    private static final int RESTARTS = 10;
 
-    /** For the lock, which is a matter between living processes; everything else is on the simulated disk. */
+    /** Holds only the directory lock, which needs a real file. All data is on the simulated disk. */
     @TempDir
     private Path locks;
 
     @Test
     void shouldPersistIdentityEpochAndFencing() {
         Campaign.of("power cuts of a starting node", RUNS, TORTURE_RUNS)
-                .forEachSeed(seed -> new Lives(seed, locks.resolve("data")).run());
+                .forEachSeed(seed -> new Trial(seed, locks.resolve("data")).run());
     }
 
-    private static final class Lives {
+    private static final class Trial {
         private final Random random;
         private final SimulatedDisk disk;
         private final StartingNode node;
         private Optional<StoredIdentity> reported = Optional.empty();
         private Optional<FenceRecord> fence = Optional.empty();
-        private long entriesKept;
+        private long durableIndex;
 
-        Lives(long seed, Path data) throws IOException {
+        Trial(long seed, Path data) throws IOException {
             random = new Random(seed);
             disk = new SimulatedDisk(random.nextLong());
             node = new StartingNode(data, "node1", "raft.enabled=false", "wal.segment_size=256KiB").on(disk);
         }
 
         void run() throws Exception {
-            for (int life = 0; life < LIVES; life++) {
+            for (int restart = 0; restart < RESTARTS; restart++) {
                 disk.cutPowerAt(disk.operations() + 1 + random.nextInt(random.nextBoolean() ? 30 : 80));
                 if (random.nextInt(4) == 0) {
-                    // A lone voter that moved opens a further epoch.
+                    // A sole voter whose address has changed starts a new epoch.
                     node.with("raft.advertise_addr", "node1:" + (7000 + random.nextInt(3)));
                 }
-                liveUntilTheEnd();
+                runUntilPowerCut();
                 if (random.nextInt(3) == 0) {
                     disk.kill();
                 } else {
@@ -67,42 +67,43 @@ class IdentityPowerCutTest {
                 }
             }
             try (PreparedNode last = node.start()) {
-                requireRemembered(last);
+                assertPersisted(last);
             }
         }
 
-        private void liveUntilTheEnd() throws Exception {
+        private void runUntilPowerCut() throws Exception {
             try (PreparedNode prepared = node.start()) {
-                requireRemembered(prepared);
+                assertPersisted(prepared);
                 while (true) {
-                    act(prepared);
+                    storeFenceOrEntry(prepared);
                 }
             } catch (SimulatedDisk.PowerCut e) {
-                // Inside the start, or inside a fence.
+                // Expected: the power cut interrupted the startup or the storing of a fence.
             } catch (WalClosedException e) {
                 assertThat(e).hasRootCauseInstanceOf(SimulatedDisk.PowerCut.class);
             }
         }
 
-        private void requireRemembered(PreparedNode prepared) {
+        private void assertPersisted(PreparedNode prepared) {
             StoredIdentity now = prepared.identity();
             reported.ifPresent(before -> {
                 assertThat(now.clusterId()).isEqualTo(before.clusterId());
                 assertThat(now.instanceId()).isEqualTo(before.instanceId());
                 assertThat(now.bootCounter()).isGreaterThan(before.bootCounter());
                 assertThat(now.epoch()).isGreaterThanOrEqualTo(before.epoch());
-                assertThat(now.foundings()).containsAll(before.foundings());
+                assertThat(now.foundings()).as("bootstrapped epochs").containsAll(before.foundings());
             });
             fence.ifPresent(kept -> assertThat(now.fence()).isEqualTo(kept));
             long lastIndex = prepared.wal().wal().lastIndex();
-            assertThat(lastIndex).isGreaterThanOrEqualTo(entriesKept);
-            // What this start found it acts on, whether an earlier life was told of it or not.
-            entriesKept = lastIndex;
+            assertThat(lastIndex).isGreaterThanOrEqualTo(durableIndex);
+            // The node acts on everything that it has read, so all of it must survive, even if its write was
+            // interrupted.
+            durableIndex = lastIndex;
             reported = Optional.of(now);
             fence = Optional.ofNullable(now.fence());
         }
 
-        private void act(PreparedNode prepared) throws IOException {
+        private void storeFenceOrEntry(PreparedNode prepared) throws IOException {
             if (fence.isEmpty() && random.nextInt(40) == 0) {
                 FenceReason kind = FenceReason.values()[random.nextInt(FenceReason.values().length)];
                 prepared.identityFile()
@@ -116,7 +117,7 @@ class IdentityPowerCutTest {
                 fence = Optional.of(new FenceRecord(kind, prepared.identity().epoch() + 1, "node2"));
                 return;
             }
-            long next = entriesKept + 1;
+            long next = durableIndex + 1;
             prepared.wal()
                     .wal()
                     .append(List.of(new WalEntry(
@@ -125,7 +126,7 @@ class IdentityPowerCutTest {
                             WalEntryType.DATA,
                             next,
                             new byte[20])));
-            entriesKept = next;
+            durableIndex = next;
         }
     }
 }

@@ -1,5 +1,8 @@
 package io.raftkv.node.bootstrap;
 
+import static io.raftkv.node.bootstrap.StartingNode.DOES_NOT_LIST_THIS_NODE;
+import static io.raftkv.node.bootstrap.StartingNode.LISTS_THIS_NODE;
+import static io.raftkv.node.bootstrap.StartingNode.STILL_CATCHING_UP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +18,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts that are not restores, over real files: what is resumed, founded, joined and refused. */
+/**
+ * Tests whether a starting node resumes, bootstraps, joins or refuses to start, with real files and fake peers. Unless
+ * a test changes it, the node has {@code raft.bootstrap: true} and an empty data directory.
+ *
+ * <p>The {@code raft/} directory holds a member's identity, term and vote, so a node without it is not a member.
+ * {@code RunbookRestoreTest} covers restores.
+ */
 @Tag("slow")
 class NodeStartupTest {
     @TempDir
@@ -24,29 +33,29 @@ class NodeStartupTest {
     private StartingNode node;
 
     @BeforeEach
-    void makeANode() throws Exception {
+    void createNode() throws Exception {
         node = new StartingNode(directory.resolve("node1"), "node1", "raft.bootstrap=true");
     }
 
     @Test
     void shouldBootstrapEmptyClusterAndResumeAfterRestart() throws Exception {
-        StoredIdentity founded;
+        StoredIdentity bootstrapped;
         try (PreparedNode prepared = node.start();
                 NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 1)) {
-            founded = prepared.identity();
-            assertThat(founded.epoch()).isEqualTo(1);
-            assertThat(founded.bootstrapIndex()).isZero();
+            bootstrapped = prepared.identity();
+            assertThat(bootstrapped.epoch()).isEqualTo(1);
+            assertThat(bootstrapped.bootstrapIndex()).isZero();
             assertThat(prepared.initialMembership().voters()).hasToString("[node1:7000]");
             nodeIncarnation.write("key", 3);
         }
-        // Nobody is asked and nothing is waited for: a member starts in any order with the others.
-        node.asked.clear();
+        // A member contacts no peer at startup, so that members can start in any order.
+        node.sentHellos.clear();
         try (PreparedNode prepared = node.with("raft.bootstrap", "false").start();
                 NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 2)) {
-            assertThat(prepared.identity().clusterId()).isEqualTo(founded.clusterId());
+            assertThat(prepared.identity().clusterId()).isEqualTo(bootstrapped.clusterId());
             assertThat(prepared.identity().bootCounter()).isEqualTo(2);
             assertThat(nodeIncarnation.has("key2")).isTrue();
-            assertThat(node.asked).isEmpty();
+            assertThat(node.sentHellos).isEmpty();
         }
     }
 
@@ -66,38 +75,38 @@ class NodeStartupTest {
     @Test
     void shouldJoinInsteadOfBootstrappingWhenLiveClusterDoesNotKnowThisNode() throws Exception {
         String cluster = "7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11";
-        node.with("raft.join_addr", "node2:8080").answers("http://node2:8080", "node2", cluster, false);
-        node.admits(cluster, 3);
+        node.with("raft.join_addr", "node2:8080").addPeer("http://node2:8080", "node2", cluster, DOES_NOT_LIST_THIS_NODE);
+        node.acceptJoins(cluster, 3);
         try (PreparedNode prepared = node.start()) {
             assertThat(prepared.identity().clusterId()).hasToString(cluster);
             assertThat(prepared.identity().isFounder()).isFalse();
         }
     }
 
-    /** A member that was emptied as well names the members of long ago until it has caught up. */
+    /** A peer that is still catching up has an outdated membership, but it proves that a cluster exists. */
     @Test
     void shouldJoinWhenOnlyRespondingPeerDoesNotKnowMembershipYet() throws Exception {
         String cluster = "7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11";
-        node.with("raft.join_addr", "node2:8080").answers("http://node2:8080", "node2", cluster, null);
-        node.admits(cluster, 3);
+        node.with("raft.join_addr", "node2:8080").addPeer("http://node2:8080", "node2", cluster, STILL_CATCHING_UP);
+        node.acceptJoins(cluster, 3);
         try (PreparedNode prepared = node.start()) {
             assertThat(prepared.identity().isFounder()).isFalse();
         }
     }
 
-    /** Its old data is set aside by then, and the cluster may have it as a member: cut off, it must not found anew. */
+    /** The cluster may already have added the node, so it must not bootstrap even if no peer responds anymore. */
     @Test
     void shouldNotBootstrapAfterInterruptedJoin() throws Exception {
         String cluster = "7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11";
-        node.with("raft.join_addr", "node2:8080").answers("http://node2:8080", "node2", cluster, false);
+        node.with("raft.join_addr", "node2:8080").addPeer("http://node2:8080", "node2", cluster, DOES_NOT_LIST_THIS_NODE);
         assertRefused(node::start, "rejected the join request from node1");
 
         node.hellos.clear();
         assertRefused(node::start, "the file \"joining\"");
         assertThat(node.data.resolve("raft")).doesNotExist();
 
-        node.answers("http://node2:8080", "node2", cluster, true);
-        node.admits(cluster, 3);
+        node.addPeer("http://node2:8080", "node2", cluster, LISTS_THIS_NODE);
+        node.acceptJoins(cluster, 3);
         try (PreparedNode prepared = node.start()) {
             assertThat(prepared.identity().clusterId()).hasToString(cluster);
             assertThat(prepared.identity().instanceId())
@@ -105,7 +114,7 @@ class NodeStartupTest {
         }
     }
 
-    /** The cluster was recovered without it, and its operator did what a superseded node asks for. */
+    /** The cluster was recovered without this node, and the operator has moved its data away in order to rejoin. */
     @Test
     void shouldJoinNewerEpochAfterOldDataIsMovedAway() throws Exception {
         node.start().close();
@@ -113,8 +122,8 @@ class NodeStartupTest {
         assertRefused(node::start, "holds data of this node");
 
         String cluster = "7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11";
-        node.with("raft.join_addr", "node2:8080").answers("http://node2:8080", "node2", cluster, false);
-        node.admits(cluster, 3);
+        node.with("raft.join_addr", "node2:8080").addPeer("http://node2:8080", "node2", cluster, DOES_NOT_LIST_THIS_NODE);
+        node.acceptJoins(cluster, 3);
         try (PreparedNode prepared = node.start()) {
             assertThat(prepared.identity().clusterId()).hasToString(cluster);
         }
@@ -122,14 +131,14 @@ class NodeStartupTest {
 
     @Test
     void shouldRefuseWipedBootstrapNodeThatIsStillAMember() throws Exception {
-        node.with("raft.join_addr", "node2:8080").answers("http://node2:8080", "node2", "7f3a", true);
+        node.with("raft.join_addr", "node2:8080").addPeer("http://node2:8080", "node2", "7f3a", LISTS_THIS_NODE);
         assertRefused(node::start, "node2 still counts this node as a member of 7f3a", "raftkvctl replace node1");
         assertThat(node.data.resolve("raft")).doesNotExist();
     }
 
     @Test
     void shouldProbeMembersListedInSnapshot() throws Exception {
-        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(1)) {
             nodeIncarnation
                     .members("node1=node1:7000", "node2=node2:7000")
                     .write("key", 3)
@@ -137,14 +146,17 @@ class NodeStartupTest {
         }
         node.removeRaft();
         node.removeLog();
-        node.answers("http://node2:8000", "node2", "7f3a", true);
+        node.addPeer("http://node2:8000", "node2", "7f3a", LISTS_THIS_NODE);
         assertRefused(node::start, "node2 still counts this node as a member");
     }
 
-    /** Before the log is applied a founder knows nobody, and an old copy of it would vote before it had asked. */
+    /**
+     * The members appear only in the unapplied WAL. Without their URLs, a node with a stale data directory could vote
+     * before it has asked them whether it is fenced.
+     */
     @Test
     void shouldLoadMemberUrlsFromDiskBeforeParticipating() throws Exception {
-        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(1)) {
             nodeIncarnation.write("key", 1).snapshot();
             nodeIncarnation.members("node1=node1:7000", "node2=node2:7000", "node3=node3:7000");
         }
@@ -164,7 +176,7 @@ class NodeStartupTest {
     void shouldReuseInstanceIdOnlyUntilJoinCompletes() throws Exception {
         node.with("raft.bootstrap", "false").with("raft.join_addr", "node2:8080");
         assertRefused(node::start, "rejected the join request from node1");
-        node.admits("7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11", 1);
+        node.acceptJoins("7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11", 1);
         node.start().close();
         node.removeRaft();
         node.start().close();
@@ -191,7 +203,7 @@ class NodeStartupTest {
 
     @Test
     void shouldRefuseMemberWithMissingLogAndReportSnapshotIndex() throws Exception {
-        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(1)) {
             nodeIncarnation.write("key", 5).snapshot();
         }
         node.removeLog();
@@ -200,7 +212,7 @@ class NodeStartupTest {
 
     @Test
     void shouldNotBootstrapEmptyClusterWhenSnapshotsAreUnreadable() throws Exception {
-        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(1)) {
             nodeIncarnation.write("key", 5).snapshot();
         }
         node.removeRaft();
@@ -211,22 +223,22 @@ class NodeStartupTest {
 
     @Test
     void shouldQuarantineCorruptLogAndBootstrapFromSnapshot() throws Exception {
-        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(1)) {
             nodeIncarnation.write("key", 5).snapshot();
             nodeIncarnation.write("more", 50);
         }
         node.removeRaft();
         damageLog();
-        try (NodeIncarnation nodeIncarnation = node.live(2)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(2)) {
             assertThat(nodeIncarnation.has("key4")).isTrue();
             assertThat(nodeIncarnation.has("more49")).isFalse();
         }
-        assertThat(node.setAside()).anyMatch(name -> name.endsWith(".wal"));
+        assertThat(node.setAsideFiles()).anyMatch(name -> name.endsWith(".wal"));
     }
 
     @Test
     void shouldRefuseCorruptLogWithoutSnapshot() throws Exception {
-        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(1)) {
             nodeIncarnation.write("more", 50);
         }
         node.removeRaft();
@@ -236,7 +248,7 @@ class NodeStartupTest {
 
     @Test
     void shouldRefuseMemberWithCorruptLogAndReportFileAndOffset() throws Exception {
-        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(1)) {
             nodeIncarnation.write("more", 50);
         }
         damageLog();
@@ -246,51 +258,52 @@ class NodeStartupTest {
     @Test
     void shouldKeepMemberDataWhenForeignSnapshotsAreCopiedIn() throws Exception {
         StartingNode other = new StartingNode(directory.resolve("other"), "other", "raft.bootstrap=true");
-        try (NodeIncarnation nodeIncarnation = other.live(9)) {
+        try (NodeIncarnation nodeIncarnation = other.startInTerm(9)) {
             nodeIncarnation.write("foreign", 9).snapshot();
         }
-        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(1)) {
             nodeIncarnation.write("own", 5).snapshot();
         }
         StartingNode.copyOver(other.data.resolve("snapshots"), node.data.resolve("snapshots"));
-        try (NodeIncarnation nodeIncarnation = node.live(2)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(2)) {
             assertThat(nodeIncarnation.has("own4")).isTrue();
             assertThat(nodeIncarnation.has("foreign0")).isFalse();
         }
-        assertThat(node.setAside()).contains("snapshots/snapshot-9");
+        assertThat(node.setAsideFiles()).contains("snapshots/snapshot-9");
     }
 
     @Test
     void shouldNotReplayAnotherClustersLogOnImportedSnapshot() throws Exception {
         StartingNode other = new StartingNode(directory.resolve("other"), "other", "raft.bootstrap=true");
-        try (NodeIncarnation nodeIncarnation = other.live(1)) {
+        try (NodeIncarnation nodeIncarnation = other.startInTerm(1)) {
             nodeIncarnation.write("foreign", 3).snapshot();
         }
-        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(1)) {
             nodeIncarnation.write("own", 5);
         }
         node.removeRaft();
         StartingNode.copyOver(other.data.resolve("snapshots"), node.data.resolve("snapshots"));
-        try (NodeIncarnation nodeIncarnation = node.live(2)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(2)) {
             assertThat(nodeIncarnation.has("foreign2")).isTrue();
             assertThat(nodeIncarnation.has("own4")).isFalse();
         }
-        assertThat(node.setAside()).anyMatch(name -> name.endsWith(".wal"));
+        assertThat(node.setAsideFiles()).anyMatch(name -> name.endsWith(".wal"));
     }
 
     @Test
     void shouldStartNewEpochWhenStandaloneNodeEnablesRaft() throws Exception {
-        StoredIdentity alone;
+        StoredIdentity standalone;
         try (PreparedNode prepared = node.with("raft.enabled", "false").start();
                 NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 1)) {
-            alone = prepared.identity();
+            standalone = prepared.identity();
             nodeIncarnation.members("node1=node1:7000").write("key", 3);
         }
         node.with("raft.enabled", "true").with("raft.bootstrap", "false");
         try (PreparedNode prepared = node.start();
                 NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 2)) {
-            assertThat(prepared.identity().clusterId()).isEqualTo(alone.clusterId());
-            assertThat(prepared.identity().epoch()).isGreaterThan(alone.epoch());
+            assertThat(prepared.identity().clusterId()).isEqualTo(standalone.clusterId());
+            assertThat(prepared.identity().epoch()).isGreaterThan(standalone.epoch());
+            // The new epoch continues after one configuration entry and three writes.
             assertThat(prepared.identity().bootstrapIndex()).isEqualTo(4);
             assertThat(nodeIncarnation.has("key2")).isTrue();
         }
@@ -298,7 +311,7 @@ class NodeStartupTest {
 
     @Test
     void shouldStartNewEpochWhenSingleVoterChangesAddress() throws Exception {
-        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(1)) {
             nodeIncarnation.members("node1=node1:7000").write("key", 3);
         }
         node.with("raft.advertise_addr", "elsewhere:7000");
@@ -310,16 +323,16 @@ class NodeStartupTest {
 
     @Test
     void shouldRefuseASoleVotersDataOnlyIfAnotherClusterExpectsThisNode() throws Exception {
-        String own;
+        String ownClusterId;
         try (PreparedNode prepared = node.start()) {
-            own = prepared.identity().clusterId().toString();
+            ownClusterId = prepared.identity().clusterId().toString();
         }
         node.with("raft.advertise_addr", "elsewhere:7000").with("raft.join_addr", "node2:8080");
 
-        node.answers("http://node2:8080", "node2", UUID.randomUUID().toString(), true);
+        node.addPeer("http://node2:8080", "node2", UUID.randomUUID().toString(), LISTS_THIS_NODE);
         assertRefused(node::start, "node2 still counts this node as a member", "raftkvctl replace node1");
 
-        node.answers("http://node2:8080", "node2", own, true);
+        node.addPeer("http://node2:8080", "node2", ownClusterId, LISTS_THIS_NODE);
         try (PreparedNode prepared = node.start()) {
             assertThat(prepared.identity().epoch()).isGreaterThan(1);
         }
@@ -327,34 +340,35 @@ class NodeStartupTest {
 
     @Test
     void shouldRefuseAChangedAddressThatOtherVotersDoNotKnow() throws Exception {
-        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(1)) {
             nodeIncarnation.members("node1=node1:7000", "node2=node2:7000");
         }
         assertRefused(node.with("raft.advertise_addr", "elsewhere:7000")::start, "elsewhere:7000", "other voters");
         assertRefused(node.with("raft.enabled", "false")::start, "other voters");
     }
 
+    /** Evidence is a peer's stored report about this node. Here, node2 reports a higher epoch. */
     @Test
     void shouldPersistObservedHigherEpochAndStartNextEpochAboveIt() throws Exception {
-        long future = 4_000_000_000L;
+        long higherEpoch = 4_000_000_000L;
         try (PreparedNode prepared = node.start()) {
             Path file = node.data.resolve("raft/identity");
             String before = Files.readString(file);
             prepared.identityFile()
-                    .saveEvidence(List.of(new FenceEvidence(null, "node2", "http://node2", future, 0, false)));
+                    .saveEvidence(List.of(new FenceEvidence(null, "node2", "http://node2", higherEpoch, 0, false)));
             prepared.identityFile().saveEvidence(List.of());
             assertThat(Files.readString(file))
-                    .as("nothing new while nobody is ahead")
+                    .as("the file is as before once no member has a higher epoch")
                     .isEqualTo(before);
             prepared.identityFile()
-                    .saveEvidence(List.of(new FenceEvidence(null, "node2", "http://node2", future, 0, false)));
+                    .saveEvidence(List.of(new FenceEvidence(null, "node2", "http://node2", higherEpoch, 0, false)));
         }
         try (PreparedNode prepared = node.start()) {
-            assertThat(prepared.identity().ahead()).containsExactly(new HigherEpochMember("node2", future));
+            assertThat(prepared.identity().ahead()).containsExactly(new HigherEpochMember("node2", higherEpoch));
         }
         try (PreparedNode prepared =
                 node.with("raft.advertise_addr", "elsewhere:7000").start()) {
-            assertThat(prepared.identity().epoch()).isEqualTo(future + 1);
+            assertThat(prepared.identity().epoch()).isEqualTo(higherEpoch + 1);
             assertThat(prepared.identity().ahead()).isEmpty();
         }
     }
@@ -369,10 +383,10 @@ class NodeStartupTest {
                 .with("raft.advertise_addr", "clone:7000")
                 .with("raft.join_addr", "node1:8080");
 
-        node.answers("http://node1:8080", "node1", cluster, false, "Leader");
+        node.addPeer("http://node1:8080", "node1", cluster, DOES_NOT_LIST_THIS_NODE, "Leader");
         assertRefused(node::start, "node1 is the leader of that cluster", "if this host is a clone");
 
-        node.answers("http://node1:8080", "nonvoter", cluster, true, "Learner");
+        node.addPeer("http://node1:8080", "nonvoter", cluster, LISTS_THIS_NODE, "Learner");
         try (PreparedNode moved = node.start()) {
             assertThat(moved.identity().epoch()).isGreaterThan(1);
         }
@@ -407,12 +421,12 @@ class NodeStartupTest {
 
     @Test
     void shouldCompleteStartupThatCrashedBeforeRaftDirectoryWasRenamed() throws Exception {
-        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(1)) {
             nodeIncarnation.write("key", 5).snapshot();
         }
         node.removeLog();
         Files.move(node.data.resolve("raft"), node.data.resolve("raft.preparing"));
-        try (NodeIncarnation nodeIncarnation = node.live(2)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(2)) {
             assertThat(nodeIncarnation.has("key4")).isTrue();
         }
         assertThat(node.data.resolve("raft.preparing")).doesNotExist();

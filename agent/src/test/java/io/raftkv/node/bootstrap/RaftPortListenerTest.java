@@ -19,16 +19,21 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Before it bootstraps, a node listens on its Raft port. A Raft request shows that a cluster still has a member at this
+ * address, so the node must not create a second cluster.
+ */
 class RaftPortListenerTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final byte[] TLS_HANDSHAKE_START = {0x16, 3, 3};
 
     @TempDir
     private Path directory;
 
     @Test
     void shouldRefuseToBootstrapWhenRaftRequestArrives() throws Exception {
-        StartingNode node = founderWithSomebodyToAsk();
-        CompletableFuture<Void> caller = call(node, raftRequest());
+        StartingNode node = bootstrapNodeWithJoinAddress();
+        CompletableFuture<Void> caller = sendOnceListening(node, raftRequest());
         assertThatThrownBy(node::start)
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("a Raft request for node1:7000 came from 127.0.0.1");
@@ -39,26 +44,26 @@ class RaftPortListenerTest {
     @ValueSource(booleans = {true, false})
     void shouldDetectTlsAndPlaintextRequestsDuringAccessMigration(boolean byTls) throws Exception {
         TestAuthority authority = TestAuthority.named("watch");
-        String own = TestAuthority.put(
+        String certificate = TestAuthority.put(
                         directory.resolve("node.pem"), authority.member().pem())
                 .toString();
-        StartingNode node = founderWithSomebodyToAsk()
+        StartingNode node = bootstrapNodeWithJoinAddress()
                 .with("raft.tls.enabled", "true")
-                .with("raft.tls.certificate", own)
-                .with("raft.tls.key", own)
+                .with("raft.tls.certificate", certificate)
+                .with("raft.tls.key", certificate)
                 .with(
                         "raft.tls.ca",
                         TestAuthority.put(directory.resolve("ca.pem"), authority.pem())
                                 .toString())
                 .with("raft.tls.plain", "used");
-        CompletableFuture<Void> caller = call(node, byTls ? new byte[] {0x16, 3, 3} : raftRequest());
+        CompletableFuture<Void> caller = sendOnceListening(node, byTls ? TLS_HANDSHAKE_START : raftRequest());
         assertThatThrownBy(node::start).hasMessageContaining("a Raft request for node1:7000 came from 127.0.0.1");
         caller.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
     void shouldIgnoreNonRaftTraffic() throws Exception {
-        RaftConfig raft = founderWithSomebodyToAsk().config().raft();
+        RaftConfig raft = bootstrapNodeWithJoinAddress().config().raft();
         try (RaftPortListener listener = RaftPortListener.open(raft.raftAddr(), raft.tls())) {
             deliver(raft, "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(listener.sender()).isEmpty();
@@ -70,15 +75,14 @@ class RaftPortListenerTest {
 
     @Test
     void shouldRecognizeASecuredClusterOnlyByRepeatedHandshakes() throws Exception {
-        RaftConfig raft = founderWithSomebodyToAsk().config().raft();
-        byte[] handshake = {0x16, 3, 3};
+        RaftConfig raft = bootstrapNodeWithJoinAddress().config().raft();
         try (RaftPortListener listener = RaftPortListener.open(raft.raftAddr(), raft.tls())) {
-            deliver(raft, handshake);
-            deliver(raft, handshake);
+            deliver(raft, TLS_HANDSHAKE_START);
+            deliver(raft, TLS_HANDSHAKE_START);
             assertThat(listener.sender()).isEmpty();
             assertThat(listener.isUndecided()).isTrue();
 
-            deliver(raft, handshake);
+            deliver(raft, TLS_HANDSHAKE_START);
             assertThat(listener.sender()).contains("127.0.0.1");
         }
     }
@@ -93,13 +97,13 @@ class RaftPortListenerTest {
         }
     }
 
-    private StartingNode founderWithSomebodyToAsk() throws Exception {
+    private StartingNode bootstrapNodeWithJoinAddress() throws Exception {
         return new StartingNode(directory.resolve("data"), "node1", "raft.bootstrap=true", "raft.join_addr=node2:8080")
                 .with("raft.election_timeout", "1s");
     }
 
-    /** Keeps calling until somebody listens, as a leader would. */
-    private static CompletableFuture<Void> call(StartingNode node, byte[] content) {
+    /** Retries in the background until the port accepts the connection, as a leader would. */
+    private static CompletableFuture<Void> sendOnceListening(StartingNode node, byte[] content) {
         int port = node.config().raft().raftAddr().port();
         return CompletableFuture.runAsync(() -> {
             long end = System.nanoTime() + TIMEOUT.toNanos();
@@ -117,7 +121,7 @@ class RaftPortListenerTest {
         });
     }
 
-    /** The first bytes of what SOFABolt sends: protocol 2, a request, and the class of the message. */
+    /** Returns the start of a SOFABolt frame: a version 2 request header, followed by the message's class name. */
     private static byte[] raftRequest() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.writeBytes(

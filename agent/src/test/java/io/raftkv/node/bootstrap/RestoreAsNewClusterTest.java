@@ -1,5 +1,6 @@
 package io.raftkv.node.bootstrap;
 
+import static io.raftkv.node.bootstrap.StartingNode.DOES_NOT_LIST_THIS_NODE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,9 +23,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup restored under a new cluster id founds a cluster of its own while the one that it comes from is alive. */
+/**
+ * Restores a backup while its source cluster is still running. The restored node may bootstrap only if the restore gave
+ * it a new cluster ID.
+ */
 class RestoreAsNewClusterTest {
-    private static final UUID NEW = UUID.fromString("00000000-0000-4000-8000-000000000002");
+    private static final UUID NEW_CLUSTER_ID = UUID.fromString("00000000-0000-4000-8000-000000000002");
 
     @TempDir
     Path home;
@@ -55,22 +59,22 @@ class RestoreAsNewClusterTest {
         point = RestorePoint.endOf(new BackupVerifier(new LocalDisk()).verify(archive, BackupProgressListener.NONE));
     }
 
-    private StartingNode restored(Optional<UUID> newClusterId) throws IOException {
+    private StartingNode restoreNode(Optional<UUID> newClusterId) throws IOException {
         Path data = home.resolve("restored");
         new BackupExtractor(new LocalDisk()).extract(point, data, newClusterId, BackupProgressListener.NONE);
         StartingNode node = new StartingNode(data, "dr1").with("raft.bootstrap", "true");
-        node.answers("http://node1:8000", "node1", clusterId, false);
-        node.answers("http://node2:8000", "node2", clusterId, false);
-        node.answers("http://node3:8080", "node3", clusterId, false);
+        node.addPeer("http://node1:8000", "node1", clusterId, DOES_NOT_LIST_THIS_NODE);
+        node.addPeer("http://node2:8000", "node2", clusterId, DOES_NOT_LIST_THIS_NODE);
+        node.addPeer("http://node3:8080", "node3", clusterId, DOES_NOT_LIST_THIS_NODE);
         return node;
     }
 
     @Test
     void shouldBootstrapSeparateClusterWithAllData() throws Exception {
-        StartingNode node = restored(Optional.of(NEW));
+        StartingNode node = restoreNode(Optional.of(NEW_CLUSTER_ID));
         PreparedNode prepared = node.start();
-        assertThat(node.asked).isEmpty();
-        assertThat(prepared.identity().clusterId()).isEqualTo(NEW);
+        assertThat(node.sentHellos).isEmpty();
+        assertThat(prepared.identity().clusterId()).isEqualTo(NEW_CLUSTER_ID);
         try (NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 4)) {
             assertThat(nodeIncarnation.content()).isEqualTo(content);
         }
@@ -78,7 +82,7 @@ class RestoreAsNewClusterTest {
 
     @Test
     void shouldNotBootstrapSecondClusterWithSameId() throws Exception {
-        StartingNode node = restored(Optional.empty());
+        StartingNode node = restoreNode(Optional.empty());
         assertThatThrownBy(node::start).isInstanceOf(StartRefusedException.class);
         assertThat(node.joins).isNotEmpty();
     }

@@ -23,7 +23,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The three restores of the original runbook, with the same copies and removals, over real snapshots and logs. */
+/**
+ * Tests manual restores, in which an operator copies {@code snapshots/} into a data directory and removes the WAL or
+ * {@code raft/}, which holds the member's identity.
+ *
+ * <p>The node's log is in term 40. It has a configuration entry, 20 "kept" keys up to snapshot 21, 20 "later" keys up
+ * to snapshot 41, and 5 "unsnapshotted" keys up to index 46. The backup contains only snapshot 21.
+ */
 @Tag("slow")
 class RunbookRestoreTest {
     @TempDir
@@ -36,7 +42,7 @@ class RunbookRestoreTest {
     void makeABackup() throws Exception {
         backup = directory.resolve("backup/snapshots");
         node = new StartingNode(directory.resolve("node1"), "node1", "raft.bootstrap=true");
-        try (NodeIncarnation nodeIncarnation = node.live(40)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(40)) {
             nodeIncarnation.members("node1=node1:7000", "node2=node2:7000", "node3=node3:7000");
             nodeIncarnation.write("kept", 20).snapshot();
             StartingNode.copyOver(node.data.resolve("snapshots"), backup);
@@ -59,21 +65,21 @@ class RunbookRestoreTest {
         }
     }
 
-    /** {@code cp} forces nothing, and the power may fail right after the start. */
+    /** {@code cp} does not fsync, and the power may fail right after startup. */
     @Test
     void shouldFsyncRestoredFilesBeforeBootstrapping() throws Exception {
-        try (NodeIncarnation nodeIncarnation = node.live(41)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(41)) {
             for (int i = 0; i < 5; i++) {
                 nodeIncarnation.commit(
                         List.of(new Mutation.Put(Bytes.utf8("large" + i), Bytes.wrap(new byte[40_000]))));
             }
         }
         SimulatedDisk disk = new SimulatedDisk(1);
-        copyUnforced(node.data.resolve("snapshots"), disk);
+        copyWithoutFsync(node.data.resolve("snapshots"), disk);
         int segments = 0;
         for (Path file : new LocalDisk().list(node.data)) {
             if (file.toString().endsWith(".wal")) {
-                copyUnforced(file, disk);
+                copyWithoutFsync(file, disk);
                 segments++;
             }
         }
@@ -90,11 +96,11 @@ class RunbookRestoreTest {
         }
     }
 
-    private static void copyUnforced(Path from, SimulatedDisk to) throws IOException {
+    private static void copyWithoutFsync(Path from, SimulatedDisk to) throws IOException {
         if (Files.isDirectory(from)) {
             to.createDirectories(from);
             for (Path below : new LocalDisk().list(from)) {
-                copyUnforced(below, to);
+                copyWithoutFsync(below, to);
             }
             return;
         }
@@ -104,38 +110,38 @@ class RunbookRestoreTest {
         }
     }
 
-    /** The script of the runbook goes on when there was nothing to copy, and its health check would be content. */
+    /** A restore script may continue although it found no files, and an empty node would pass its health check. */
     @Test
     void shouldNotStartEmptyWhenRestoreCopiedNothing() throws Exception {
         node.with("raft.enabled", "false");
-        Path aside = directory.resolve("node1.backup.20250109-120000");
-        Files.move(node.data, aside);
+        Path oldData = directory.resolve("node1.backup.20250109-120000");
+        Files.move(node.data, oldData);
         Files.createDirectory(node.data);
 
         assertThatThrownBy(node::start)
                 .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining(aside.toString())
+                .hasMessageContaining(oldData.toString())
                 .hasMessageContaining("raftkvctl restore run");
 
-        Files.move(aside, directory.resolve("node1.old"));
+        Files.move(oldData, directory.resolve("node1.old"));
         try (PreparedNode prepared = node.start()) {
-            assertThat(prepared.snapshot()).as("begun empty, as it was meant").isEmpty();
+            assertThat(prepared.snapshot()).as("starts empty once the old data has another name").isEmpty();
         }
     }
 
-    /** A directory that is a mount point is emptied into itself. */
+    /** A mount point cannot be renamed, so its old data is moved to {@code set-aside/} inside it. */
     @Test
     void shouldNotStartEmptyWhenDirectoryContainsSetAsideData() throws Exception {
         node.with("raft.enabled", "false");
         Path moved = directory.resolve("moved");
-        Path aside = node.data.resolve("set-aside/node1.backup.20250109-120000");
+        Path oldData = node.data.resolve("set-aside/node1.backup.20250109-120000");
         Files.move(node.data, moved);
-        Files.createDirectories(aside.getParent());
-        Files.move(moved, aside);
+        Files.createDirectories(oldData.getParent());
+        Files.move(moved, oldData);
 
         assertThatThrownBy(node::start)
                 .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining(aside.toString());
+                .hasMessageContaining(oldData.toString());
     }
 
     @Test
@@ -148,7 +154,7 @@ class RunbookRestoreTest {
                 NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 41)) {
             assertThat(nodeIncarnation.has("kept19")).isTrue();
             assertThat(nodeIncarnation.has("later0")).isFalse();
-            assertThat(node.setAside()).contains("snapshots/snapshot-41");
+            assertThat(node.setAsideFiles()).contains("snapshots/snapshot-41");
             assertThat(prepared.identity().bootstrapIndex()).isEqualTo(21);
             assertThat(prepared.wal().wal().firstIndex()).isEqualTo(22);
         }
@@ -159,7 +165,7 @@ class RunbookRestoreTest {
         UUID cluster = UUID.randomUUID();
         StartingNode node2 = new StartingNode(directory.resolve("node2"), "node2", "raft.join_addr=http://node1:8080");
         StartingNode.copyOver(backup, node2.data.resolve("snapshots"));
-        node2.admits(cluster.toString(), 7);
+        node2.acceptJoins(cluster.toString(), 7);
 
         try (PreparedNode prepared = node2.start()) {
             assertThat(prepared.identity().clusterId()).isEqualTo(cluster);
@@ -171,7 +177,7 @@ class RunbookRestoreTest {
             assertThat(prepared.initialMembership().voters()).isEmpty();
             assertThat(node2.joins.get(0).auto()).isTrue();
         }
-        assertThat(node2.setAside()).contains("snapshots/snapshot-21/MANIFEST.json");
+        assertThat(node2.setAsideFiles()).contains("snapshots/snapshot-21/MANIFEST.json");
     }
 
     @Test
@@ -183,7 +189,7 @@ class RunbookRestoreTest {
             assertThat(nodeIncarnation.has("unsnapshotted4")).isTrue();
             assertThat(prepared.snapshot().orElseThrow().manifest().index()).isEqualTo(41);
             assertThat(prepared.identity().bootstrapIndex()).isEqualTo(46);
-            assertThat(node.setAside()).noneMatch(name -> name.endsWith(".wal"));
+            assertThat(node.setAsideFiles()).noneMatch(name -> name.endsWith(".wal"));
         }
     }
 
@@ -197,7 +203,7 @@ class RunbookRestoreTest {
             assertThat(prepared.identity().clusterId()).isEqualTo(cluster);
             assertThat(prepared.identity().epoch()).isGreaterThan(1);
         }
-        // ENGINE trap 13: at term 0 a peer with the old snapshot alone would count as newer than the founder.
+        // If the term restarted at 0, a peer with only the old snapshot would seem newer than the bootstrap node.
         TermReadResult term = new JraftFileStore(new LocalDisk(), node.data.resolve("raft")).readTermAndVote();
         assertThat(term).isInstanceOfSatisfying(TermReadResult.Whole.class, whole -> {
             assertThat(whole.value().term()).isEqualTo(40);
@@ -210,17 +216,17 @@ class RunbookRestoreTest {
         StartingNode.copyOver(backup, node.data.resolve("snapshots"));
         node.removeLog();
         node.removeRaft();
-        StoredIdentity founded;
+        StoredIdentity bootstrapped;
         try (PreparedNode prepared = node.start();
                 NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 41)) {
-            founded = prepared.identity();
+            bootstrapped = prepared.identity();
             nodeIncarnation.write("after", 3);
         }
         try (PreparedNode prepared = node.start();
                 NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 42)) {
-            assertThat(prepared.identity().epoch()).isEqualTo(founded.epoch());
-            assertThat(prepared.identity().instanceId()).isEqualTo(founded.instanceId());
-            assertThat(prepared.identity().bootCounter()).isEqualTo(founded.bootCounter() + 1);
+            assertThat(prepared.identity().epoch()).isEqualTo(bootstrapped.epoch());
+            assertThat(prepared.identity().instanceId()).isEqualTo(bootstrapped.instanceId());
+            assertThat(prepared.identity().bootCounter()).isEqualTo(bootstrapped.bootCounter() + 1);
             assertThat(nodeIncarnation.has("kept0")).isTrue();
             assertThat(nodeIncarnation.has("after2")).isTrue();
         }
@@ -231,11 +237,11 @@ class RunbookRestoreTest {
         StartingNode.copyOver(backup, node.data.resolve("snapshots"));
         node.removeLog();
         node.removeRaft();
-        try (NodeIncarnation nodeIncarnation = node.live(41)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(41)) {
             nodeIncarnation.write("after", 3);
         }
         node.removeRaft();
-        try (NodeIncarnation nodeIncarnation = node.live(42)) {
+        try (NodeIncarnation nodeIncarnation = node.startInTerm(42)) {
             assertThat(nodeIncarnation.has("after2")).isTrue();
         }
     }

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests how a RocksDB checkpoint, or a snapshot received from the leader, becomes a snapshot in {@code snapshots/}. */
 class SnapshotPublisherTest {
     private final LocalDisk disk = new LocalDisk();
 
@@ -71,6 +72,7 @@ class SnapshotPublisherTest {
     @Test
     void shouldShareUnchangedFilesWithPreviousSnapshot() throws Exception {
         PublishedSnapshot first = node.snapshot();
+        // Advances the applied index without changing a key.
         node.skip(1);
         PublishedSnapshot second = node.publisher.create(node.state, node.origin());
 
@@ -133,6 +135,7 @@ class SnapshotPublisherTest {
         Path received = directory.resolve("received");
         SnapshotFixture.copyOver(sent.directory(), received);
         Path manifest = received.resolve(SnapshotManifest.FILE_NAME);
+        // Removes the manifest's checksum, so that only a comparison with the state reveals the wrong index.
         Files.writeString(
                 manifest,
                 Files.readString(manifest)

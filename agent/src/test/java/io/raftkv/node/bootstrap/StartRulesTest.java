@@ -15,31 +15,39 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every combination of what can be found, set and answered. The expectation is a list of rules, each of which says for
- * some combinations which decisions it allows; together they must leave exactly one, and that must be the decision.
+ * Checks the startup decision for every combination of files, settings and peer responses. Each rule allows some
+ * decisions for the combinations that it applies to. Together, the rules must leave exactly the decision that the node
+ * makes. The rules' numbers refer to {@code docs/start-rules.md}.
  */
 class StartRulesTest {
     enum Kind {
         RESUME,
-        REFOUND,
+        NEW_EPOCH,
         JOIN,
         REFUSE,
-        FOUND_EMPTY,
-        FOUND_FROM_LOG,
-        FOUND_FROM_SNAPSHOT,
-        FOUND_FROM_SNAPSHOT_AND_LOG,
-        FOUND_FROM_SNAPSHOT_LOG_SET_ASIDE
+        BOOTSTRAP_EMPTY,
+        BOOTSTRAP_FROM_LOG,
+        BOOTSTRAP_FROM_SNAPSHOT,
+        BOOTSTRAP_FROM_SNAPSHOT_AND_LOG,
+        BOOTSTRAP_FROM_SNAPSHOT_LOG_SET_ASIDE
     }
 
+    /**
+     * The inputs of one startup.
+     *
+     * @param peerFinding the result of the check for an existing cluster; {@code ADDRESSED} means that a Raft request
+     *     arrived
+     * @param movedAway whether a {@code <data_dir>.backup.<time>} directory contains data
+     */
     record Combination(
             RaftDirStatus raft,
             WalFilesStatus wal,
             SnapshotDirStatus snapshots,
-            IdentityChangeKind situation,
-            boolean enabled,
+            IdentityChangeKind identityChange,
+            boolean raftEnabled,
             boolean bootstrap,
             boolean joinAddr,
-            Finding heard,
+            Finding peerFinding,
             boolean movedAway) {
         boolean newcomer() {
             return raft == RaftDirStatus.ABSENT;
@@ -49,8 +57,8 @@ class StartRulesTest {
             return raft == RaftDirStatus.WHOLE;
         }
 
-        boolean wantsToFound() {
-            return newcomer() && (bootstrap || !enabled);
+        boolean wantsToBootstrap() {
+            return newcomer() && (bootstrap || !raftEnabled);
         }
 
         boolean logUnusable() {
@@ -69,143 +77,143 @@ class StartRulesTest {
             return movedAway && noSnapshots() && wal == WalFilesStatus.ABSENT;
         }
 
-        boolean takesAnotherMembersPlace() {
-            return situation == IdentityChangeKind.CHANGED_ALONE
-                    && (heard == Finding.MEMBER || heard == Finding.ADDRESSED);
+        boolean isExpectedByAnotherCluster() {
+            return identityChange == IdentityChangeKind.CHANGED_ALONE
+                    && (peerFinding == Finding.MEMBER || peerFinding == Finding.ADDRESSED);
         }
 
-        boolean aliveElsewhere() {
-            return heard == Finding.NOT_MEMBER || heard == Finding.UNSURE;
+        boolean clusterExists() {
+            return peerFinding == Finding.NOT_MEMBER || peerFinding == Finding.UNSURE;
         }
 
-        boolean nobodyObjects() {
-            return heard == Finding.NOTHING || (heard == Finding.NOT_MEMBER && !enabled);
+        boolean mayBootstrap() {
+            return peerFinding == Finding.NOTHING || (peerFinding == Finding.NOT_MEMBER && !raftEnabled);
         }
     }
 
     private record Rule(String text, Predicate<Combination> applies, Set<Kind> allowed) {}
 
-    private static final Set<Kind> FOUNDING = EnumSet.range(FOUND_EMPTY, FOUND_FROM_SNAPSHOT_LOG_SET_ASIDE);
+    private static final Set<Kind> BOOTSTRAPS = EnumSet.range(BOOTSTRAP_EMPTY, BOOTSTRAP_FROM_SNAPSHOT_LOG_SET_ASIDE);
 
     private static final List<Rule> RULES = List.of(
             new Rule(
-                    "1: a whole raft/ is a member, whatever is configured and whoever says what",
+                    "1: a node with an intact raft/ is a member, regardless of settings and peers",
                     Combination::member,
-                    Set.of(RESUME, REFOUND, REFUSE)),
+                    Set.of(RESUME, NEW_EPOCH, REFUSE)),
             new Rule(
-                    "1: a member starts with its log, without waiting for anybody",
+                    "1: an unchanged member with an intact log stays in its epoch",
                     c -> c.member()
                             && c.wal == WalFilesStatus.CONTIGUOUS
-                            && c.situation == IdentityChangeKind.UNCHANGED,
+                            && c.identityChange == IdentityChangeKind.UNCHANGED,
                     Set.of(RESUME, REFUSE)),
             new Rule(
                     "1: only damage, loss or a changed identity keeps a member from starting",
                     c -> c.member()
                             && c.wal == WalFilesStatus.CONTIGUOUS
                             && c.snapshots != SnapshotDirStatus.INVALID
-                            && c.situation != IdentityChangeKind.CHANGED_AMONG_OTHERS
-                            && !c.takesAnotherMembersPlace(),
-                    Set.of(RESUME, REFOUND)),
+                            && c.identityChange != IdentityChangeKind.CHANGED_AMONG_OTHERS
+                            && !c.isExpectedByAnotherCluster(),
+                    Set.of(RESUME, NEW_EPOCH)),
             new Rule(
-                    "1: a member whose log is gone or unusable must not vote with what is left",
+                    "1: a member whose log is missing or unusable must not vote",
                     c -> c.member() && c.wal != WalFilesStatus.CONTIGUOUS,
                     Set.of(REFUSE)),
             new Rule(
-                    "1: a member that others know by another address is replaced",
-                    c -> c.member() && c.situation == IdentityChangeKind.CHANGED_AMONG_OTHERS,
+                    "1: a member that others know by another address must be replaced",
+                    c -> c.member() && c.identityChange == IdentityChangeKind.CHANGED_AMONG_OTHERS,
                     Set.of(REFUSE)),
-            new Rule("2: who forgot its vote must not vote", c -> c.raft == RaftDirStatus.DAMAGED, Set.of(REFUSE)),
+            new Rule("2: a node that has lost its term or vote must not vote", c -> c.raft == RaftDirStatus.DAMAGED, Set.of(REFUSE)),
             new Rule(
-                    "3: never a second cluster beside one that counts on this node",
-                    c -> c.wantsToFound() && (c.heard == Finding.MEMBER || c.heard == Finding.ADDRESSED),
-                    Set.of(REFUSE)),
-            new Rule(
-                    "3: nor beside one that may count on this node, as a cluster of one",
-                    c -> c.wantsToFound() && !c.enabled && c.heard == Finding.UNSURE,
+                    "3: a node does not bootstrap if a cluster still has it as a member",
+                    c -> c.wantsToBootstrap() && (c.peerFinding == Finding.MEMBER || c.peerFinding == Finding.ADDRESSED),
                     Set.of(REFUSE)),
             new Rule(
-                    "3: a live cluster that does not know this node, or not yet, is joined, not doubled",
-                    c -> c.wantsToFound() && c.enabled && c.aliveElsewhere(),
+                    "3: a standalone node does not start if a cluster may have it as a member",
+                    c -> c.wantsToBootstrap() && !c.raftEnabled && c.peerFinding == Finding.UNSURE,
+                    Set.of(REFUSE)),
+            new Rule(
+                    "3: a node does not bootstrap next to a running cluster",
+                    c -> c.wantsToBootstrap() && c.raftEnabled && c.clusterExists(),
                     Set.of(JOIN, REFUSE)),
             new Rule(
-                    "3: and joined it is, if the snapshots can be read",
-                    c -> c.wantsToFound()
-                            && c.enabled
-                            && c.aliveElsewhere()
+                    "3: a node joins a running cluster unless its snapshots are unreadable",
+                    c -> c.wantsToBootstrap()
+                            && c.raftEnabled
+                            && c.clusterExists()
                             && c.snapshots != SnapshotDirStatus.INVALID,
                     Set.of(JOIN)),
             new Rule(
-                    "3: bootstrap, or no raft at all: founding from the snapshot if there is one",
-                    c -> c.wantsToFound() && c.nobodyObjects() && c.usableSnapshot(),
-                    EnumSet.range(FOUND_FROM_SNAPSHOT, FOUND_FROM_SNAPSHOT_LOG_SET_ASIDE)),
+                    "3: a bootstrap starts from the snapshot if there is one",
+                    c -> c.wantsToBootstrap() && c.mayBootstrap() && c.usableSnapshot(),
+                    EnumSet.range(BOOTSTRAP_FROM_SNAPSHOT, BOOTSTRAP_FROM_SNAPSHOT_LOG_SET_ASIDE)),
             new Rule(
-                    "3: else empty",
-                    c -> c.wantsToFound() && c.nobodyObjects() && c.noSnapshots(),
-                    Set.of(FOUND_EMPTY, FOUND_FROM_LOG, REFUSE)),
+                    "3: without a snapshot, a bootstrap starts empty or from the log",
+                    c -> c.wantsToBootstrap() && c.mayBootstrap() && c.noSnapshots(),
+                    Set.of(BOOTSTRAP_EMPTY, BOOTSTRAP_FROM_LOG, REFUSE)),
             new Rule(
-                    "3: which only a log that cannot be read prevents",
-                    c -> c.wantsToFound()
-                            && c.nobodyObjects()
+                    "3: only an unusable log or data that was moved away prevents that bootstrap",
+                    c -> c.wantsToBootstrap()
+                            && c.mayBootstrap()
                             && c.noSnapshots()
                             && !c.logUnusable()
                             && !c.emptyBesideData(),
-                    Set.of(FOUND_EMPTY, FOUND_FROM_LOG)),
+                    Set.of(BOOTSTRAP_EMPTY, BOOTSTRAP_FROM_LOG)),
             new Rule(
-                    "4: join_addr and no bootstrap: joining",
-                    c -> c.newcomer() && c.enabled && !c.bootstrap && c.joinAddr,
+                    "4: a new node with join_addr and without bootstrap never bootstraps",
+                    c -> c.newcomer() && c.raftEnabled && !c.bootstrap && c.joinAddr,
                     Set.of(JOIN, REFUSE)),
             new Rule(
-                    "4: which nothing but unreadable snapshots prevents",
+                    "4: only unreadable snapshots keep that node from joining",
                     c -> c.newcomer()
-                            && c.enabled
+                            && c.raftEnabled
                             && !c.bootstrap
                             && c.joinAddr
                             && c.snapshots != SnapshotDirStatus.INVALID,
                     Set.of(JOIN)),
             new Rule(
-                    "5: a newcomer without bootstrap and join_addr does not know what to do",
-                    c -> c.newcomer() && c.enabled && !c.bootstrap && !c.joinAddr,
+                    "5: a new node needs bootstrap or join_addr",
+                    c -> c.newcomer() && c.raftEnabled && !c.bootstrap && !c.joinAddr,
                     Set.of(REFUSE)),
             new Rule(
                     "6: unreadable snapshots stop every start",
                     c -> c.snapshots == SnapshotDirStatus.INVALID,
                     Set.of(REFUSE)),
             new Rule(
-                    "6: an empty cluster is never founded beside a log that cannot be read",
+                    "6: an empty cluster is never bootstrapped next to an unusable log",
                     c -> c.noSnapshots() && c.logUnusable(),
-                    EnumSet.complementOf(EnumSet.copyOf(FOUNDING))),
+                    EnumSet.complementOf(EnumSet.copyOf(BOOTSTRAPS))),
             new Rule(
-                    "6: nor beside data that was moved away",
+                    "6: an empty cluster is never bootstrapped next to data that was moved away",
                     Combination::emptyBesideData,
-                    EnumSet.complementOf(EnumSet.copyOf(FOUNDING))),
+                    EnumSet.complementOf(EnumSet.copyOf(BOOTSTRAPS))),
             new Rule(
                     "7: a log that continues the snapshot is replayed",
                     c -> c.wal == WalFilesStatus.CONTIGUOUS,
-                    Set.of(RESUME, REFOUND, JOIN, REFUSE, FOUND_FROM_LOG, FOUND_FROM_SNAPSHOT_AND_LOG)),
+                    Set.of(RESUME, NEW_EPOCH, JOIN, REFUSE, BOOTSTRAP_FROM_LOG, BOOTSTRAP_FROM_SNAPSHOT_AND_LOG)),
             new Rule(
-                    "7: a log that does not is set aside",
+                    "7: an unusable log is set aside",
                     Combination::logUnusable,
-                    Set.of(JOIN, REFUSE, FOUND_FROM_SNAPSHOT_LOG_SET_ASIDE)),
+                    Set.of(JOIN, REFUSE, BOOTSTRAP_FROM_SNAPSHOT_LOG_SET_ASIDE)),
             new Rule(
-                    "7: what is not there is neither replayed nor set aside",
+                    "7: an absent log is neither replayed nor set aside",
                     c -> c.wal == WalFilesStatus.ABSENT,
-                    Set.of(JOIN, REFUSE, FOUND_EMPTY, FOUND_FROM_SNAPSHOT)),
+                    Set.of(JOIN, REFUSE, BOOTSTRAP_EMPTY, BOOTSTRAP_FROM_SNAPSHOT)),
             new Rule(
-                    "9: a lone voter that changes opens a new epoch",
+                    "9: a sole voter with a changed identity starts a new epoch",
                     c -> c.member()
-                            && !c.takesAnotherMembersPlace()
-                            && c.situation == IdentityChangeKind.CHANGED_ALONE
+                            && !c.isExpectedByAnotherCluster()
+                            && c.identityChange == IdentityChangeKind.CHANGED_ALONE
                             && c.wal == WalFilesStatus.CONTIGUOUS
                             && c.snapshots != SnapshotDirStatus.INVALID,
-                    Set.of(REFOUND)),
+                    Set.of(NEW_EPOCH)),
             new Rule(
                     "9: a sole voter does not start in place of another cluster's member",
-                    c -> c.member() && c.takesAnotherMembersPlace(),
+                    c -> c.member() && c.isExpectedByAnotherCluster(),
                     Set.of(REFUSE)),
             new Rule(
-                    "9: nobody else does",
-                    c -> !(c.member() && c.situation == IdentityChangeKind.CHANGED_ALONE),
-                    EnumSet.complementOf(EnumSet.of(REFOUND))),
+                    "9: only a sole voter with a changed identity starts a new epoch",
+                    c -> !(c.member() && c.identityChange == IdentityChangeKind.CHANGED_ALONE),
+                    EnumSet.complementOf(EnumSet.of(NEW_EPOCH))),
             new Rule("only a member resumes", c -> !c.member(), EnumSet.complementOf(EnumSet.of(RESUME))));
 
     @Test
@@ -236,38 +244,38 @@ class StartRulesTest {
         }
     }
 
-    /** Some of the log without its end, or none of raft/: what is whole in itself may still be half. */
+    /** An interrupted restore may have moved only some files away, and the remaining files can look intact. */
     @Test
     void shouldNeverStartOnPartiallyMovedDataDirectory() {
         for (Combination c : combinations()) {
-            DataDirectoryFindings files = files(c.raft, c.wal, c.snapshots, c.situation, c.movedAway, true, false);
+            DataDirectoryFindings files = files(c.raft, c.wal, c.snapshots, c.identityChange, c.movedAway, /* halfMoved= */ true, /* halfJoined= */ false);
             StartDecision decision = StartRules.decide(
                     files,
-                    new StartSettings(c.enabled, c.bootstrap, c.joinAddr),
-                    new BootstrapCheckResult(c.heard, "heard"),
+                    new StartSettings(c.raftEnabled, c.bootstrap, c.joinAddr),
+                    new BootstrapCheckResult(c.peerFinding, "heard"),
                     "node1");
             assertThat(decision.text()).as("%s", c).contains("set-aside/moving/", "raftkvctl op list --unfinished");
             assertThat(kind(decision)).as("%s", c).isEqualTo(REFUSE);
         }
     }
 
-    /** The cluster that it asked may count on it already. */
+    /** The cluster may already have added the node as a member. */
     @Test
     void shouldNeverBootstrapAfterRequestingToJoin() {
         for (Combination c : combinations()) {
             if (!c.newcomer()) {
                 continue;
             }
-            DataDirectoryFindings files = files(c.raft, c.wal, c.snapshots, c.situation, c.movedAway, false, true);
+            DataDirectoryFindings files = files(c.raft, c.wal, c.snapshots, c.identityChange, c.movedAway, /* halfMoved= */ false, /* halfJoined= */ true);
             StartDecision decision = StartRules.decide(
                     files,
-                    new StartSettings(c.enabled, c.bootstrap, c.joinAddr),
-                    new BootstrapCheckResult(c.heard, "heard"),
+                    new StartSettings(c.raftEnabled, c.bootstrap, c.joinAddr),
+                    new BootstrapCheckResult(c.peerFinding, "heard"),
                     "node1");
             assertThat(kind(decision)).as("%s", c).isIn(JOIN, REFUSE);
-            if (c.wantsToFound() && c.snapshots != SnapshotDirStatus.INVALID) {
-                boolean answered = c.heard == Finding.MEMBER || c.aliveElsewhere();
-                boolean joins = c.enabled && (answered || c.heard == Finding.ADDRESSED && c.joinAddr);
+            if (c.wantsToBootstrap() && c.snapshots != SnapshotDirStatus.INVALID) {
+                boolean answered = c.peerFinding == Finding.MEMBER || c.clusterExists();
+                boolean joins = c.raftEnabled && (answered || c.peerFinding == Finding.ADDRESSED && c.joinAddr);
                 assertThat(kind(decision)).as("%s", c).isEqualTo(joins ? JOIN : REFUSE);
                 assertThat(decision.text())
                         .as("%s", c)
@@ -294,6 +302,7 @@ class StartRulesTest {
                 .contains("--new-cluster-id");
     }
 
+    /** The data directory belongs to node2, but the node is configured as node3. */
     @Test
     void shouldNameTheDataOwnerInTheAdviceForAMove() {
         StartDecision decision = StartRules.decide(
@@ -314,9 +323,9 @@ class StartRulesTest {
 
     private static StartDecision decide(Combination c) {
         return StartRules.decide(
-                files(c.raft, c.wal, c.snapshots, c.situation, c.movedAway),
-                new StartSettings(c.enabled, c.bootstrap, c.joinAddr),
-                new BootstrapCheckResult(c.heard, "heard"),
+                files(c.raft, c.wal, c.snapshots, c.identityChange, c.movedAway),
+                new StartSettings(c.raftEnabled, c.bootstrap, c.joinAddr),
+                new BootstrapCheckResult(c.peerFinding, "heard"),
                 "node1");
     }
 
@@ -355,10 +364,13 @@ class StartRulesTest {
         if (decision instanceof StartDecision.Found found) {
             boolean snapshot = found.basis() == StartDecision.Found.InitialState.SNAPSHOT;
             return switch (found.log()) {
-                case NONE_FOUND -> snapshot ? FOUND_FROM_SNAPSHOT : FOUND_EMPTY;
-                case REPLAYED -> snapshot ? FOUND_FROM_SNAPSHOT_AND_LOG : FOUND_FROM_LOG;
-                case SET_ASIDE -> FOUND_FROM_SNAPSHOT_LOG_SET_ASIDE;
+                case NONE_FOUND -> snapshot ? BOOTSTRAP_FROM_SNAPSHOT : BOOTSTRAP_EMPTY;
+                case REPLAYED -> snapshot ? BOOTSTRAP_FROM_SNAPSHOT_AND_LOG : BOOTSTRAP_FROM_LOG;
+                case SET_ASIDE -> BOOTSTRAP_FROM_SNAPSHOT_LOG_SET_ASIDE;
             };
+        }
+        if (decision instanceof StartDecision.Refound) {
+            return NEW_EPOCH;
         }
         return Kind.valueOf(decision.getClass().getSimpleName().toUpperCase(Locale.ROOT));
     }

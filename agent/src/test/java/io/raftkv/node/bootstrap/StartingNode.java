@@ -29,10 +29,15 @@ import java.util.stream.Stream;
 
 /** Runs a node's startup on a data directory and a configuration, against fake peers whose responses a test sets. */
 public final class StartingNode {
+    // A peer's possible responses to whether the starting node is a member of the peer's cluster.
+    static final Boolean LISTS_THIS_NODE = true;
+    static final Boolean DOES_NOT_LIST_THIS_NODE = false;
+    static final Boolean STILL_CATCHING_UP = null;
+
     final Path data;
     final Map<String, String> settings = new HashMap<>();
     final Map<String, PeerHello> hellos = new HashMap<>();
-    final List<PeerHello> asked = new ArrayList<>();
+    final List<PeerHello> sentHellos = new ArrayList<>();
     final List<JoinRequest> joins = new ArrayList<>();
     final Map<String, Optional<InitStatus>> initStatuses = new HashMap<>();
     StartupWaitListener waitListener = StartupWaitListener.NONE;
@@ -69,7 +74,7 @@ public final class StartingNode {
     }
 
     /** Runs the startup and returns the running node. */
-    public NodeIncarnation live(long term) throws Exception {
+    public NodeIncarnation startInTerm(long term) throws Exception {
         return new NodeIncarnation(start(), term);
     }
 
@@ -83,11 +88,11 @@ public final class StartingNode {
     }
 
     /** Sets the response of the follower at {@code url}. */
-    void answers(String url, String nodeId, String clusterId, Boolean knowsYou) {
-        answers(url, nodeId, clusterId, knowsYou, "Follower");
+    void addPeer(String url, String nodeId, String clusterId, Boolean knowsYou) {
+        addPeer(url, nodeId, clusterId, knowsYou, "Follower");
     }
 
-    void answers(String url, String nodeId, String clusterId, Boolean knowsYou, String state) {
+    void addPeer(String url, String nodeId, String clusterId, Boolean knowsYou, String state) {
         hellos.put(
                 url,
                 new PeerHello(
@@ -110,12 +115,14 @@ public final class StartingNode {
                         null));
     }
 
-    void admits(String clusterId, long epoch) {
+    /** Makes the peers accept join requests, which they reject by default. */
+    void acceptJoins(String clusterId, long epoch) {
         joinOutcome = new JoinOutcome.Accepted(
                 new JoinResponse(clusterId, epoch, settings.get("raft.node_id"), "Nonvoter", false));
     }
 
-    List<String> setAside() throws IOException {
+    /** Returns the files that a startup moved to {@code set-aside/}, by their former paths in the data directory. */
+    List<String> setAsideFiles() throws IOException {
         Path directory = data.resolve("set-aside");
         if (!Files.exists(directory)) {
             return List.of();
@@ -181,7 +188,7 @@ public final class StartingNode {
 
         @Override
         public synchronized CompletableFuture<PeerHello> hello(String baseUrl, PeerHello request) {
-            asked.add(request);
+            sentHellos.add(request);
             PeerHello response = hellos.get(baseUrl);
             return response == null
                     ? CompletableFuture.failedFuture(new IOException("nobody at " + baseUrl))

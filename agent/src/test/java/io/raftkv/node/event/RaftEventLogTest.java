@@ -36,6 +36,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests the replicated event log of node events and administrative requests. A node queues each record locally, and
+ * {@code replicate()} sends its queue to the leader. All nodes here share one state machine.
+ */
 final class RaftEventLogTest {
     private static final UUID CLUSTER = new UUID(0, 1);
     private static final Instant START = Instant.parse("2026-01-02T03:00:00Z");
@@ -91,6 +95,7 @@ final class RaftEventLogTest {
                 new FakeTransport());
     }
 
+    /** Returns the log as seen by a node without queued records, so it contains only committed records. */
     private EventLogResponse replicated() {
         return node("reader").list(Instant.EPOCH);
     }
@@ -149,7 +154,7 @@ final class RaftEventLogTest {
     }
 
     @Test
-    void shouldSubmitEventsFromATimeWithoutQuorumAfterward() {
+    void shouldReplicateQueuedEventsOnceQuorumReturns() {
         RaftEventLog node = node("node1");
         hasQuorum = false;
         node.record(event(0));
@@ -172,6 +177,7 @@ final class RaftEventLogTest {
         for (int status : List.of(400, 401, 403, 409, 503)) {
             node.record(request(0, "POST /cluster/remove", status));
         }
+        // This entry summarizes 900 overwrites that are spread over an hour, and no deletions.
         node.record(new AuditSummary(START, START.plusSeconds(3600), 900, 0, 900)
                 .toEntry(request(0, "POST /batch", 200), START));
 
@@ -196,6 +202,7 @@ final class RaftEventLogTest {
     void shouldSubmitTheRecordsOfAnEarlierProcessOnce() throws IOException {
         AuditEntry removal = request(5, "POST /cluster/remove", 200);
         AuditEntry inFormerCluster = request(-5, "POST /cluster/remove", 200);
+        // The audit log has a request from before the node's first event, invalid lines and a torn last line.
         writeFile("audit.log", Json.text(inFormerCluster) + "\n{}\nnull\n" + Json.text(removal) + "\n{\"v\":1,\"ti");
 
         for (int start = 0; start < 2; start++) {
@@ -225,6 +232,7 @@ final class RaftEventLogTest {
                 .containsExactly("node1 reached the limit of 300 node events per hour");
     }
 
+    /** Each kind of record has a section with its own limit, so node events cannot evict a mass deletion. */
     @Test
     void shouldDropTheOldestRecordsOfOnlyTheFullSection() {
         RaftEventLog node = node("node1");
@@ -247,8 +255,9 @@ final class RaftEventLogTest {
         assertThat(logEntries).isEqualTo(entriesWhenFull);
     }
 
+    /** A restore preserves the replaced cluster's records in a file. Records with another cluster ID are ignored. */
     @Test
-    void shouldKeepTheFileOfARestoreUntilItsRecordsAreCommitted() throws IOException {
+    void shouldKeepPreservedFileUntilItsRecordsAreCommitted() throws IOException {
         EventRecord own = EventRecord.of(CLUSTER, "node9", event(0));
         Path file = writeFile(
                 EventRecords.PRESERVED_FILE,
@@ -265,7 +274,7 @@ final class RaftEventLogTest {
     }
 
     @Test
-    void shouldContinueRecordingDespiteACorruptFileOfARestore() throws IOException {
+    void shouldContinueRecordingDespiteCorruptPreservedFile() throws IOException {
         Path file = writeFile(EventRecords.PRESERVED_FILE, "{\"records\":[{");
         RaftEventLog node = node("node1");
         node.record(event(0));

@@ -27,9 +27,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
-/** When keys and sessions end, in simulated time. */
+/**
+ * Tests when keys and sessions expire, in simulated time. TTLs are measured by a replicated service clock, which
+ * advances only while a leader is serving.
+ */
 final class ExpirySchedulerTest {
-    private static final Caller ANYBODY = Caller.TOLERATED;
+    private static final Caller ADMIN = Caller.TOLERATED;
     private static final Duration POLL_INTERVAL = Duration.ofNanos(ExpiryScheduler.CHECK_INTERVAL_NANOS);
 
     private final SteppedExpiry node = new SteppedExpiry();
@@ -92,7 +95,7 @@ final class ExpirySchedulerTest {
         put("a", new ExpiryPolicy.Ttl(60_000));
         node.pass(ofSeconds(45));
 
-        node.elect(ofDays(1));
+        node.electAfter(ofDays(1));
 
         node.pass(ofSeconds(14));
         assertThat(has("a")).isTrue();
@@ -102,7 +105,7 @@ final class ExpirySchedulerTest {
 
     @Test
     void shouldNotExpireSessionsWhileLeaderIsHungIsolatedOrDrained() {
-        long id = open(10);
+        long id = openSession(10);
 
         node.hang(ofMinutes(5));
         node.pass(ofSeconds(1));
@@ -115,44 +118,44 @@ final class ExpirySchedulerTest {
         node.refusal = Optional.empty();
         node.pass(ofSeconds(1));
 
-        assertThat(renews(id)).isTrue();
+        assertThat(tryRenew(id)).isTrue();
     }
 
     @Test
     void shouldResetSessionTtlsOnLeaderChange() {
-        long id = open(10);
+        long id = openSession(10);
         put("a", new ExpiryPolicy.Session(id));
         node.pass(ofMinutes(1).dividedBy(7));
-        assertThat(renews(id)).isTrue();
+        assertThat(tryRenew(id)).isTrue();
 
-        node.elect(ofMillis(100));
+        node.electAfter(ofMillis(100));
 
         node.pass(ofMillis(9_900));
         assertThat(has("a")).isTrue();
         node.pass(ofSeconds(1));
         assertThat(has("a")).isFalse();
-        assertThat(renews(id)).isFalse();
+        assertThat(tryRenew(id)).isFalse();
     }
 
     @Test
     void shouldNotConfirmRenewalWithoutQuorum() {
-        long id = open(10);
+        long id = openSession(10);
         node.majority = false;
 
-        assertThatThrownBy(() -> node.service.renew(ANYBODY, id).join()).hasMessageContaining("no majority");
+        assertThatThrownBy(() -> node.service.renew(ADMIN, id).join()).hasMessageContaining("no majority");
     }
 
     @Test
     void shouldNotConfirmRenewalWhileExpiryMayBeInTheLog() {
-        long id = open(1);
+        long id = openSession(1);
         node.losesProposals = true;
         node.pass(ofSeconds(2));
 
-        assertThatThrownBy(() -> node.service.renew(ANYBODY, id).join()).hasMessageEndingWith("lost");
+        assertThatThrownBy(() -> node.service.renew(ADMIN, id).join()).hasMessageEndingWith("lost");
 
         node.losesProposals = false;
-        node.elect(Duration.ZERO);
-        assertThat(renews(id)).as("the end was never committed").isTrue();
+        node.electAfter(Duration.ZERO);
+        assertThat(tryRenew(id)).as("the expiry was never committed").isTrue();
     }
 
     @Test
@@ -160,12 +163,12 @@ final class ExpirySchedulerTest {
         put("a", new ExpiryPolicy.Ttl(1000));
         node.pass(ofSeconds(15));
         assertThat(node.expiryState.needsExpiryChecks()).isFalse();
-        long id = open(3);
+        long id = openSession(3);
         int entries = node.log.size();
 
         for (int i = 0; i < 100; i++) {
             node.pass(ofSeconds(1));
-            assertThat(renews(id)).isTrue();
+            assertThat(tryRenew(id)).isTrue();
         }
 
         assertThat(node.log).hasSize(entries);
@@ -177,11 +180,12 @@ final class ExpirySchedulerTest {
                 .<Mutation>mapToObj(i -> new Mutation.Put(Bytes.utf8("k" + i), Bytes.EMPTY, new ExpiryPolicy.Ttl(1000)))
                 .toList();
         node.submit(new Command.Write(KeyNamespace.DATA, List.of(), many)).join();
-        open(1);
+        openSession(1);
 
         node.pass(ofSeconds(2));
 
         assertThat(node.state.header().keyCount()).isZero();
+        // Skips the entries that wrote the keys and opened the session.
         List<Command> ends =
                 node.log.stream().skip(2).map(group -> group.commands().get(0)).toList();
         assertThat(ends.get(0)).isInstanceOf(Command.EndSession.class);
@@ -192,8 +196,8 @@ final class ExpirySchedulerTest {
 
     @Test
     void shouldRemoveAllKeysOfALargeSessionWhetherItIsClosedOrExpires() {
-        long closed = open(60);
-        long expiring = open(1);
+        long closed = openSession(60);
+        long expiring = openSession(1);
         for (long id : List.of(closed, expiring)) {
             List<Mutation> many = IntStream.range(0, 2500)
                     .<Mutation>mapToObj(
@@ -202,7 +206,7 @@ final class ExpirySchedulerTest {
             node.submit(new Command.Write(KeyNamespace.DATA, List.of(), many)).join();
         }
 
-        node.service.close(ANYBODY, closed).join();
+        node.service.close(ADMIN, closed).join();
         assertThat(node.state.header().keyCount()).isEqualTo(2500);
         node.pass(ofSeconds(2));
 
@@ -214,7 +218,7 @@ final class ExpirySchedulerTest {
 
     @Test
     void shouldReportUnknownOutcomeIfClosingALargeSessionStopsPartway() {
-        long id = open(60);
+        long id = openSession(60);
         List<Mutation> many = IntStream.range(0, 2500)
                 .<Mutation>mapToObj(
                         i -> new Mutation.Put(Bytes.utf8("k" + i), Bytes.EMPTY, new ExpiryPolicy.Session(id)))
@@ -222,18 +226,18 @@ final class ExpirySchedulerTest {
         node.submit(new Command.Write(KeyNamespace.DATA, List.of(), many)).join();
         node.logSizeMax = node.log.size() + 1;
 
-        assertThatThrownBy(node.service.close(ANYBODY, id)::join)
+        assertThatThrownBy(node.service.close(ADMIN, id)::join)
                 .cause()
                 .extracting("code")
                 .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
 
         node.logSizeMax = Integer.MAX_VALUE;
-        node.elect(ofSeconds(1));
+        node.electAfter(ofSeconds(1));
         node.pass(ofSeconds(2));
         assertThat(node.state.header().keyCount()).isZero();
     }
 
-    /** Real time is the judge here, not the service clock. */
+    /** Compares each expiry with the elapsed simulated time, which the service clock must never run ahead of. */
     @RepeatedTest(20)
     void shouldNeverExpireEarlyUnderLeaderFaults() {
         long seed = new Random().nextLong();
@@ -242,7 +246,7 @@ final class ExpirySchedulerTest {
         Map<Long, Integer> sessions = new HashMap<>();
         for (int step = 0; step < 300; step++) {
             int seconds = 1 + random.nextInt(20);
-            Duration some = ofMillis(random.nextInt(3000));
+            Duration duration = ofMillis(random.nextInt(3000));
             switch (random.nextInt(8)) {
                 case 0 -> {
                     put("key" + step, new ExpiryPolicy.Ttl(seconds * 1000L));
@@ -250,21 +254,21 @@ final class ExpirySchedulerTest {
                             "key" + step, node.nanos + ofSeconds(seconds).toNanos());
                 }
                 case 1 -> {
-                    long id = open(seconds);
+                    long id = openSession(seconds);
                     put("of" + id, new ExpiryPolicy.Session(id));
                     sessions.put(id, seconds);
                     promisedUntil.put("of" + id, node.nanos + ofSeconds(seconds).toNanos());
                 }
                 case 2 ->
                     sessions.forEach((id, ttl) -> {
-                        if (random.nextBoolean() && renews(id)) {
+                        if (random.nextBoolean() && tryRenew(id)) {
                             promisedUntil.put(
                                     "of" + id, node.nanos + ofSeconds(ttl).toNanos());
                         }
                     });
-                case 3 -> node.hang(some);
-                case 4 -> node.elect(some.dividedBy(10));
-                default -> node.pass(some);
+                case 3 -> node.hang(duration);
+                case 4 -> node.electAfter(duration.dividedBy(10));
+                default -> node.pass(duration);
             }
             promisedUntil.forEach((key, until) -> assertThat(has(key) || node.nanos >= until)
                     .as("%s lives, seed %d", key, seed)
@@ -284,16 +288,17 @@ final class ExpirySchedulerTest {
         return node.state.get(KeyNamespace.DATA, Bytes.utf8(key)) != null;
     }
 
-    private long open(int seconds) {
+    /** Opens a session with a TTL in seconds, and returns its ID. */
+    private long openSession(int seconds) {
         return node.service
-                .open(ANYBODY, ofSeconds(seconds), "", new RequestTrace())
+                .open(ADMIN, ofSeconds(seconds), "", new RequestTrace())
                 .join()
                 .id();
     }
 
-    private boolean renews(long id) {
+    private boolean tryRenew(long id) {
         return node.service
-                .renew(ANYBODY, id)
+                .renew(ADMIN, id)
                 .handle((session, failure) -> {
                     assertThat(failure == null || ((ApiException) failure.getCause()).code() == ErrorCode.SESSION_LOST)
                             .isTrue();

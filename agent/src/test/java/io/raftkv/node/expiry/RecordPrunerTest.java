@@ -22,7 +22,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests lock delays and the removal of tombstones in simulated time. */
+/**
+ * Tests the Consul API's lock delays and tombstones (records of deleted keys) in simulated time. Every session has a
+ * lock delay of 15 seconds, during which its locks cannot be acquired after it has expired.
+ */
 final class RecordPrunerTest {
     private final SteppedExpiry node = new SteppedExpiry();
 
@@ -33,31 +36,31 @@ final class RecordPrunerTest {
 
     @Test
     void shouldKeepSessionWithoutTtl() {
-        long session = open(Duration.ZERO);
+        long session = openSession(Duration.ZERO);
 
         node.pass(Duration.ofHours(1));
 
-        assertThat(locks(session)).isTrue();
+        assertThat(tryLock(session)).isTrue();
     }
 
     @Test
     void shouldDelayLockAfterExpiryButNotCountTimeWithoutLeader() {
-        assertThat(locks(open(Duration.ofSeconds(10)))).isTrue();
-        long waiter = open(Duration.ZERO);
+        assertThat(tryLock(openSession(Duration.ofSeconds(10)))).isTrue();
+        long waiter = openSession(Duration.ZERO);
 
         node.pass(Duration.ofSeconds(24));
-        assertThat(locks(waiter)).isFalse();
-        node.elect(Duration.ofHours(1));
-        assertThat(locks(waiter)).isFalse();
+        assertThat(tryLock(waiter)).isFalse();
+        node.electAfter(Duration.ofHours(1));
+        assertThat(tryLock(waiter)).isFalse();
         node.pass(Duration.ofSeconds(2));
-        assertThat(locks(waiter)).isTrue();
+        assertThat(tryLock(waiter)).isTrue();
     }
 
     @Test
     void shouldRemoveLockDelayAfterElectionAndLostProposalsAndThenBecomeIdle() {
-        assertThat(locks(open(Duration.ofSeconds(1)))).isTrue();
+        assertThat(tryLock(openSession(Duration.ofSeconds(1)))).isTrue();
         node.pass(Duration.ofSeconds(2));
-        node.elect(Duration.ZERO);
+        node.electAfter(Duration.ZERO);
         node.losesProposals = true;
         node.pass(Duration.ofSeconds(20));
         assertThat(records(LockDelays.ALL)).hasSize(1);
@@ -96,7 +99,7 @@ final class RecordPrunerTest {
         node.submit(new Command.Write(KeyNamespace.DATA, List.of(), mutations)).join();
     }
 
-    private long open(Duration ttl) {
+    private long openSession(Duration ttl) {
         SessionOptions options = new SessionOptions(true, Duration.ofSeconds(15).toNanos(), Bytes.EMPTY, Bytes.EMPTY);
         return node.service
                 .open(Caller.TOLERATED, ttl, "", options, new RequestTrace())
@@ -104,7 +107,7 @@ final class RecordPrunerTest {
                 .id();
     }
 
-    private boolean locks(long session) {
+    private boolean tryLock(long session) {
         TransactionStep lock = new TransactionStep(StepType.LOCK, Bytes.utf8("lock"), Bytes.EMPTY, 0, 0, session);
         return node.submit(new Command.Transaction(List.of(lock))).join() instanceof CommandResult.Committed;
     }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Sessions and expiry over the real state machine, with a log that commits at once and a time that the test moves. */
+/** Runs sessions and expiry on a real state machine. Entries commit immediately, and the test advances the clock. */
 public final class SteppedExpiry implements LeaderOperations {
     final MemoryKeySpace state = new MemoryKeySpace();
     private final KvStateMachine machine = new KvStateMachine(state);
@@ -41,7 +41,7 @@ public final class SteppedExpiry implements LeaderOperations {
         expiryState.updateLeadership(() -> term);
     }
 
-    /** The thread of expiry runs meanwhile. */
+    /** Advances the clock, and runs the expiry checks that become due. */
     void pass(Duration time) {
         long until = nanos + time.toNanos();
         while (nanos < until) {
@@ -54,15 +54,15 @@ public final class SteppedExpiry implements LeaderOperations {
         }
     }
 
-    /** Nothing runs meanwhile. */
+    /** Advances the clock without running any checks, as if the process were paused. */
     void hang(Duration time) {
         nanos += time.toNanos();
     }
 
-    /** A new leader knows only what the state says. */
-    void elect(Duration without) {
+    /** Simulates a period without a leader, followed by a new leader that has only the replicated state. */
+    void electAfter(Duration leaderless) {
         expiryState.updateLeadership(() -> 0);
-        hang(without);
+        hang(leaderless);
         expiryState.load(state);
         term++;
         expiryState.updateLeadership(() -> term);

@@ -16,6 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests the records of which credential issued each token's secret. An origin is <i>traced</i> if its chain of issuers
+ * is complete and ends at a login, in which a JWT is exchanged for a token of the same name.
+ */
 final class SecretOriginRecorderTest {
     private final ReplicatedTokenStore store = new ReplicatedTokenStore("node1", "c", Optional::empty);
     private long nowMillis;
@@ -68,6 +72,7 @@ final class SecretOriginRecorderTest {
         }
 
         assertThat(store.origin("deploy")).isEmpty();
+        // The origins of bob and app remain in addition, because their tokens are still valid.
         assertThat(store.origins()).hasSize(SecretOriginRecorder.RETIRED_MAX + 2);
         assertThat(origin(app).issuedBy()).containsExactly("deploy", "bob");
         assertThat(origin(app).traced()).isTrue();
@@ -97,6 +102,7 @@ final class SecretOriginRecorderTest {
         assertThat(restored.origin("bob")).contains(origin(bob));
     }
 
+    /** A store that is in use prevents a downgrade to version 1.1, but origins alone must not count as use. */
     @Test
     void shouldNotPreventADowngradeOrRevealHashesByDefault() {
         revoke(create("bob", jwt("bob")));

@@ -38,7 +38,8 @@ import java.util.function.Function;
  * engine and the clients.
  */
 final class SteppedWatches implements WatchBackend {
-    static final long HELD_BYTES = 1 << 20;
+    /** The memory limit for responses that are still being written to clients. */
+    static final long UNSENT_BYTES_MAX = 1 << 20;
 
     /** Every change in the data namespace, as reported by the state machine's listener. */
     final List<KeyChange> log = new ArrayList<>();
@@ -53,7 +54,7 @@ final class SteppedWatches implements WatchBackend {
     final Queue<Runnable> lookUps = new ArrayDeque<>();
 
     int readIndexRequests;
-    int readings;
+    int rangeReads;
     /** The number of records that scans of the revision history have visited. */
     int scannedRecords;
     /** The client of the watches that are opened next. If empty, each watch is its own client. */
@@ -74,7 +75,7 @@ final class SteppedWatches implements WatchBackend {
     private final WatchEncoder longPollEncoder = new NumberingEncoder(false, false);
 
     SteppedWatches() {
-        watchHub = new WatchHub(this, 0, WatchLimits.of(WatchBuffer.MIN_BYTES, 32 * HELD_BYTES), () -> nanos);
+        watchHub = new WatchHub(this, 0, WatchLimits.of(WatchBuffer.MIN_BYTES, 32 * UNSENT_BYTES_MAX), () -> nanos);
     }
 
     /** Encodes each response as its sequence number, padded to the response's estimated size. */
@@ -111,7 +112,7 @@ final class SteppedWatches implements WatchBackend {
 
     /** A client that completes each write immediately, unless it is {@link #stalled}. */
     final class Receiver implements WatchSink {
-        final List<WatchResponse> got = new ArrayList<>();
+        final List<WatchResponse> responses = new ArrayList<>();
         WatchSubscription subscription;
         WatchTermination watchTermination;
         boolean allowed = true;
@@ -133,7 +134,7 @@ final class SteppedWatches implements WatchBackend {
         public void send(EncodedWatchResponse delivery, WatchSubscription source) {
             assertThat(writing).as("a write while another write is in progress").isFalse();
             assertThat(watchTermination).as("a write after the watch has ended").isNull();
-            got.add(encoded.get(ByteBuffer.wrap(delivery.bytes()).getInt()));
+            responses.add(encoded.get(ByteBuffer.wrap(delivery.bytes()).getInt()));
             writing = true;
             if (!stalled) {
                 resume();
@@ -163,7 +164,7 @@ final class SteppedWatches implements WatchBackend {
         }
 
         List<String> keys() {
-            return got.stream()
+            return responses.stream()
                     .flatMap(watchResponse -> watchResponse.changes().stream())
                     .map(change -> change.key().toUtf8())
                     .toList();
@@ -267,7 +268,7 @@ final class SteppedWatches implements WatchBackend {
     @Override
     public CompletableFuture<RangeContents> readRange(
             Client client, KeyRange range, boolean values, int keysMax, long bytesMax) {
-        readings++;
+        rangeReads++;
         List<KeyChangeEvent> keys = new ArrayList<>();
         state.scan(
                 KeyNamespace.DATA,

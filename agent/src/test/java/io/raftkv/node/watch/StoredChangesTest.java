@@ -21,7 +21,10 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 
-/** Checks watches that continue from the revision history. */
+/**
+ * Checks watches that continue from the revision history on disk, because the in-memory buffer lacks their changes.
+ * {@code node.install} applies a write as if it had arrived in a snapshot, so the write bypasses the buffer.
+ */
 final class StoredChangesTest {
     private final SteppedWatches node = new SteppedWatches();
 
@@ -58,7 +61,7 @@ final class StoredChangesTest {
                 .filter(change -> change.key().toUtf8().startsWith("a"))
                 .map(KeyChange::revision)
                 .toList();
-        assertThat(client.got)
+        assertThat(client.responses)
                 .flatMap(WatchResponse::changes)
                 .map(KeyChangeEvent::revision)
                 .isEqualTo(expected);
@@ -80,7 +83,7 @@ final class StoredChangesTest {
             long after = random.nextLong(node.revision());
             SteppedWatches.Receiver client = node.openComplete(range, after);
             checks.add(() -> {
-                assertThat(client.got)
+                assertThat(client.responses)
                         .allMatch(response -> response.bookmark().isPresent())
                         .flatMap(WatchResponse::changes)
                         .map(KeyChangeEvent::revision)
@@ -96,6 +99,7 @@ final class StoredChangesTest {
         checks.forEach(Runnable::run);
     }
 
+    /** The floor is the oldest retained revision. A watch delivers the changes after the revision that it names. */
     @Test
     void shouldResumeAtTheFloorButNotBelowIt() {
         node.put("a", 1);

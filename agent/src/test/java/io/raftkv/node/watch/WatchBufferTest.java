@@ -15,40 +15,42 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The ring against a plain list of everything that it was ever given. */
+/** Tests the ring buffer of recent changes from which watches resume. */
 @Tag("seeded")
 final class WatchBufferTest {
     private static final int BYTES = WatchBuffer.MIN_BYTES;
+    private static final int HEADER_BYTES = 41;
 
+    /** Compares random reads with a plain list of all changes. Resets and gaps in the revisions occur at random. */
     @Test
     void shouldMatchListModelOrReportEviction() {
         Campaign.of("history against a list", 3, 100).forEachSeed(seed -> {
             Random random = new Random(seed);
-            WatchBuffer history = new WatchBuffer(BYTES, 0);
+            WatchBuffer buffer = new WatchBuffer(BYTES, 0);
             List<KeyChangeEvent> list = new ArrayList<>();
             long unknownUpTo = 0;
-            int forgotten = 0;
+            int evictedReads = 0;
             for (int step = 0; step < 10_000; step++) {
                 if (random.nextInt(1500) == 0) {
-                    unknownUpTo = history.newest() + 1 + random.nextInt(100);
+                    unknownUpTo = buffer.newest() + 1 + random.nextInt(100);
                     if (random.nextBoolean()) {
-                        history.reset(unknownUpTo);
+                        buffer.reset(unknownUpTo);
                     } else {
-                        history.append(new AppliedChanges(unknownUpTo, List.of()), unknownUpTo, 0);
+                        buffer.append(new AppliedChanges(unknownUpTo, List.of()), unknownUpTo, 0);
                     }
                 }
-                append(history, list, random, step);
-                assertThat(history.oldest()).isBetween(unknownUpTo, history.newest());
-                long after = history.oldest() - 20 + random.nextLong(history.newest() - history.oldest() + 21);
-                long upTo = Math.min(history.newest(), after + random.nextInt(40));
+                append(buffer, list, random, step);
+                assertThat(buffer.oldest()).isBetween(unknownUpTo, buffer.newest());
+                long after = buffer.oldest() - 20 + random.nextLong(buffer.newest() - buffer.oldest() + 21);
+                long upTo = Math.min(buffer.newest(), after + random.nextInt(40));
                 List<KeyChangeEvent> read = new ArrayList<>();
                 Predicate<Bytes> wanted = key -> key.length() % 3 != 0;
-                boolean whole = history.read(after, upTo, wanted, read::add);
-                assertThat(whole).isEqualTo(after >= history.oldest());
-                forgotten += whole ? 0 : 1;
-                assertThat(read).isEqualTo(whole ? between(list, after, upTo, wanted) : List.of());
+                boolean complete = buffer.read(after, upTo, wanted, read::add);
+                assertThat(complete).isEqualTo(after >= buffer.oldest());
+                evictedReads += complete ? 0 : 1;
+                assertThat(read).isEqualTo(complete ? between(list, after, upTo, wanted) : List.of());
             }
-            assertThat(forgotten).isBetween(1, 5000);
+            assertThat(evictedReads).isBetween(1, 5000);
         });
     }
 
@@ -63,10 +65,10 @@ final class WatchBufferTest {
                 .toList();
     }
 
-    /** A few commands, with revisions of the system space between them. */
-    private static void append(WatchBuffer history, List<KeyChangeEvent> list, Random random, long nanos) {
+    /** Appends up to two commands. Revisions are skipped at random, as they are by writes to the system key space. */
+    private static void append(WatchBuffer buffer, List<KeyChangeEvent> list, Random random, long nanos) {
         List<AppliedKeyChange> steps = new ArrayList<>();
-        long revision = history.newest();
+        long revision = buffer.newest();
         for (int commands = random.nextInt(3); commands > 0; commands--) {
             int size = 1 + random.nextInt(4);
             long bookmark = revision + size;
@@ -90,7 +92,7 @@ final class WatchBufferTest {
             }
             revision += random.nextInt(2);
         }
-        history.append(new AppliedChanges(history.newest(), steps), revision, nanos);
+        buffer.append(new AppliedChanges(buffer.newest(), steps), revision, nanos);
     }
 
     private static Bytes bytes(Random random, int length) {
@@ -101,56 +103,57 @@ final class WatchBufferTest {
 
     @Test
     void shouldEvictOnlyOnceTheChangesAndTheirHeadersExceedItsSize() {
-        WatchBuffer history = new WatchBuffer(BYTES, 0);
+        WatchBuffer buffer = new WatchBuffer(BYTES, 0);
         for (int i = 0; i < BYTES / 1024; i++) {
-            put(history, 1024 - 41 - "k".length());
+            put(buffer, 1024 - HEADER_BYTES - "k".length());
         }
-        assertThat(history.oldest()).isZero();
+        assertThat(buffer.oldest()).isZero();
 
-        put(history, 0);
+        put(buffer, 0);
 
-        assertThat(history.oldest()).isPositive();
+        assertThat(buffer.oldest()).isPositive();
     }
 
     @Test
     void shouldUseNearlyAllOfItsMemory() {
-        WatchBuffer history = new WatchBuffer(16 << 20, 0);
+        WatchBuffer buffer = new WatchBuffer(16 << 20, 0);
         for (int i = 0; i < 100_000; i++) {
-            put(history, 300);
+            put(buffer, 300);
         }
-        assertThat(history.newest() - history.oldest()).isBetween(47_000L, 50_000L);
+        // Each change takes 342 bytes with its header and key, so 16 MiB can hold about 49,000.
+        assertThat(buffer.newest() - buffer.oldest()).isBetween(47_000L, 50_000L);
     }
 
     @Test
     void shouldReportChangesEvictedDuringRead() {
-        WatchBuffer history = new WatchBuffer(BYTES, 0);
-        put(history, 1000);
-        put(history, 1000);
+        WatchBuffer buffer = new WatchBuffer(BYTES, 0);
+        put(buffer, 1000);
+        put(buffer, 1000);
         List<Long> seen = new ArrayList<>();
 
-        boolean whole = history.read(0, 2, key -> true, change -> {
-            while (history.oldest() == 0) {
-                put(history, 1000);
+        boolean complete = buffer.read(0, 2, key -> true, change -> {
+            while (buffer.oldest() == 0) {
+                put(buffer, 1000);
             }
             return seen.add(change.revision());
         });
 
-        assertThat(whole).isFalse();
+        assertThat(complete).isFalse();
         assertThat(seen).containsExactly(1L);
     }
 
     @Test
     void shouldNeverShowBytesThatAreBeingOverwritten() {
-        WatchBuffer history = new WatchBuffer(BYTES, 0);
+        WatchBuffer buffer = new WatchBuffer(BYTES, 0);
         CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
             for (int i = 0; i < 300_000; i++) {
-                put(history, 3000);
+                put(buffer, 3000);
             }
         });
         while (!writer.isDone()) {
-            long after = history.oldest();
+            long after = buffer.oldest();
             long[] expected = {after};
-            history.read(after, Math.min(after + 3, history.newest()), key -> true, change -> {
+            buffer.read(after, Math.min(after + 3, buffer.newest()), key -> true, change -> {
                 assertThat(change.revision()).isEqualTo(++expected[0]);
                 assertThat(change.value()).isEqualTo(filled(change.revision(), 3000));
                 return true;
@@ -159,11 +162,11 @@ final class WatchBufferTest {
         writer.join();
     }
 
-    private static void put(WatchBuffer history, int valueBytes) {
-        long revision = history.newest() + 1;
+    private static void put(WatchBuffer buffer, int valueBytes) {
+        long revision = buffer.newest() + 1;
         AppliedKeyChange appliedKeyChange =
                 new AppliedKeyChange(revision, 0, true, Bytes.utf8("k"), filled(revision, valueBytes), null);
-        history.append(new AppliedChanges(revision - 1, List.of(appliedKeyChange)), revision, 0);
+        buffer.append(new AppliedChanges(revision - 1, List.of(appliedKeyChange)), revision, 0);
     }
 
     private static Bytes filled(long revision, int length) {

@@ -29,7 +29,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests which responses watchers receive, and when, in simulated time. */
+/**
+ * Tests which responses watchers receive, and when, in simulated time. A bookmark is the revision up to which a watch
+ * is complete, and a reset replaces the client's state with all current keys. A stream's first response is a bookmark,
+ * which a ReadIndex round must confirm.
+ */
 @Tag("seeded")
 final class WatchHubTest {
     private static final ApiException NO_LEADER = new ApiException(ErrorCode.NO_LEADER, "none");
@@ -64,7 +68,7 @@ final class WatchHubTest {
             all.forEach(this::verify);
             assertThat(all).anyMatch(watched -> watched.client().watchTermination != null);
             assertThat(all.stream()
-                            .flatMap(watched -> watched.client().got.stream().skip(1)))
+                            .flatMap(watched -> watched.client().responses.stream().skip(1)))
                     .anyMatch(WatchResponse::reset);
         }
 
@@ -136,7 +140,7 @@ final class WatchHubTest {
             long bookmark = watched.after();
             boolean reset = false;
             List<String> pending = new ArrayList<>();
-            for (WatchResponse watchResponse : client.got) {
+            for (WatchResponse watchResponse : client.responses) {
                 if (watchResponse.reset()) {
                     assertThat(watched.initial()).isTrue();
                     reset = true;
@@ -235,12 +239,12 @@ final class WatchHubTest {
         node.confirming = false;
         Receiver client = node.stream("");
         node.put("acknowledged elsewhere before", 1);
-        assertThat(client.got).isEmpty();
+        assertThat(client.responses).isEmpty();
 
         node.rounds.get(0).complete(1L);
         node.settle();
 
-        assertThat(client.got).containsExactly(new WatchResponse(false, List.of(), Optional.of(1L)));
+        assertThat(client.responses).containsExactly(new WatchResponse(false, List.of(), Optional.of(1L)));
     }
 
     @Test
@@ -250,15 +254,15 @@ final class WatchHubTest {
         failRoundsFor(ofSeconds(2));
         node.pass(ofSeconds(1));
         node.put("b", 1);
-        assertThat(client.got).hasSize(1);
+        assertThat(client.responses).hasSize(1);
 
         node.confirming = true;
         node.rounds.forEach(round -> round.complete(1L));
         node.settle();
-        assertThat(client.got).hasSize(2).last().isEqualTo(new WatchResponse(false, List.of(), Optional.of(1L)));
+        assertThat(client.responses).hasSize(2).last().isEqualTo(new WatchResponse(false, List.of(), Optional.of(1L)));
 
         node.pass(ofSeconds(31));
-        assertThat(client.got).hasSize(4);
+        assertThat(client.responses).hasSize(4);
     }
 
     @Test
@@ -342,7 +346,7 @@ final class WatchHubTest {
 
         node.put("large", 60_000);
         assertThat(slow).filteredOn(client -> !client.keys().isEmpty()).hasSize((int)
-                (SteppedWatches.HELD_BYTES / 60_000 + 1));
+                (SteppedWatches.UNSENT_BYTES_MAX / 60_000 + 1));
         slow.stream().filter(client -> client.keys().isEmpty()).forEach(Receiver::resume);
         node.put("small", 1);
         node.pass(ofSeconds(1));
@@ -361,7 +365,7 @@ final class WatchHubTest {
         node.put("b", 1);
 
         assertThat(clients).allMatch(client -> client.keys().equals(List.of("a", "b")));
-        assertThat(node.readings).isEqualTo(1);
+        assertThat(node.rangeReads).isEqualTo(1);
         assertThat(node.encodings()).isEqualTo(2);
     }
 
@@ -376,8 +380,8 @@ final class WatchHubTest {
         Receiver poll = node.open(KeyRange.ALL, Optional.of(0L), false, Optional.of(ofSeconds(1)));
         node.settle();
 
-        assertThat(poll.got.get(0).changes()).hasSize(4);
-        assertThat(poll.got.get(0).bookmark()).contains(4L);
+        assertThat(poll.responses.get(0).changes()).hasSize(4);
+        assertThat(poll.responses.get(0).bookmark()).contains(4L);
     }
 
     @Test

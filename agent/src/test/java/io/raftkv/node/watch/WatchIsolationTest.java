@@ -101,7 +101,7 @@ final class WatchIsolationTest {
 
         assertThat(other.keys()).containsExactly("other");
         assertThat(stalled).filteredOn(client -> !client.keys().isEmpty()).hasSize((int)
-                (SteppedWatches.HELD_BYTES / 60_000 + 1));
+                (SteppedWatches.UNSENT_BYTES_MAX / 60_000 + 1));
         node.pass(Duration.ofMillis(900));
         assertThat(stalled).noneMatch(client -> client.disconnected);
         node.pass(Duration.ofMillis(100));
@@ -126,7 +126,8 @@ final class WatchIsolationTest {
         node.settle();
 
         assertThat(other.keys()).hasSize(WATCHES);
-        assertThat(node.readings).isEqualTo(3);
+        // The offender's 800 watches must not all be loaded while their responses remain unread.
+        assertThat(node.rangeReads).isEqualTo(3);
     }
 
     private void steps(int count) {

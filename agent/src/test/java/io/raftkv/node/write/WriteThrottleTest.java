@@ -13,6 +13,11 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests that writes slow down while a snapshot runs, so that the WAL stays near twice the {@link ReplayLimit} of 256
+ * MiB or one million changes. Throttling starts at 1.5 times the limit, and the rate never falls below 1 MiB per
+ * second. The argument of {@code snapshotStarted} is the existing WAL as a multiple of the limit, and is capped at 1.
+ */
 final class WriteThrottleTest {
     private static final Command MEBIBYTE = puts(1, 1 << 20);
     private static final Command SMALL = puts(1, 10);

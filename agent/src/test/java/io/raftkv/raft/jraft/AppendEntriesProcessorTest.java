@@ -22,16 +22,19 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A late or lost response delays no other response, and a response reveals entries that are only in memory. */
+/**
+ * Tests a follower's responses to AppendEntries. A late or lost response must not delay any other response, and a
+ * response must be marked if the index that it acknowledges is not yet in the WAL.
+ */
 final class AppendEntriesProcessorTest {
-    private final List<Long> answered = new ArrayList<>();
+    private final List<Long> acknowledged = new ArrayList<>();
     private final Map<Long, RpcRequestClosure> waiting = new HashMap<>();
     private final List<Long> notFsynced = new ArrayList<>();
     private final Wal wal = HelloFixture.openWal();
     private final AppendEntriesProcessor processor =
             new AppendEntriesProcessor(Runnable::run, new DiskOperationTracker(Duration.ZERO), () -> true, wal);
 
-    /** Answers when its disk has forced, which the test decides. */
+    /** A fake engine that responds to a request only when the test calls {@link #completeFsync}. */
     private final RaftServerService node = (RaftServerService) Proxy.newProxyInstance(
             RaftServerService.class.getClassLoader(),
             new Class<?>[] {RaftServerService.class},
@@ -46,10 +49,10 @@ final class AppendEntriesProcessorTest {
         send(2);
         send(3);
 
-        force(3);
-        force(2);
+        completeFsync(3);
+        completeFsync(2);
 
-        assertThat(answered).containsExactly(3L, 2L);
+        assertThat(acknowledged).containsExactly(3L, 2L);
     }
 
     @Test
@@ -60,30 +63,31 @@ final class AppendEntriesProcessorTest {
         RpcRequestClosure late = waiting.get(2L);
         send(1);
         send(2);
-        force(1);
+        completeFsync(1);
 
-        late.sendResponse(answer(2));
-        force(2);
+        late.sendResponse(response(2));
+        completeFsync(2);
         send(3);
-        force(3);
+        completeFsync(3);
 
-        assertThat(answered).containsExactly(1L, 2L, 2L, 3L);
+        assertThat(acknowledged).containsExactly(1L, 2L, 2L, 3L);
     }
 
     @Test
-    void shouldMarkAProbeWhoseEntryIsMissingFromTheWalOrHasAnotherTermThere() throws IOException {
+    void shouldMarkResponseAsNotFsyncedUnlessWalHasEntryWithSameTerm() throws IOException {
         wal.append(List.of(
                 new WalEntry(1, 1, WalEntryType.NO_OP, 0, new byte[0]),
                 new WalEntry(2, 2, WalEntryType.NO_OP, 0, new byte[0])));
 
         for (long index = 1; index <= 3; index++) {
             send(index);
-            force(index);
+            completeFsync(index);
         }
 
         assertThat(notFsynced).containsExactly(2L, 3L);
     }
 
+    /** Sends a request without entries, whose previous entry has this index and term 1. */
     private void send(long index) {
         AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
                 .setGroupId("group")
@@ -98,7 +102,7 @@ final class AppendEntriesProcessorTest {
         RpcContext context = new RpcContext() {
             @Override
             public void sendResponse(Object response) {
-                answered.add(((AppendEntriesResponse) response).getLastLogIndex());
+                acknowledged.add(((AppendEntriesResponse) response).getLastLogIndex());
                 assertThat(ExtensionField.HAS_WATCHERS.read((AppendEntriesResponse) response))
                         .isOne();
                 if (ExtensionField.NOT_FSYNCED.read((AppendEntriesResponse) response) == 1) {
@@ -120,11 +124,11 @@ final class AppendEntriesProcessorTest {
                 node, request, new RpcRequestClosure(context, AppendEntriesResponse.getDefaultInstance()));
     }
 
-    private void force(long index) {
-        waiting.get(index).sendResponse(answer(index));
+    private void completeFsync(long index) {
+        waiting.get(index).sendResponse(response(index));
     }
 
-    private static AppendEntriesResponse answer(long index) {
+    private static AppendEntriesResponse response(long index) {
         return AppendEntriesResponse.newBuilder()
                 .setTerm(1)
                 .setSuccess(true)

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The engine holds its locks while it asks for connections, so a host that says nothing must not hold it up. */
+/** The Raft engine holds its locks while it requests connections, so an unresponsive host must not block it. */
 final class AsyncConnectRpcClientTest {
     private static final int SILENCE_MILLIS = 200;
     private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
@@ -38,7 +38,7 @@ final class AsyncConnectRpcClientTest {
     private ServerSocket silent;
     private AsyncConnectRpcClient client;
 
-    /** A port that takes no connection and refuses none, like a host that is gone: the queue of its server is full. */
+    /** Fills a server socket's accept queue, so that it neither accepts nor refuses connections, like a dead host. */
     @BeforeEach
     void open() throws IOException {
         silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -76,15 +76,15 @@ final class AsyncConnectRpcClientTest {
             return null;
         });
         sent.get(Await.DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
-        assertThat(failure).as("the host is still being dialled").isNotDone();
+        assertThat(failure).as("the host is still being dialed").isNotDone();
 
         Future<Boolean> other = engine.submit(() -> client.checkConnection(host, true));
         assertThat(other.get(Await.DEADLINE.toMillis(), TimeUnit.MILLISECONDS)).isFalse();
         assertThatThrownBy(() -> client.invokeSync(host, AsyncConnectRpcClient.pingRequest(), SILENCE_MILLIS))
                 .isInstanceOf(RemotingException.class);
-        assertThat(failure).as("all that did not wait for the first one").isNotDone();
+        assertThat(failure).as("the other calls did not wait for the first request").isNotDone();
 
-        assertThat(Await.result(failure)).as("it ends long before its day").isNotNull();
+        assertThat(Await.result(failure)).as("the request fails long before its timeout of one day").isNotNull();
     }
 
     @Test
@@ -92,10 +92,10 @@ final class AsyncConnectRpcClientTest {
         silent.close();
         Endpoint host = new Endpoint(silent.getInetAddress().getHostAddress(), silent.getLocalPort());
 
-        Future<Object> greeting =
+        Future<Object> ping =
                 engine.submit(() -> client.invokeSync(host, AsyncConnectRpcClient.pingRequest(), DAY_MILLIS));
 
-        assertThatThrownBy(() -> greeting.get(Await.DEADLINE.toMillis(), TimeUnit.MILLISECONDS))
+        assertThatThrownBy(() -> ping.get(Await.DEADLINE.toMillis(), TimeUnit.MILLISECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(RemotingException.class);
     }

@@ -8,27 +8,35 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests when a leader sends an extra heartbeat to give a follower the commit index. A follower gets one only if it is
+ * waiting for the index, because it serves a linearizable read or has watchers.
+ */
 final class CommitNotifierTest {
     private static final String FOLLOWER = "b:1";
+    private static final long TERM = 1;
+    private static final long LATER_TERM = 3;
+    private static final boolean HAS_WATCHERS = true;
+    private static final boolean NO_WATCHERS = false;
 
     private final List<String> heartbeats = new ArrayList<>();
     private final CommitNotifier notifier = new CommitNotifier(heartbeats::add);
 
     @Test
     void shouldNotifyReaderOnlyAfterItHasAcknowledgedTheEntry() {
-        send(1, 5, 4);
+        send(TERM, 5, 4);
         notifier.onReadIndex(FOLLOWER, 5);
         assertThat(heartbeats).isEmpty();
 
-        acknowledge(1, 5, false);
+        acknowledge(TERM, 5, NO_WATCHERS);
 
         assertThat(heartbeats).containsExactly(FOLLOWER);
     }
 
     @Test
     void shouldNotifyWatcherOnceEvenIfItIsUnreachable() {
-        send(1, 5, 4);
-        acknowledge(1, 5, true);
+        send(TERM, 5, 4);
+        acknowledge(TERM, 5, HAS_WATCHERS);
         assertThat(heartbeats).isEmpty();
 
         notifier.onCommitted(5);
@@ -39,9 +47,9 @@ final class CommitNotifierTest {
 
     @Test
     void shouldNotNotifyIfLaterEntriesCarriedTheCommitIndex() {
-        send(1, 5, 4);
-        acknowledge(1, 5, true);
-        send(1, 6, 5);
+        send(TERM, 5, 4);
+        acknowledge(TERM, 5, HAS_WATCHERS);
+        send(TERM, 6, 5);
 
         notifier.onCommitted(5);
 
@@ -50,10 +58,10 @@ final class CommitNotifierTest {
 
     @Test
     void shouldIgnoreAcknowledgmentsFromEarlierTerms() {
-        send(1, 5, 4);
-        acknowledge(1, 5, true);
-        send(3, 5, 4);
-        acknowledge(1, 6, true);
+        send(TERM, 5, 4);
+        acknowledge(TERM, 5, HAS_WATCHERS);
+        send(LATER_TERM, 5, 4);
+        acknowledge(TERM, 6, HAS_WATCHERS);
 
         notifier.onCommitted(5);
 

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import java.util.List;
 
-/** In which order a candidate dials the voters: by the hash of their addresses. */
+/** Computes the order in which a candidate connects to the voters, which depends on their addresses' hashes. */
 public final class DialOrder {
     private DialOrder() {}
 

@@ -1,5 +1,6 @@
 package io.raftkv.raft.jraft;
 
+import static io.raftkv.raft.jraft.TestMember.FIRST_EPOCH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
@@ -11,7 +12,7 @@ import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Both survivors of a dead leader may stand at the same time. */
+/** After a leader has died, both survivors may start an election at the same time. */
 final class ElectionTimerTest {
     private static final Duration NEVER = Duration.ofHours(1);
     private static final Duration WITHIN = Duration.ofSeconds(20);
@@ -20,39 +21,39 @@ final class ElectionTimerTest {
     private Path directory;
 
     /**
-     * The engine handles the other candidate's request: it holds the node's lock, and then starts the timer anew. This
-     * member begins its own election between the two.
+     * The engine handles another candidate's vote request by locking the node and then restarting the election timer.
+     * This member starts its own election between those two steps.
      */
     @Test
     void shouldNotDeadlockOnConcurrentVoteRequest() throws Exception {
         TestCluster cluster = new TestCluster(directory);
         TestMember member = cluster.addMember();
         member.electionTimeout(NEVER);
-        member.join(1);
+        member.join(FIRST_EPOCH);
         NodeImpl node = EngineInternals.field(member.engine(), "node", NodeImpl.class);
         ElectionTimer.start(node);
         EngineInternals.set(node, "lastLeaderTimestamp", -NEVER.toMillis());
         RepeatedTimer timer = EngineInternals.field(node, "electionTimer", RepeatedTimer.class);
         Lock lock = EngineInternals.field(node, "writeLock", Lock.class);
 
-        Thread standing = daemon("standing", () -> ElectionTimer.fireNow(node));
-        Thread answering = daemon("answering", () -> {
+        Thread campaigning = daemon("campaigning", () -> ElectionTimer.fireNow(node));
+        Thread voting = daemon("voting", () -> {
             lock.lock();
             try {
-                standing.start();
-                Await.until("the election waits for the node", () -> standing.getState() == Thread.State.WAITING);
+                campaigning.start();
+                Await.until("the election waits for the node", () -> campaigning.getState() == Thread.State.WAITING);
                 timer.restart();
             } finally {
                 lock.unlock();
             }
         });
-        answering.start();
+        voting.start();
 
-        answering.join(WITHIN.toMillis());
-        assertThat(answering.isAlive()).as("the other candidate waits for ever").isFalse();
-        standing.join(WITHIN.toMillis());
-        assertThat(standing.isAlive()).as("the own election never ends").isFalse();
-        cluster.close(); // not after a failure: a member that hangs cannot be closed
+        voting.join(WITHIN.toMillis());
+        assertThat(voting.isAlive()).as("the vote request is deadlocked").isFalse();
+        campaigning.join(WITHIN.toMillis());
+        assertThat(campaigning.isAlive()).as("this member's election is deadlocked").isFalse();
+        cluster.close(); // Not in a finally block, because closing a deadlocked member would hang.
     }
 
     private static Thread daemon(String name, Runnable task) {

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Not a test: figures of the engine alone, three members in three processes on this machine. They chose
+ * A manual benchmark of the Raft engine alone, with three members in local processes. Its results determined
  * {@link io.raftkv.raft.EngineOptions#DEFAULT_ELECTION_TIMEOUT}. Run it with
  *
  * <pre>
@@ -26,8 +26,8 @@ import java.util.concurrent.locks.LockSupport;
  *     io.raftkv.raft.jraft.EngineMeasurement 1000 20 60 11
  * </pre>
  *
- * Arguments: election timeout in milliseconds, busy threads beside the cluster, seconds to watch for elections that
- * nobody needed, kills of the leader.
+ * The arguments are the election timeout in milliseconds, the number of threads that compete for the CPUs, the seconds
+ * of load during which to detect spurious elections, and the number of times to kill the leader.
  */
 final class EngineMeasurement {
     private static final int MEMBERS = 3;

@@ -1,5 +1,6 @@
 package io.raftkv.raft.jraft;
 
+import static io.raftkv.raft.jraft.TestMember.FIRST_EPOCH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,42 +22,46 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A new epoch out of old data: the place where an engine that decides for itself loses acknowledged writes. */
+/**
+ * Tests that the Raft engine loses no acknowledged write when a member bootstraps a new epoch from existing data, as
+ * after a restore. An epoch is a generation of the cluster, and each epoch is a separate Raft group.
+ */
 final class EpochBootstrapTest {
     private static final long OLD_TERM = 40;
+    private static final long NEW_EPOCH = 2;
 
     @TempDir
     Path directory;
 
     /**
-     * A founder that began at term 1 over a snapshot of term 40 would write entries that compare older than the
-     * snapshot: whoever holds only the snapshot could then win an election, or block every one.
+     * If the bootstrap node restarted at term 1 on a snapshot from term 40, its new entries would seem older than the
+     * snapshot. A member with only that snapshot could then win an election, or block every election.
      */
     @Test
     void shouldLoseNoAcknowledgedWriteAfterBootstrapFromOldTerm() throws Exception {
         try (TestCluster cluster = new TestCluster(directory)) {
             TestMember bootstrapNode = cluster.addMember();
-            bootstrapNode.found(OLD_TERM - 1);
+            bootstrapNode.bootstrapAfterTerm(OLD_TERM - 1);
             cluster.awaitLeader();
-            bootstrapNode.putNow("old", "value");
+            bootstrapNode.putAndWait("old", "value");
             Await.result(bootstrapNode.engine().snapshot());
             bootstrapNode.stop();
             deleteLog(bootstrapNode.dataDirectory());
             new LocalDisk().deleteTree(bootstrapNode.dataDirectory().resolve("raft"));
 
-            bootstrapNode.refound(2);
+            bootstrapNode.bootstrapNewEpoch(NEW_EPOCH);
             cluster.awaitLeader();
             assertThat(bootstrapNode.leadingTerm()).isGreaterThan(OLD_TERM);
             join(cluster);
             TestMember third = cluster.addMember();
             Path asInstalled = directory.resolve("as-installed");
             third.whenStateReplaced(() -> copyTree(third.dataDirectory(), asInstalled));
-            third.join(2);
+            third.join(NEW_EPOCH);
             cluster.change(leader -> leader.engine().addVoter(third.address()));
             Await.until("the third holds the snapshot", () -> !third.installed().isEmpty());
             long installedIndex = third.installed().get(0).index();
 
-            // Isolated right after its InstallSnapshot: everything that it received afterwards is gone.
+            // Reverts the member to the moment after its InstallSnapshot, as if it had been partitioned since then.
             third.stop();
             new LocalDisk().deleteTree(third.dataDirectory());
             copyTree(asInstalled, third.dataDirectory());
@@ -65,14 +70,14 @@ final class EpochBootstrapTest {
                 String value = "value" + i;
                 cluster.change(leader -> leader.put(key, value));
             }
-            third.restart(2);
+            third.restart(NEW_EPOCH);
             Await.until("the third hears the leader again", () -> third.applied() > installedIndex);
             cluster.awaitLeader().stop();
 
             TestMember next = cluster.awaitLeader();
             assertThat(next.read("old")).isEqualTo("value");
             for (int i = 0; i < 1000; i++) {
-                assertThat(next.local("key" + i)).isEqualTo("value" + i);
+                assertThat(next.readLocal("key" + i)).isEqualTo("value" + i);
             }
         }
     }
@@ -81,12 +86,12 @@ final class EpochBootstrapTest {
     void shouldStartASoleVoterWhoseFirstElectionTimesOut() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory, Duration.ofMillis(100))) {
             TestMember member = cluster.awaitLeader();
-            member.putNow("old", "value");
+            member.putAndWait("old", "value");
             Await.result(member.engine().snapshot());
             member.stop();
             deleteLog(member.dataDirectory());
             // As after a restore, the log now begins directly after the snapshot.
-            member.refound(2);
+            member.bootstrapNewEpoch(NEW_EPOCH);
             cluster.awaitLeader();
             // After the stall, the starting thread races with the timer, and only one order causes the failure.
             for (int start = 0; start < 12; start++) {
@@ -94,7 +99,7 @@ final class EpochBootstrapTest {
                 AtomicBoolean stalled = new AtomicBoolean();
                 member.decorateState(real -> stallingUntilVoteTimeout(real, stalled));
 
-                member.restart(2);
+                member.restart(NEW_EPOCH);
 
                 assertThat(stalled).isTrue();
                 assertThat(cluster.awaitLeader().read("old")).isEqualTo("value");
@@ -130,20 +135,20 @@ final class EpochBootstrapTest {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember old = cluster.awaitLeader();
             for (int i = 0; i < 100; i++) {
-                old.putNow("key" + i, "value" + i);
+                old.putAndWait("key" + i, "value" + i);
             }
             cluster.members().forEach(TestMember::stop);
 
-            old.refound(2);
+            old.bootstrapNewEpoch(NEW_EPOCH);
 
             cluster.awaitLeader();
             assertThat(old.read("key99")).isEqualTo("value99");
             assertThat(old.engine().status().membership().voters()).containsExactly(old.address());
             TestMember joiner = join(cluster);
-            Await.until("the joiner has everything", () -> "value99".equals(joiner.local("key99")));
+            Await.until("the joiner has everything", () -> "value99".equals(joiner.readLocal("key99")));
             // The leader knows first that the change is committed.
             Await.until(
-                    "the joiner knows of its vote",
+                    "the joiner knows that it is a voter",
                     () -> joiner.engine().status().membership().voters().contains(joiner.address()));
             assertThat(joiner.engine().status().membership().voters())
                     .containsExactlyInAnyOrder(old.address(), joiner.address());
@@ -154,24 +159,24 @@ final class EpochBootstrapTest {
     void shouldIgnoreMembersOfEarlierEpoch() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember bootstrapNode = cluster.awaitLeader();
-            bootstrapNode.putNow("key", "old");
+            bootstrapNode.putAndWait("key", "old");
             List<TestMember> others = cluster.members().stream()
                     .filter(member -> member != bootstrapNode)
                     .toList();
             cluster.members().forEach(TestMember::stop);
-            bootstrapNode.refound(2);
+            bootstrapNode.bootstrapNewEpoch(NEW_EPOCH);
             cluster.awaitLeader();
-            bootstrapNode.putNow("key", "new");
+            bootstrapNode.putAndWait("key", "new");
             long term = bootstrapNode.leadingTerm();
 
             for (TestMember other : others) {
-                other.restart(1);
+                other.restart(FIRST_EPOCH);
             }
             Await.until(
                     "the old pair forms its own group", () -> others.stream().anyMatch(TestMember::leads));
             TestMember oldLeader =
                     others.stream().filter(TestMember::leads).findFirst().orElseThrow();
-            oldLeader.putNow("key", "of the old epoch");
+            oldLeader.putAndWait("key", "of the old epoch");
 
             assertThat(bootstrapNode.read("key")).isEqualTo("new");
             assertThat(bootstrapNode.engine().status().role()).isEqualTo(EngineRole.LEADER);
@@ -185,7 +190,7 @@ final class EpochBootstrapTest {
             TestMember only = cluster.awaitLeader();
             for (int round = 0; round < 3; round++) {
                 for (int i = 0; i < 40; i++) {
-                    only.putNow("key" + i, "x".repeat(1000));
+                    only.putAndWait("key" + i, "x".repeat(1000));
                 }
                 Await.result(only.engine().snapshot());
             }
@@ -193,7 +198,7 @@ final class EpochBootstrapTest {
             only.stop();
             new LocalDisk().deleteTree(only.dataDirectory().resolve("snapshots"));
 
-            assertThatThrownBy(() -> only.restart(1))
+            assertThatThrownBy(() -> only.restart(FIRST_EPOCH))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("entries between them are missing");
         }
@@ -201,7 +206,7 @@ final class EpochBootstrapTest {
 
     private static TestMember join(TestCluster cluster) throws IOException {
         TestMember joiner = cluster.addMember();
-        joiner.join(2);
+        joiner.join(NEW_EPOCH);
         cluster.change(leader -> leader.engine().addVoter(joiner.address()));
         return joiner;
     }

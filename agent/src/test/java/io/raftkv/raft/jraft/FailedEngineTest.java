@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The process of a node whose files were deleted outlives a failure of its engine. */
+/** A node whose files were deleted keeps running after its engine fails, so the failed engine must reject reads. */
 final class FailedEngineTest {
     @TempDir
     Path directory;
@@ -25,10 +25,10 @@ final class FailedEngineTest {
         CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
         member.whenFailed(() -> confirmed.complete(
                 Await.result(member.engine().readIndex().handle((index, refusal) -> refusal == null))));
-        member.found(0);
+        member.bootstrapAfterTerm(0);
         try {
             Await.until("it leads", member::leads);
-            member.putNow("key", "value");
+            member.putAndWait("key", "value");
             new LocalDisk().deleteTree(data);
 
             Await.failure(member.put("needs a new segment", "x".repeat(32 << 10)));

@@ -41,7 +41,7 @@ final class FollowerReadTest {
                 .isNull();
 
         for (int i = 0; i < ROUNDS; i++) {
-            leader.putNow("key", "value" + i);
+            leader.putAndWait("key", "value" + i);
             assertThat(cluster.follower().read("key")).isEqualTo("value" + i);
         }
     }
@@ -54,8 +54,8 @@ final class FollowerReadTest {
 
         for (int i = 0; i < ROUNDS; i++) {
             String value = "value" + i;
-            leader.putNow("key", value);
-            Await.until("the follower applies " + value, () -> value.equals(watched.local("key")));
+            leader.putAndWait("key", value);
+            Await.until("the follower applies " + value, () -> value.equals(watched.readLocal("key")));
         }
 
         assertThat(heartbeatsTo(cluster.members().get(2))).isLessThan(ROUNDS / 5);

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Remembers the newest entries and never answers for another one. */
+/** Tests the record of how long each recent log entry's fsync took. */
 final class FsyncLatencyRecorderTest {
     private final FsyncLatencyRecorder times = new FsyncLatencyRecorder();
 
     @Test
     void shouldReportDurationOnlyForEntriesInTheFsync() {
+        // One fsync of 500 ns covers three entries, starting at index 10.
         times.recordFsync(10, 3, 500);
         assertThat(times.get(9)).isEqualTo(FsyncLatencyRecorder.UNKNOWN);
         assertThat(times.get(10)).isEqualTo(500);

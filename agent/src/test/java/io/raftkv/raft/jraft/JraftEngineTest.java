@@ -1,5 +1,6 @@
 package io.raftkv.raft.jraft;
 
+import static io.raftkv.raft.jraft.TestMember.FIRST_EPOCH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.raft.Await;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests writes, linearizable reads, restarts and failover on real Raft engines in this process. */
 final class JraftEngineTest {
     @TempDir
     Path directory;
@@ -20,8 +22,8 @@ final class JraftEngineTest {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember only = cluster.awaitLeader();
 
-            long first = only.putNow("a", "1");
-            long second = only.putNow("a", "2");
+            long first = only.putAndWait("a", "1");
+            long second = only.putAndWait("a", "2");
 
             assertThat(second).isGreaterThan(first);
             assertThat(only.read("a")).isEqualTo("2");
@@ -32,12 +34,12 @@ final class JraftEngineTest {
         }
     }
 
-    /** The engine's timer for reads wakes up every millisecond, for as long as the process lives. */
+    /** Once started, SOFAJRaft's timer for read timeouts would wake up every millisecond until the process exits. */
     @Test
     void shouldNotStartReadIndexTimeoutTimer() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember only = cluster.awaitLeader();
-            only.putNow("a", "1");
+            only.putAndWait("a", "1");
             assertThat(only.read("a")).isEqualTo("1");
 
             assertThat(Thread.getAllStackTraces().keySet())
@@ -51,12 +53,12 @@ final class JraftEngineTest {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember only = cluster.awaitLeader();
             for (int i = 0; i < 50; i++) {
-                only.putNow("key" + i, "value" + i);
+                only.putAndWait("key" + i, "value" + i);
             }
             long term = only.leadingTerm();
             only.stop();
 
-            only.restart(1);
+            only.restart(FIRST_EPOCH);
 
             assertThat(cluster.awaitLeader().leadingTerm()).isGreaterThan(term);
             assertThat(only.read("key0")).isEqualTo("value0");
@@ -69,7 +71,7 @@ final class JraftEngineTest {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember leader = cluster.awaitLeader();
             for (int i = 0; i < 20; i++) {
-                leader.putNow("key", "value" + i);
+                leader.putAndWait("key", "value" + i);
                 for (TestMember member : cluster.members()) {
                     assertThat(member.read("key")).isEqualTo("value" + i);
                 }
@@ -79,7 +81,7 @@ final class JraftEngineTest {
     }
 
     @Test
-    void shouldRejectAProposalOnAFollowerWithoutEffect() throws Exception {
+    void shouldRejectAProposalOnAFollowerAsNotLeader() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             cluster.awaitLeader();
 
@@ -94,15 +96,15 @@ final class JraftEngineTest {
     void shouldFailOverAndLetOldLeaderRejoin() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember old = cluster.awaitLeader();
-            old.putNow("before", "1");
+            old.putAndWait("before", "1");
             old.stop();
 
             TestMember next = cluster.awaitLeader();
             assertThat(next.read("before")).isEqualTo("1");
-            next.putNow("after", "2");
-            old.restart(1);
+            next.putAndWait("after", "2");
+            old.restart(FIRST_EPOCH);
 
-            Await.until("the old leader follows", () -> "2".equals(old.local("after")));
+            Await.until("the old leader follows", () -> "2".equals(old.readLocal("after")));
             assertThat(old.read("after")).isEqualTo("2");
         }
     }
@@ -112,17 +114,17 @@ final class JraftEngineTest {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember leader = cluster.awaitLeader();
             for (int i = 0; i < 100; i++) {
-                leader.putNow("key" + i, "value" + i);
+                leader.putAndWait("key" + i, "value" + i);
             }
             cluster.members().forEach(TestMember::stop);
             for (TestMember member : cluster.members()) {
-                member.restart(1);
+                member.restart(FIRST_EPOCH);
             }
             TestMember next = cluster.awaitLeader();
             // On a busy machine, a second election can follow. The read is linearizable on a follower too.
             cluster.change(anyLeader -> next.engine().readIndex());
             for (int i = 0; i < 100; i++) {
-                assertThat(next.local("key" + i)).isEqualTo("value" + i);
+                assertThat(next.readLocal("key" + i)).isEqualTo("value" + i);
             }
         }
     }

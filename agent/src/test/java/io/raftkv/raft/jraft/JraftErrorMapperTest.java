@@ -16,7 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The texts are those of SOFAJRaft 1.4.1: {@code NodeImpl.executeApplyingTasks} and {@code ClosureQueueImpl.clear}. */
+/**
+ * Tests how SOFAJRaft's errors are classified. A rejected proposal definitely had no effect, whereas one with an
+ * unknown outcome may still commit. The messages are from {@code NodeImpl.executeApplyingTasks} and
+ * {@code ClosureQueueImpl.clear} in version 1.4.1.
+ */
 final class JraftErrorMapperTest {
     @Test
     void shouldMapErrorsBeforeProposingToRejection() {
@@ -45,7 +49,7 @@ final class JraftErrorMapperTest {
                 .isInstanceOf(OutcomeUnknownException.class);
     }
 
-    /** The second is how the engine says that too few members answered the leader's heartbeats. */
+    /** Despite its text, the second status means that too few members responded to the leader's heartbeats. */
     @Test
     void shouldNotTreatReadTimeoutAsNoLeader() {
         assertThat(JraftErrorMapper.ofRead(new Status(RaftError.ETIMEDOUT, "RPC exception")))
@@ -58,7 +62,7 @@ final class JraftErrorMapperTest {
     }
 
     @Test
-    void shouldRetryReadsWhileLeaderIsNewOrTransferring() {
+    void shouldMapReadErrorsToTimeoutWhileLeaderIsNewOrTransferring() {
         String fresh = "ReadIndex request rejected because leader has not committed any log entry at its term";
         assertThat(JraftErrorMapper.ofRead(new Status(RaftError.EAGAIN, fresh))).isInstanceOf(TimeoutException.class);
         assertThat(JraftErrorMapper.ofRead(new Status(RaftError.EBUSY, "Is transferring leadership.")))
@@ -72,7 +76,7 @@ final class JraftErrorMapperTest {
         return ((ProposalRejectedException) JraftErrorMapper.ofProposal(new Status(error, text))).reason();
     }
 
-    /** The engine has no codes of its own for these: an upgrade that words it otherwise must fail here. */
+    /** These errors have no codes of their own, so this test must fail if a library upgrade rewords them. */
     @Test
     void shouldMatchErrorMessagesOfCurrentEngineVersion() throws IOException {
         assertThat(constants("closure/ClosureQueueImpl")).contains("Leader stepped down");

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests how a node's published snapshot is hard-linked into {@code raft/snapshot}, where SOFAJRaft expects it. */
 final class JraftFileStoreTest {
     @TempDir
     Path directory;

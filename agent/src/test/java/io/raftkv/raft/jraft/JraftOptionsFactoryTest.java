@@ -17,7 +17,7 @@ final class JraftOptionsFactoryTest {
                 .isBetween(1L, Runtime.getRuntime().maxMemory() / 2);
     }
 
-    /** The engine itself counts only the messages that a member has not answered, whatever their size. */
+    /** SOFAJRaft limits only the number of unacknowledged messages per follower, regardless of their size. */
     @ParameterizedTest
     @CsvSource({"1, 256", "1, 1024", "64, 1024", "64, 4096"})
     void shouldNotLetOneFollowerExhaustLeaderHeap(long entryMebibytes, long heapMebibytes) {

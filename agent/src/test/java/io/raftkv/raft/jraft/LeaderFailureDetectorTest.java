@@ -10,31 +10,35 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that followers start an election as soon as the leader's port refuses connections. */
 class LeaderFailureDetectorTest {
-    /** Longer than any of these tests waits: nobody is elected because of silence. */
+    /** An election timeout that is longer than any test, so that it cannot cause an election. */
     private static final Duration NEVER = Duration.ofHours(1);
 
     @TempDir
     private Path directory;
 
-    /** A member may find out a step later than another, and a vote may take another step. */
+    /**
+     * Simultaneous candidates would split the vote. A member may detect the failure one step (here 100 ms) later than
+     * another, and a vote may take another step, so no other member may campaign within two steps.
+     */
     @Test
     void shouldStaggerElectionAttemptsByTwoSteps() {
         for (int members = 2; members <= 6; members++) {
-            TreeMap<Long, Integer> tries = new TreeMap<>();
-            for (int place = 0; place < members; place++) {
-                CampaignSchedule campaignSchedule = new CampaignSchedule(place, members, 100, 0);
+            TreeMap<Long, Integer> rankByDueMillis = new TreeMap<>();
+            for (int rank = 0; rank < members; rank++) {
+                CampaignSchedule campaignSchedule = new CampaignSchedule(rank, members, 100, 0);
                 for (int attempt = 0; attempt < 12; attempt++) {
-                    assertThat(tries.put(campaignSchedule.dueMillis(attempt), place))
+                    assertThat(rankByDueMillis.put(campaignSchedule.dueMillis(attempt), rank))
                             .isNull();
                 }
             }
 
-            assertThat(tries.headMap(100L))
+            assertThat(rankByDueMillis.headMap(100L))
                     .as("the first member tries again soon")
                     .hasSizeGreaterThan(1);
-            tries.forEach((millis, place) ->
-                    assertThat(tries.subMap(millis, millis + 200).values()).containsOnly(place));
+            rankByDueMillis.forEach((millis, rank) ->
+                    assertThat(rankByDueMillis.subMap(millis, millis + 200).values()).containsOnly(rank));
         }
     }
 
@@ -42,7 +46,7 @@ class LeaderFailureDetectorTest {
     void shouldNotWaitForTheElectionTimeoutWhenTheLeaderIsGone() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory, NEVER)) {
             TestMember leader = cluster.awaitLeader();
-            leader.putNow("before", "1");
+            leader.putAndWait("before", "1");
             Await.until(
                     "everybody knows the leader",
                     () -> cluster.members().stream()
@@ -53,7 +57,7 @@ class LeaderFailureDetectorTest {
 
             TestMember next = cluster.awaitLeader();
             assertThat(next).isNotSameAs(leader);
-            next.putNow("after", "2");
+            next.putAndWait("after", "2");
         }
     }
 }

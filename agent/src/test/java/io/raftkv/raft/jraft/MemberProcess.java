@@ -1,5 +1,7 @@
 package io.raftkv.raft.jraft;
 
+import static io.raftkv.raft.jraft.TestMember.FIRST_EPOCH;
+
 import io.raftkv.command.Bytes;
 import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
@@ -24,8 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A {@link TestMember} in a process of its own, so that it can be killed; it takes one command a line, answers one
- * line.
+ * Runs a {@link TestMember} in its own process, so that {@link EngineMeasurement} can kill it. It reads one command per
+ * line from standard input, and prints one line in response.
  */
 final class MemberProcess {
     private static final int VALUE_BYTES = 256;
@@ -50,19 +52,19 @@ final class MemberProcess {
     private void serve() throws IOException {
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = commands.readLine(); line != null; line = commands.readLine()) {
-            System.out.println(answer(line.split(" ")));
+            System.out.println(execute(line.split(" ")));
         }
         System.exit(0);
     }
 
-    private String answer(String[] command) {
+    private String execute(String[] command) {
         try {
             switch (command[0]) {
-                case "found" -> member.found(0);
-                case "join" -> member.join(1);
-                case "restart" -> member.restart(1);
+                case "found" -> member.bootstrapAfterTerm(0);
+                case "join" -> member.join(FIRST_EPOCH);
+                case "restart" -> member.restart(FIRST_EPOCH);
                 case "add" -> Await.result(member.engine().addVoter(PeerAddress.parse(command[1])));
-                case "put" -> member.putNow(command[1], command[2]);
+                case "put" -> member.putAndWait(command[1], command[2]);
                 case "role" -> {
                     return member.leads() ? "leads" : "follows";
                 }
@@ -80,7 +82,7 @@ final class MemberProcess {
         }
     }
 
-    /** Writes with so many clients that each wait for their answer, for so long; answers writes and failures. */
+    /** Runs clients that each send one write at a time, and returns the write rate and the number of failures. */
     private String load(int clients, long seconds) throws InterruptedException {
         LongAdder writes = new LongAdder();
         LongAdder failures = new LongAdder();

@@ -1,5 +1,6 @@
 package io.raftkv.raft.jraft;
 
+import static io.raftkv.raft.jraft.TestMember.FIRST_EPOCH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests membership changes on real Raft engines. {@code cluster.change} retries on the leader until it succeeds. */
 final class MembershipTest {
     @TempDir
     Path directory;
@@ -31,10 +33,10 @@ final class MembershipTest {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember leader = cluster.awaitLeader();
             TestMember nonvoter = cluster.addMember();
-            nonvoter.join(1);
+            nonvoter.join(FIRST_EPOCH);
 
             cluster.change(member -> member.engine().addNonvoter(nonvoter.address()));
-            leader.putNow("key", "value");
+            leader.putAndWait("key", "value");
             Await.until(
                     "the nonvoter knows the leader",
                     () -> nonvoter.engine().status().leader().isPresent());
@@ -48,7 +50,7 @@ final class MembershipTest {
                     () -> leader.engine().progress().get(nonvoter.address()).matchIndex()
                             == leader.engine().status().lastLogIndex());
             nonvoter.stop();
-            leader.putNow("alone", "still commits");
+            leader.putAndWait("alone", "still commits");
         }
     }
 
@@ -58,10 +60,10 @@ final class MembershipTest {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember leader = cluster.awaitLeader();
             TestMember joiner = cluster.addMember();
-            joiner.join(1);
+            joiner.join(FIRST_EPOCH);
             cluster.change(member -> member.engine().addNonvoter(joiner.address()));
-            leader.putNow("key", "value");
-            Await.until("the joiner has caught up", () -> "value".equals(joiner.local("key")));
+            leader.putAndWait("key", "value");
+            Await.until("the joiner has caught up", () -> "value".equals(joiner.readLocal("key")));
             delayListenerUntilResponse(leader, PeerConverter.toEngine(joiner.address()));
 
             Await.result(leader.engine().addVoter(joiner.address()));
@@ -100,7 +102,7 @@ final class MembershipTest {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember leader = cluster.awaitLeader();
             TestMember joiner = cluster.addMember();
-            joiner.join(1);
+            joiner.join(FIRST_EPOCH);
             PeerAddress peer = joiner.address();
 
             cluster.change(member -> member.engine().addNonvoter(peer));
@@ -133,7 +135,7 @@ final class MembershipTest {
             assertThat(leader.engine().status().membership().voters())
                     .hasSize(2)
                     .doesNotContain(dead.address());
-            leader.putNow("key", "value");
+            leader.putAndWait("key", "value");
         }
     }
 
@@ -146,18 +148,18 @@ final class MembershipTest {
             down.stop();
             TestMember replaced = cluster.follower();
             TestMember newcomer = cluster.addMember();
-            newcomer.join(1);
+            newcomer.join(FIRST_EPOCH);
             cluster.change(member -> member.engine().addVoter(newcomer.address()));
             cluster.change(member -> member.engine().remove(replaced.address()));
             replaced.stop();
-            leader.putNow("key", "value");
+            leader.putAndWait("key", "value");
             assertThat(newcomer.read("key")).isEqualTo("value");
             leader.stop();
             Await.until(
                     "the newcomer has abandoned the election that the stopping leader triggered",
                     () -> newcomer.engine().status().role() == EngineRole.FOLLOWER);
 
-            down.restart(1);
+            down.restart(FIRST_EPOCH);
 
             assertThat(cluster.awaitLeader()).isSameAs(newcomer);
             assertThat(down.read("key")).isEqualTo("value");
@@ -168,7 +170,7 @@ final class MembershipTest {
     void shouldLetTheLeaderRemoveItself() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember removed = cluster.awaitLeader();
-            removed.putNow("key", "value");
+            removed.putAndWait("key", "value");
 
             Await.result(removed.engine().remove(removed.address()));
 
@@ -188,7 +190,7 @@ final class MembershipTest {
 
             assertThat(Await.failure(leader.engine().remove(leader.address())))
                     .isInstanceOf(MembershipChangeException.class);
-            leader.putNow("key", "value");
+            leader.putAndWait("key", "value");
         }
     }
 
@@ -208,7 +210,7 @@ final class MembershipTest {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember leader = cluster.awaitLeader();
             TestMember successor = cluster.follower();
-            leader.putNow("key", "value");
+            leader.putAndWait("key", "value");
 
             List<CompletableFuture<?>> inFlight = new ArrayList<>();
             for (int i = 0; i < 200; i++) {
@@ -217,13 +219,13 @@ final class MembershipTest {
 
             Await.result(leader.engine().transferLeadership(successor.address()));
 
-            assertThat(leader.local("other199"))
+            assertThat(leader.readLocal("other199"))
                     .as("applied before leadership is offered")
                     .isEqualTo("value");
             inFlight.forEach(Await::result);
             Await.until("the successor leads", successor::leads);
             assertThat(successor.read("key")).isEqualTo("value");
-            successor.putNow("key", "newer");
+            successor.putAndWait("key", "newer");
             assertThat(leader.read("key")).isEqualTo("newer");
         }
     }

@@ -19,7 +19,7 @@ final class PeerTrafficRecorderTest {
             TestMember leader = cluster.awaitLeader();
             TestMember follower = cluster.follower();
             String value = "v".repeat(100_000);
-            leader.putNow("key", value);
+            leader.putAndWait("key", value);
 
             Await.until(
                     "heartbeats are answered", () -> traffic(leader, follower).heartbeats() > 2);
@@ -35,7 +35,7 @@ final class PeerTrafficRecorderTest {
             RaftEngine engine = leader.engine();
             leader.stop();
             assertThat(engine.traffic())
-                    .as("a node that was fenced is still watched")
+                    .as("a stopped engine, such as a fenced node's, still reports its metrics")
                     .isNotEmpty();
         }
     }

@@ -27,10 +27,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The front of the Raft port, in memory and with a clock that the test moves. */
+/**
+ * Tests how the Raft port classifies a connection by its first byte: 1 or 2 starts a plaintext request, and 0x16 starts
+ * a TLS handshake. The first byte must arrive within 20 seconds, and a handshake has its own timeout. The channels are
+ * in memory, and the test advances their clock.
+ */
 final class ProtocolDetectorTest {
     private static final byte[] REQUEST = {1, 1, 0, 0, 1, 0, 0, 0, 7, 1, 0, 0, 16, 0, 0, 0, 0, 0, 0, 0, 0, 0};
     private static final int HANDSHAKE_TURNS = 3;
+    private static final PlaintextMode NO_TLS = null;
 
     private static CertificateReloader files;
 
@@ -50,11 +55,11 @@ final class ProtocolDetectorTest {
     void shouldForwardPlaintextRequestsSplitAtAnyOffset() {
         for (int cut = 1; cut < REQUEST.length; cut++) {
             for (EmbeddedChannel accepted :
-                    List.of(accepted(null), accepted(PlaintextMode.ACCEPTED), accepted(PlaintextMode.USED))) {
+                    List.of(newConnection(NO_TLS), newConnection(PlaintextMode.ACCEPTED), newConnection(PlaintextMode.USED))) {
                 accepted.writeInbound(Unpooled.copiedBuffer(REQUEST, 0, cut));
                 accepted.writeInbound(Unpooled.copiedBuffer(REQUEST, cut, REQUEST.length - cut));
 
-                assertThat(all(accepted::readInbound)).isEqualTo(REQUEST);
+                assertThat(drain(accepted::readInbound)).isEqualTo(REQUEST);
             }
         }
     }
@@ -63,71 +68,71 @@ final class ProtocolDetectorTest {
     @EnumSource
     void shouldAcceptTlsRegardlessOfFragmentation(PlaintextMode plain) {
         for (int piece : new int[] {1, Integer.MAX_VALUE}) {
-            EmbeddedChannel accepted = accepted(plain);
+            EmbeddedChannel accepted = newConnection(plain);
 
-            callByTls(accepted, piece);
+            sendRequestOverTls(accepted, piece);
 
-            assertThat(all(accepted::readInbound)).isEqualTo(REQUEST);
+            assertThat(drain(accepted::readInbound)).isEqualTo(REQUEST);
         }
     }
 
     @Test
     void shouldCloseUnsupportedProtocolsWithoutForwardingData() {
-        for (PlaintextMode plain : Arrays.asList(null, PlaintextMode.REFUSED, PlaintextMode.ACCEPTED)) {
+        for (PlaintextMode plain : Arrays.asList(NO_TLS, PlaintextMode.REFUSED, PlaintextMode.ACCEPTED)) {
             for (int first = 0; first < 256; first++) {
-                boolean plainTaken = (first == 1 || first == 2) && plain != PlaintextMode.REFUSED;
-                boolean tlsTaken = first == 0x16 && plain != null;
-                EmbeddedChannel accepted = accepted(plain);
+                boolean plainAccepted = (first == 1 || first == 2) && plain != PlaintextMode.REFUSED;
+                boolean tlsAccepted = first == 0x16 && plain != NO_TLS;
+                EmbeddedChannel accepted = newConnection(plain);
 
                 accepted.writeInbound(Unpooled.wrappedBuffer(new byte[] {(byte) first, 3}));
 
-                assertThat(accepted.isOpen()).as("%d with %s", first, plain).isEqualTo(plainTaken || tlsTaken);
-                assertThat(all(accepted::readInbound)).hasSize(plainTaken ? 2 : 0);
+                assertThat(accepted.isOpen()).as("%d with %s", first, plain).isEqualTo(plainAccepted || tlsAccepted);
+                assertThat(drain(accepted::readInbound)).hasSize(plainAccepted ? 2 : 0);
             }
         }
     }
 
     @Test
     void shouldCloseOnlyConnectionsThatStaySilent() {
-        EmbeddedChannel silent = accepted(PlaintextMode.ACCEPTED);
-        EmbeddedChannel plain = accepted(PlaintextMode.ACCEPTED);
-        EmbeddedChannel encrypted = accepted(PlaintextMode.ACCEPTED);
-        EmbeddedChannel stuck = accepted(PlaintextMode.ACCEPTED);
+        EmbeddedChannel silent = newConnection(PlaintextMode.ACCEPTED);
+        EmbeddedChannel plain = newConnection(PlaintextMode.ACCEPTED);
+        EmbeddedChannel encrypted = newConnection(PlaintextMode.ACCEPTED);
+        EmbeddedChannel stuck = newConnection(PlaintextMode.ACCEPTED);
         List<EmbeddedChannel> all = List.of(silent, plain, encrypted, stuck);
 
-        pass(all, 19);
+        advanceTime(all, 19);
         plain.writeInbound(Unpooled.copiedBuffer(REQUEST));
-        callByTls(encrypted, Integer.MAX_VALUE);
+        sendRequestOverTls(encrypted, Integer.MAX_VALUE);
         stuck.writeInbound(Unpooled.wrappedBuffer(new byte[] {0x16}));
         assertThat(all).allMatch(EmbeddedChannel::isOpen);
 
-        pass(all, 1);
+        advanceTime(all, 1);
         assertThat(all).extracting(EmbeddedChannel::isOpen).containsExactly(false, true, true, true);
 
-        pass(all, 20);
+        advanceTime(all, 20);
         assertThat(all).extracting(EmbeddedChannel::isOpen).containsExactly(false, true, true, false);
     }
 
     @Test
     void shouldEvictOldestPendingHandshakeButNeverMember() {
-        EmbeddedChannel member = accepted(PlaintextMode.REFUSED);
-        callByTls(member, Integer.MAX_VALUE);
-        List<EmbeddedChannel> idle = Stream.generate(() -> accepted(PlaintextMode.REFUSED))
+        EmbeddedChannel member = newConnection(PlaintextMode.REFUSED);
+        sendRequestOverTls(member, Integer.MAX_VALUE);
+        List<EmbeddedChannel> idle = Stream.generate(() -> newConnection(PlaintextMode.REFUSED))
                 .limit(PendingHandshakeLimiter.CONNECTIONS_MAX)
                 .toList();
         idle.get(0).writeInbound(Unpooled.wrappedBuffer(new byte[] {0x16}));
         assertThat(idle).allMatch(EmbeddedChannel::isOpen);
 
-        EmbeddedChannel late = accepted(PlaintextMode.REFUSED);
-        callByTls(late, Integer.MAX_VALUE);
+        EmbeddedChannel late = newConnection(PlaintextMode.REFUSED);
+        sendRequestOverTls(late, Integer.MAX_VALUE);
 
         assertThat(idle).filteredOn(connection -> !connection.isOpen()).containsExactly(idle.get(0));
-        assertThat(all(late::readInbound)).isEqualTo(REQUEST);
+        assertThat(drain(late::readInbound)).isEqualTo(REQUEST);
         assertThat(member.isOpen()).isTrue();
     }
 
-    /** @param plain {@code null} for a port without TLS */
-    private EmbeddedChannel accepted(PlaintextMode plain) {
+    /** Returns a new inbound connection to a port that treats plaintext as specified. */
+    private EmbeddedChannel newConnection(PlaintextMode plain) {
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.freezeTime();
         Optional<PeerTlsHandlerFactory> tls =
@@ -136,28 +141,28 @@ final class ProtocolDetectorTest {
         return channel;
     }
 
-    private static void callByTls(EmbeddedChannel accepted, int pieceBytes) {
+    private static void sendRequestOverTls(EmbeddedChannel accepted, int pieceBytes) {
         SSLEngine engine = files.current().context().createSSLEngine();
         engine.setUseClientMode(true);
         EmbeddedChannel caller = new EmbeddedChannel(new SslHandler(engine));
         caller.writeAndFlush(Unpooled.copiedBuffer(REQUEST));
         for (int turn = 0; turn < HANDSHAKE_TURNS; turn++) {
-            ByteBuf sent = Unpooled.wrappedBuffer(all(caller::readOutbound));
+            ByteBuf sent = Unpooled.wrappedBuffer(drain(caller::readOutbound));
             while (sent.isReadable()) {
                 accepted.writeInbound(sent.readBytes(Math.min(pieceBytes, sent.readableBytes())));
             }
-            caller.writeInbound(Unpooled.wrappedBuffer(all(accepted::readOutbound)));
+            caller.writeInbound(Unpooled.wrappedBuffer(drain(accepted::readOutbound)));
         }
     }
 
-    private static void pass(List<EmbeddedChannel> connections, int seconds) {
+    private static void advanceTime(List<EmbeddedChannel> connections, int seconds) {
         for (EmbeddedChannel connection : connections) {
             connection.advanceTimeBy(seconds, TimeUnit.SECONDS);
             connection.runPendingTasks();
         }
     }
 
-    private static byte[] all(Supplier<ByteBuf> queue) {
+    private static byte[] drain(Supplier<ByteBuf> queue) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         for (ByteBuf next = queue.get(); next != null; next = queue.get()) {
             bytes.writeBytes(ByteBufUtil.getBytes(next));

@@ -1,5 +1,6 @@
 package io.raftkv.raft.jraft;
 
+import static io.raftkv.raft.jraft.TestMember.FIRST_EPOCH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -42,7 +43,7 @@ final class RaftRpcServerFactoryTest {
         Random random = new Random(7);
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember leader = cluster.awaitLeader();
-            leader.putNow("key", "value");
+            leader.putAndWait("key", "value");
             long term = leader.engine().status().term();
             for (int i = 0; i < ATTEMPTS; i++) {
                 byte[] garbage = new byte[1 + random.nextInt(500)];
@@ -83,7 +84,7 @@ final class RaftRpcServerFactoryTest {
                         .as("second version, content length %d", length)
                         .isTrue();
             }
-            leader.putNow("key", "value");
+            leader.putAndWait("key", "value");
             assertThat(leader.read("key")).isEqualTo("value");
         }
     }
@@ -128,7 +129,7 @@ final class RaftRpcServerFactoryTest {
             try (ServerSocket other = new ServerSocket()) {
                 other.bind(new InetSocketAddress("127.0.0.1", member.address().port()));
 
-                assertThatThrownBy(() -> member.found(0))
+                assertThatThrownBy(() -> member.bootstrapAfterTerm(0))
                         .isInstanceOf(IOException.class)
                         .hasMessageContaining("127.0.0.1:" + member.address().port());
             }
@@ -142,13 +143,13 @@ final class RaftRpcServerFactoryTest {
         try (TestCluster cluster = new TestCluster(directory)) {
             TestMember bootstrapNode = cluster.addMember();
             bootstrapNode.tls(tls);
-            bootstrapNode.found(0);
+            bootstrapNode.bootstrapAfterTerm(0);
             cluster.awaitLeader();
             TestMember joiner = cluster.addMember();
             joiner.tls(tls);
-            joiner.join(1);
+            joiner.join(FIRST_EPOCH);
             cluster.change(leader -> leader.engine().addVoter(joiner.address()));
-            cluster.awaitLeader().putNow("key", "value");
+            cluster.awaitLeader().putAndWait("key", "value");
 
             assertThat(joiner.read("key")).isEqualTo("value");
             assertThat(closes(bootstrapNode, "in plain text".getBytes(StandardCharsets.US_ASCII)))

@@ -13,6 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class RaftTrafficClassifierTest {
+    private static final boolean EXPECT_TLS = true;
+    private static final boolean EXPECT_PLAINTEXT = false;
+
     @Test
     void shouldRecognizeFirstBytesOfEngineRequest() throws Exception {
         CliClientServiceImpl engineClient = new CliClientServiceImpl();
@@ -28,8 +31,8 @@ class RaftTrafficClassifierTest {
                 byte[] buffer = new byte[RaftTrafficClassifier.PREFIX_BYTES];
                 int length = connection.getInputStream().read(buffer);
                 byte[] beginning = Arrays.copyOf(buffer, length);
-                assertThat(RaftTrafficClassifier.isRequest(beginning, false)).isTrue();
-                assertThat(RaftTrafficClassifier.isRequest(beginning, true)).isFalse();
+                assertThat(RaftTrafficClassifier.isRequest(beginning, EXPECT_PLAINTEXT)).isTrue();
+                assertThat(RaftTrafficClassifier.isRequest(beginning, EXPECT_TLS)).isFalse();
             }
             connecting.join();
         } finally {
@@ -38,13 +41,13 @@ class RaftTrafficClassifierTest {
     }
 
     @Test
-    void shouldNotTreatOtherTrafficAsRaftRequest() {
+    void shouldRejectOtherTrafficButAcceptTlsHandshake() {
         for (String other : new String[] {"", "G", "GET / HTTP/1.1\r\n\r\n", "\u0002\u0001 nothing of ours"}) {
             byte[] bytes = other.getBytes(StandardCharsets.ISO_8859_1);
-            assertThat(RaftTrafficClassifier.isRequest(bytes, false)).isFalse();
-            assertThat(RaftTrafficClassifier.isRequest(bytes, true)).isFalse();
+            assertThat(RaftTrafficClassifier.isRequest(bytes, EXPECT_PLAINTEXT)).isFalse();
+            assertThat(RaftTrafficClassifier.isRequest(bytes, EXPECT_TLS)).isFalse();
         }
-        assertThat(RaftTrafficClassifier.isRequest(new byte[] {0x16, 3, 1, 2}, true))
+        assertThat(RaftTrafficClassifier.isRequest(new byte[] {0x16, 3, 1, 2}, EXPECT_TLS))
                 .isTrue();
     }
 }

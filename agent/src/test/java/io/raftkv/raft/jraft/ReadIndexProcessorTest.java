@@ -9,6 +9,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/**
+ * A follower's ReadIndex request carries its term, which confirms the leader just as a heartbeat response would. The
+ * leader may therefore skip its round of heartbeats if it forms a quorum with that follower.
+ */
 final class ReadIndexProcessorTest {
     private static final long LEADER_TERM = 7;
 

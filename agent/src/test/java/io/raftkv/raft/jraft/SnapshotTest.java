@@ -1,5 +1,6 @@
 package io.raftkv.raft.jraft;
 
+import static io.raftkv.raft.jraft.TestMember.FIRST_EPOCH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.Node;
@@ -26,6 +27,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests snapshots, log compaction and snapshot transfers on real Raft engines. WAL segments are 16 KiB, so each round
+ * of 40 filler values spans several segments.
+ */
 final class SnapshotTest {
     private static final String FILLER = "x".repeat(1000);
 
@@ -36,7 +41,7 @@ final class SnapshotTest {
     void shouldPublishAppliedStateWithActiveMembership() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember leader = cluster.awaitLeader();
-            leader.putNow("key", "value");
+            leader.putAndWait("key", "value");
             long applied = leader.applied();
 
             SnapshotManifest snapshot = Await.result(leader.engine().snapshot());
@@ -59,21 +64,21 @@ final class SnapshotTest {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember leader = cluster.awaitLeader();
             TestMember follower = cluster.follower();
-            leader.putNow("a", "1");
-            long passed = leader.applied();
-            leader.putNow("b", "2");
+            leader.putAndWait("a", "1");
+            long oldIndex = leader.applied();
+            leader.putAndWait("b", "2");
             Node engine = NodeManager.getInstance().getAllNodes().stream()
                     .filter(node -> node.getNodeId().getPeerId().equals(PeerConverter.toEngine(follower.address())))
                     .findFirst()
                     .orElseThrow();
-            Await.until("the follower is further", () -> engine.getLastAppliedLogIndex() > passed);
+            Await.until("the follower is further", () -> engine.getLastAppliedLogIndex() > oldIndex);
             InstallSnapshotRequest late = InstallSnapshotRequest.newBuilder()
                     .setGroupId(engine.getGroupId())
                     .setServerId(leader.address().toString())
                     .setPeerId(follower.address().toString())
                     .setTerm(leader.leadingTerm())
                     .setMeta(SnapshotMeta.newBuilder()
-                            .setLastIncludedIndex(passed)
+                            .setLastIncludedIndex(oldIndex)
                             .setLastIncludedTerm(leader.leadingTerm()))
                     .setUri("nowhere")
                     .build();
@@ -90,7 +95,7 @@ final class SnapshotTest {
     void shouldReturnNewestSnapshotWhenNothingWasAppliedSince() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember only = cluster.awaitLeader();
-            only.putNow("key", "value");
+            only.putAndWait("key", "value");
 
             SnapshotManifest first = Await.result(only.engine().snapshot());
 
@@ -99,10 +104,10 @@ final class SnapshotTest {
     }
 
     @Test
-    void shouldCoalesceConcurrentSnapshotRequests() throws Exception {
+    void shouldCompleteEveryConcurrentSnapshotRequest() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember only = cluster.awaitLeader();
-            only.putNow("key", "value");
+            only.putAndWait("key", "value");
 
             List<CompletableFuture<SnapshotManifest>> calls = List.of(
                     only.engine().snapshot(),
@@ -124,7 +129,7 @@ final class SnapshotTest {
             Await.until("the first segments are gone", () -> firstSegmentIsGone(only));
             only.stop();
 
-            only.restart(1);
+            only.restart(FIRST_EPOCH);
 
             cluster.awaitLeader();
             assertThat(only.read("round0-key0")).isEqualTo(FILLER);
@@ -139,10 +144,10 @@ final class SnapshotTest {
             writeAndSnapshot(leader, 3);
             Await.until("the first segments are gone", () -> firstSegmentIsGone(leader));
             TestMember joiner = cluster.addMember();
-            joiner.join(1);
+            joiner.join(FIRST_EPOCH);
             cluster.change(member -> member.engine().addNonvoter(joiner.address()));
-            leader.putNow("after", "the snapshot");
-            Await.until("the joiner caught up", () -> "the snapshot".equals(joiner.local("after")));
+            leader.putAndWait("after", "the snapshot");
+            Await.until("the joiner caught up", () -> "the snapshot".equals(joiner.readLocal("after")));
             assertThat(joiner.read("after")).isEqualTo("the snapshot");
             Path received = joiner.engine().snapshotCopiesUpTo(Long.MAX_VALUE).get(0);
 
@@ -159,12 +164,12 @@ final class SnapshotTest {
             writeAndSnapshot(leader, 3);
             Await.until("the first segments are gone", () -> firstSegmentIsGone(leader));
             TestMember joiner = cluster.addMember();
-            joiner.join(1);
+            joiner.join(FIRST_EPOCH);
 
             cluster.change(member -> member.engine().addNonvoter(joiner.address()));
-            leader.putNow("after", "the snapshot");
+            leader.putAndWait("after", "the snapshot");
             // A read gives up after two seconds; on a busy machine the snapshot may take longer to arrive.
-            Await.until("the joiner caught up", () -> "the snapshot".equals(joiner.local("after")));
+            Await.until("the joiner caught up", () -> "the snapshot".equals(joiner.readLocal("after")));
 
             assertThat(joiner.read("after")).isEqualTo("the snapshot");
             assertThat(joiner.installed()).hasSize(1);
@@ -174,14 +179,14 @@ final class SnapshotTest {
 
             cluster.change(member -> member.engine().addVoter(joiner.address()));
             joiner.stop();
-            joiner.restart(1);
+            joiner.restart(FIRST_EPOCH);
             cluster.awaitLeader();
-            Await.until("the joiner is back", () -> "the snapshot".equals(joiner.local("after")));
+            Await.until("the joiner is back", () -> "the snapshot".equals(joiner.readLocal("after")));
             assertThat(joiner.read("round2-key39")).isEqualTo(FILLER);
         }
     }
 
-    /** Under load, a member that begins again with every backup would never get in. */
+    /** Backups request snapshots. If each one restarted the transfer, a new member might never catch up under load. */
     @Test
     void shouldNotRestartTransferWhenAnotherSnapshotIsRequested() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
@@ -189,25 +194,25 @@ final class SnapshotTest {
             writeAndSnapshot(leader, 3);
             Await.until("the first segments are gone", () -> firstSegmentIsGone(leader));
             TestMember joiner = cluster.addMember();
-            AtomicReference<SnapshotManifest> asked = new AtomicReference<>();
+            AtomicReference<SnapshotManifest> secondSnapshot = new AtomicReference<>();
             joiner.whenStateReplaced(() -> {
                 for (int i = 0; i < 40; i++) {
-                    leader.putNow("meanwhile" + i, FILLER);
+                    leader.putAndWait("meanwhile" + i, FILLER);
                 }
-                asked.compareAndSet(null, Await.result(leader.engine().snapshotPreservingTransfers()));
+                secondSnapshot.compareAndSet(null, Await.result(leader.engine().snapshotPreservingTransfers()));
             });
-            joiner.join(1);
+            joiner.join(FIRST_EPOCH);
 
             cluster.change(member -> member.engine().addNonvoter(joiner.address()));
-            Await.until("the joiner caught up", () -> FILLER.equals(joiner.local("meanwhile39")));
+            Await.until("the joiner caught up", () -> FILLER.equals(joiner.readLocal("meanwhile39")));
 
             assertThat(joiner.installed()).hasSize(1);
-            assertThat(asked.get().index())
+            assertThat(secondSnapshot.get().index())
                     .isGreaterThan(joiner.installed().get(0).index());
         }
     }
 
-    /** A disk that runs full during the transfer. */
+    /** The leader compacts its log during the transfer, as it does when its disk fills up. */
     @Test
     void shouldNotRestartTransferWhenLogIsCompacted() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
@@ -217,18 +222,18 @@ final class SnapshotTest {
             long firstBefore = leader.firstLogIndex();
             TestMember joiner = cluster.addMember();
             joiner.whenStateReplaced(() -> {
-                leader.putNow("meanwhile", FILLER);
+                leader.putAndWait("meanwhile", FILLER);
                 leader.engine().compactLog();
                 Await.until("the log is shorter", () -> leader.firstLogIndex() > firstBefore);
             });
-            joiner.join(1);
+            joiner.join(FIRST_EPOCH);
 
             cluster.change(member -> member.engine().addNonvoter(joiner.address()));
-            leader.putNow("after", FILLER);
-            Await.until("the joiner caught up", () -> FILLER.equals(joiner.local("after")));
+            leader.putAndWait("after", FILLER);
+            Await.until("the joiner caught up", () -> FILLER.equals(joiner.readLocal("after")));
 
             assertThat(joiner.installed()).hasSize(1);
-            assertThat(joiner.local("meanwhile")).isEqualTo(FILLER);
+            assertThat(joiner.readLocal("meanwhile")).isEqualTo(FILLER);
         }
     }
 
@@ -245,10 +250,10 @@ final class SnapshotTest {
             }
             writes.forEach(Await::result);
             only.stop();
-            only.restart(1);
+            only.restart(FIRST_EPOCH);
             cluster.awaitLeader();
             for (int i = 0; i < 2000; i++) {
-                assertThat(only.local("key" + i)).isEqualTo("value" + i);
+                assertThat(only.readLocal("key" + i)).isEqualTo("value" + i);
             }
         }
     }
@@ -259,7 +264,7 @@ final class SnapshotTest {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember leader = cluster.awaitLeader();
             TestMember follower = cluster.follower();
-            leader.putNow("compacted", "1");
+            leader.putAndWait("compacted", "1");
             assertThat(follower.read("compacted")).isEqualTo("1");
             Await.result(follower.engine().snapshot());
             follower.engine().compactLog();
@@ -269,13 +274,13 @@ final class SnapshotTest {
             EngineInternals.set(replicator.lock(), "nextIndex", 1);
             replicator.unlock();
 
-            leader.putNow("new", "2");
+            leader.putAndWait("new", "2");
 
             Await.until(
                     "the follower applies or fails",
-                    () -> follower.local("new") != null || follower.fatalCause() != null);
+                    () -> follower.readLocal("new") != null || follower.fatalCause() != null);
             assertThat(follower.fatalCause()).isNull();
-            assertThat(follower.local("new")).isEqualTo("2");
+            assertThat(follower.readLocal("new")).isEqualTo("2");
         }
     }
 
@@ -309,7 +314,7 @@ final class SnapshotTest {
     private static void writeAndSnapshot(TestMember leader, int rounds) {
         for (int round = 0; round < rounds; round++) {
             for (int i = 0; i < 40; i++) {
-                leader.putNow("round" + round + "-key" + i, FILLER);
+                leader.putAndWait("round" + round + "-key" + i, FILLER);
             }
             Await.result(leader.engine().snapshot());
         }

@@ -1,5 +1,6 @@
 package io.raftkv.raft.jraft;
 
+import static io.raftkv.raft.jraft.TestMember.FIRST_EPOCH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.it.cluster.FreePorts;
@@ -20,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/** Members of one cluster in this process, on loopback ports that were free a moment ago. */
+/** Runs the members of one Raft group in this process, on free loopback ports. */
 final class TestCluster implements AutoCloseable {
     private final Path directory;
     private final Duration electionTimeout;
@@ -44,11 +45,11 @@ final class TestCluster implements AutoCloseable {
     static TestCluster of(int size, Path directory, Duration electionTimeout) throws IOException {
         TestCluster cluster = new TestCluster(directory, electionTimeout);
         TestMember bootstrapNode = cluster.addMember();
-        bootstrapNode.found(0);
+        bootstrapNode.bootstrapAfterTerm(0);
         cluster.awaitLeader();
         while (cluster.members.size() < size) {
             TestMember joiner = cluster.addMember();
-            joiner.join(1);
+            joiner.join(FIRST_EPOCH);
             cluster.change(leader -> leader.engine().addVoter(joiner.address()));
         }
         return cluster;
@@ -77,8 +78,8 @@ final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Repeats a change on whoever leads until it succeeds, as the node's own duties do: on a busy machine leadership
-     * may go in the middle of it. Every membership call may be repeated.
+     * Retries a request on the current leader until it succeeds, because leadership can change on a busy machine.
+     * Membership changes are idempotent.
      */
     void change(Function<TestMember, CompletableFuture<?>> change) {
         Await.until("the change succeeds", () -> {

@@ -51,6 +51,7 @@ import java.util.function.UnaryOperator;
 
 /** One member of a {@link TestCluster}. It runs a restartable engine on real files, with simplified start rules. */
 final class TestMember implements EngineListener {
+    static final long FIRST_EPOCH = 1;
     static final long MARGIN_ENTRIES = 10;
     private static final long SEGMENT_BYTES = 16 << 10;
     private static final int SNAPSHOTS_KEPT = 2;
@@ -119,14 +120,14 @@ final class TestMember implements EngineListener {
     }
 
     /** Bootstraps an empty group with this member as the only voter. The first term is higher than {@code term}. */
-    void found(long term) throws IOException {
+    void bootstrapAfterTerm(long term) throws IOException {
         EngineFileStore files = files();
         files.writeTermAndVote(TermAndVote.withoutVote(term));
-        start(1, 0, soleVoter());
+        start(FIRST_EPOCH, 0, soleVoter());
     }
 
     /** Bootstraps a new epoch from the data on disk, with this member as the only voter. */
-    void refound(long epoch) throws IOException {
+    void bootstrapNewEpoch(long epoch) throws IOException {
         RecoveredWal recovered = wal(epoch);
         long lastIndex = recovered.wal().lastIndex();
         long term = recovered.wal().lastTerm();
@@ -266,13 +267,13 @@ final class TestMember implements EngineListener {
         return engine.propose(new CommandGroup(System.currentTimeMillis(), List.of(write)));
     }
 
-    long putNow(String key, String value) {
+    long putAndWait(String key, String value) {
         ProposalResult proposalResult = Await.result(put(key, value));
         return ((CommandResult.Written) proposalResult.results().get(0)).revision();
     }
 
     /** Returns the key's value in this member's local state, or {@code null} if the key is absent. */
-    String local(String key) {
+    String readLocal(String key) {
         StoredValue value = state.get(KeyNamespace.DATA, Bytes.utf8(key));
         return value == null ? null : value.value().toUtf8();
     }
@@ -280,7 +281,7 @@ final class TestMember implements EngineListener {
     /** Performs a linearizable read. */
     String read(String key) {
         Await.result(engine.readIndex());
-        return local(key);
+        return readLocal(key);
     }
 
     long applied() {

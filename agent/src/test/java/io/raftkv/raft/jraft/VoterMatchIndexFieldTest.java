@@ -9,6 +9,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A vote request carries the index that the voter is known to have acknowledged. A voter with a shorter log has lost
+ * entries, so it must not vote.
+ */
 final class VoterMatchIndexFieldTest {
     private static final RequestVoteRequest REQUEST = RequestVoteRequest.newBuilder()
             .setGroupId("group")
@@ -38,11 +42,11 @@ final class VoterMatchIndexFieldTest {
 
         assertThat(response.getGranted()).isFalse();
         assertThat(response.getTerm()).isEqualTo(4);
-        RequestVoteRequest before = REQUEST.toBuilder().setPreVote(true).build();
+        RequestVoteRequest preVote = REQUEST.toBuilder().setPreVote(true).build();
         assertThat(((RequestVoteResponse)
-                                voter.processRequest0(null, VoterMatchIndexField.withMatchIndex(12, before), null))
+                                voter.processRequest0(null, VoterMatchIndexField.withMatchIndex(12, preVote), null))
                         .getTerm())
-                .as("the candidate's own term")
+                .as("a pre-vote names the next term, and the response must not exceed the current one")
                 .isEqualTo(3);
     }
 }

@@ -11,6 +11,7 @@ import java.lang.management.ThreadMXBean;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
@@ -18,7 +19,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that hangs ends itself; one that is slow does not. */
+/**
+ * Tests that the watchdog reports a hung Raft engine as a fatal error, but not a slow one. A hang is a deadlock in two
+ * consecutive checks, or a probe task that stays incomplete for too many checks while nothing is applied.
+ */
 final class WatchdogTest {
     @TempDir
     private Path directory;
@@ -30,16 +34,16 @@ final class WatchdogTest {
         Lock one = new ReentrantLock();
         Lock other = new ReentrantLock();
         CyclicBarrier both = new CyclicBarrier(2);
-        Thread first = taking("first", one, other, both);
-        Thread second = taking("second", other, one, both);
+        Thread first = startLockingThread("first", one, other, both);
+        Thread second = startLockingThread("second", other, one, both);
         try {
             ThreadMXBean threads = ManagementFactory.getThreadMXBean();
             Await.until("both wait for the other's lock", () -> threads.findDeadlockedThreads() != null);
-            Watchdog watch = new Watchdog(List.of(), () -> 0, () -> false, fatal::add);
+            Watchdog watchdog = new Watchdog(List.of(), () -> 0, () -> false, fatal::add);
 
-            watch.check();
-            assertThat(fatal).as("they may find a way out").isEmpty();
-            watch.check();
+            watchdog.check();
+            assertThat(fatal).as("a deadlock with a timed wait may still resolve itself").isEmpty();
+            watchdog.check();
 
             assertThat(fatal).singleElement().isInstanceOf(EngineHangsException.class);
             assertThat(fatal.get(0)).hasMessageContaining("first waits for second");
@@ -59,17 +63,17 @@ final class WatchdogTest {
 
     @Test
     void shouldNotRestartANodeThatWaitsForItsDisk() {
-        LivenessProbe missing = new LivenessProbe("no response", "none", task -> {}, () -> {});
-        Watchdog watch = new Watchdog(List.of(missing), () -> 0, () -> true, fatal::add);
+        LivenessProbe neverCompleting = new LivenessProbe("no response", "none", task -> {}, () -> {});
+        Watchdog watchdog = new Watchdog(List.of(neverCompleting), () -> 0, () -> true, fatal::add);
 
         for (int i = 0; i < 2 * LivenessProbe.MISSED_CHECKS_MAX; i++) {
-            watch.check();
+            watchdog.check();
         }
 
         assertThat(fatal).isEmpty();
     }
 
-    private static Thread taking(String name, Lock mine, Lock others, CyclicBarrier both) {
+    private static Thread startLockingThread(String name, Lock mine, Lock others, CyclicBarrier both) {
         Thread thread = new Thread(
                 () -> {
                     mine.lock();
@@ -77,7 +81,7 @@ final class WatchdogTest {
                         both.await();
                         others.lockInterruptibly();
                     } catch (Exception givenUp) {
-                        // What the test waits for at its end.
+                        // Expected: the test ends the deadlock with an interrupt.
                     } finally {
                         mine.unlock();
                     }
@@ -91,31 +95,27 @@ final class WatchdogTest {
     void shouldExitWhenLockIsNeverReleasedAndKeepRespondingUntilThen() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember member = cluster.awaitLeader();
-            member.putNow("key", "value");
+            member.putAndWait("key", "value");
             JraftEngine engine = (JraftEngine) member.engine();
             assertThat(engine.status().role()).isEqualTo(EngineRole.LEADER);
             long commit = engine.status().commitIndex();
             Lock lock = EngineInternals.field(
                     EngineInternals.field(engine, "node", NodeImpl.class), "writeLock", Lock.class);
-            Watchdog watch = new Watchdog(engine.livenessProbes(), () -> 0, () -> false, fatal::add);
+            Watchdog watchdog = new Watchdog(engine.livenessProbes(), () -> 0, () -> false, fatal::add);
 
             lock.lock();
             try {
-                Thread client = new Thread(() -> {
+                // Status requests must not wait for the engine's lock.
+                Await.result(CompletableFuture.runAsync(() -> {
                     assertThat(engine.isLeader()).isTrue();
                     assertThat(engine.status().commitIndex()).isGreaterThanOrEqualTo(commit);
-                });
-                client.start();
-                client.join(Await.DEADLINE.toMillis());
-                assertThat(client.isAlive())
-                        .as("a client waits with the engine")
-                        .isFalse();
+                }));
 
-                for (int look = 0; look <= LivenessProbe.MISSED_CHECKS_MAX; look++) {
-                    watch.check();
+                for (int check = 0; check <= LivenessProbe.MISSED_CHECKS_MAX; check++) {
+                    watchdog.check();
                 }
                 assertThat(fatal).isEmpty();
-                watch.check();
+                watchdog.check();
                 assertThat(fatal).singleElement().isInstanceOf(EngineHangsException.class);
                 assertThat(fatal.get(0))
                         .hasMessageContaining(
@@ -126,24 +126,24 @@ final class WatchdogTest {
         }
     }
 
-    /** Each answer comes just in time; then none does, while the node applies a long log. */
+    /** Three probes complete just in time. The fourth never completes, but the applied index keeps advancing. */
     @Test
     void shouldNotTreatSlowEngineAsHung() {
         List<Runnable> waiting = new ArrayList<>();
         LivenessProbe slow = new LivenessProbe("nothing happens", "nobody", waiting::add, () -> {});
         AtomicLong applied = new AtomicLong();
-        Watchdog watch = new Watchdog(List.of(slow), applied::get, () -> false, fatal::add);
+        Watchdog watchdog = new Watchdog(List.of(slow), applied::get, () -> false, fatal::add);
 
         for (int responses = 0; responses < 3; responses++) {
-            for (int look = 0; look <= LivenessProbe.MISSED_CHECKS_MAX; look++) {
-                watch.check();
+            for (int check = 0; check <= LivenessProbe.MISSED_CHECKS_MAX; check++) {
+                watchdog.check();
             }
             assertThat(waiting).hasSize(1);
             waiting.remove(0).run();
         }
-        for (int look = 0; look < 2 * LivenessProbe.MISSED_CHECKS_MAX; look++) {
+        for (int check = 0; check < 2 * LivenessProbe.MISSED_CHECKS_MAX; check++) {
             applied.incrementAndGet();
-            watch.check();
+            watchdog.check();
         }
         assertThat(fatal).isEmpty();
     }
