@@ -19,25 +19,29 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
+/**
+ * Tests the validation of JWTs, and of the cluster token with which members authenticate to each other. The node's
+ * clock is fixed at the Unix time 1800000000.
+ */
 final class AuthenticatorTest {
     private static final String HEADER = "{\"alg\":\"HS256\",\"typ\":\"JWT\"}";
-    private static final String GOOD = Tokens.of("admin");
+    private static final String VALID_JWT = Tokens.of("admin");
     private static final String CLUSTER_TOKEN = "the-token-of-the-cluster";
 
     private final Authenticator authenticator = Tokens.authenticator(CLUSTER_TOKEN);
 
-    static Stream<Arguments> bad() {
-        String[] parts = GOOD.split("\\.");
+    static Stream<Arguments> invalidCredentials() {
+        String[] parts = VALID_JWT.split("\\.");
         String claims = Tokens.claims("admin", Tokens.FUTURE);
         return Stream.of(
                 bad("one letter", AuthFailureReason.BAD_TOKEN, "Bearer x"),
-                bad("no token at all", AuthFailureReason.BAD_TOKEN, "Bearer hello"),
+                bad("not a JWT", AuthFailureReason.BAD_TOKEN, "Bearer hello"),
                 bad("another scheme", AuthFailureReason.BAD_TOKEN, "Basic YWRtaW46YWRtaW4="),
-                bad("no scheme", AuthFailureReason.BAD_TOKEN, GOOD),
+                bad("no scheme", AuthFailureReason.BAD_TOKEN, VALID_JWT),
                 bad("two parts", AuthFailureReason.BAD_TOKEN, "Bearer " + parts[0] + "." + parts[1]),
                 bad("no signature", AuthFailureReason.BAD_TOKEN, "Bearer " + parts[0] + "." + parts[1] + "."),
-                bad("four parts", AuthFailureReason.BAD_TOKEN, "Bearer " + GOOD + ".x"),
-                bad("cut signature", AuthFailureReason.BAD_TOKEN, "Bearer " + GOOD.substring(0, GOOD.length() - 4)),
+                bad("four parts", AuthFailureReason.BAD_TOKEN, "Bearer " + VALID_JWT + ".x"),
+                bad("truncated signature", AuthFailureReason.BAD_TOKEN, "Bearer " + VALID_JWT.substring(0, VALID_JWT.length() - 4)),
                 bad(
                         "claims changed",
                         AuthFailureReason.BAD_TOKEN,
@@ -60,8 +64,8 @@ final class AuthenticatorTest {
                         "Bearer " + Tokens.signed("{\"alg\":\"HS512\"}", claims, Tokens.SECRET, "HmacSHA512")),
                 bad("alg RS256", AuthFailureReason.BAD_TOKEN, token("{\"alg\":\"RS256\"}", claims, Tokens.SECRET)),
                 bad("no alg", AuthFailureReason.BAD_TOKEN, token("{\"typ\":\"JWT\"}", claims, Tokens.SECRET)),
-                bad("header no JSON", AuthFailureReason.BAD_TOKEN, token("alg", claims, Tokens.SECRET)),
-                bad("claims no JSON", AuthFailureReason.BAD_TOKEN, token(HEADER, "admin", Tokens.SECRET)),
+                bad("header is not JSON", AuthFailureReason.BAD_TOKEN, token("alg", claims, Tokens.SECRET)),
+                bad("claims are not JSON", AuthFailureReason.BAD_TOKEN, token(HEADER, "admin", Tokens.SECRET)),
                 bad(
                         "no expiry",
                         AuthFailureReason.BAD_TOKEN,
@@ -71,7 +75,7 @@ final class AuthenticatorTest {
                         AuthFailureReason.BAD_TOKEN,
                         token(HEADER, "{\"sub\":\"ann\",\"role\":\"admin\",\"exp\":null}", Tokens.SECRET)),
                 bad(
-                        "expiry no number",
+                        "expiry is not a number",
                         AuthFailureReason.BAD_TOKEN,
                         token(HEADER, "{\"sub\":\"ann\",\"role\":\"admin\",\"exp\":\"never\"}", Tokens.SECRET)),
                 bad(
@@ -86,7 +90,7 @@ final class AuthenticatorTest {
                                 "{\"sub\":\"ann\",\"role\":\"admin\",\"exp\":1800003600,\"nbf\":1800001800}",
                                 Tokens.SECRET)),
                 bad(
-                        "nobody's",
+                        "no subject",
                         AuthFailureReason.BAD_TOKEN,
                         token(HEADER, "{\"role\":\"admin\",\"exp\":1800003600}", Tokens.SECRET)),
                 bad(
@@ -109,8 +113,8 @@ final class AuthenticatorTest {
                         "role as a list",
                         AuthFailureReason.FORBIDDEN,
                         token(HEADER, "{\"sub\":\"ann\",\"role\":[\"admin\"],\"exp\":1800003600}", Tokens.SECRET)),
-                bad("endless", AuthFailureReason.BAD_TOKEN, "Bearer " + GOOD + "A".repeat(10_000)),
-                bad("a key nobody issued", AuthFailureReason.BAD_TOKEN, "Bearer key-2"),
+                bad("oversized", AuthFailureReason.BAD_TOKEN, "Bearer " + VALID_JWT + "A".repeat(10_000)),
+                bad("unknown token", AuthFailureReason.BAD_TOKEN, "Bearer key-2"),
                 bad("half the cluster token", AuthFailureReason.BAD_TOKEN, "Bearer the-token-of"));
     }
 
@@ -123,7 +127,7 @@ final class AuthenticatorTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("bad")
+    @MethodSource("invalidCredentials")
     void shouldRejectInvalidCredentials(String description, AuthFailureReason failure, String header) {
         assertThatThrownBy(() -> authenticator.authenticate(header))
                 .as(description)
@@ -132,7 +136,7 @@ final class AuthenticatorTest {
                 .extracting(Throwable::getMessage)
                 .asString()
                 .doesNotContain(Tokens.SECRET)
-                .doesNotContain(GOOD);
+                .doesNotContain(VALID_JWT);
     }
 
     @ParameterizedTest
@@ -144,7 +148,7 @@ final class AuthenticatorTest {
         assertThat(authenticator.authenticate("bearer  " + Tokens.of(claim))).isEqualTo(caller);
     }
 
-    /** The clocks of two machines are never quite the same. The node's clock shows 1800000000. */
+    /** The issuer's clock may be ahead of the node's clock, which shows 1800000000. */
     @ParameterizedTest
     @CsvSource({"iat, 1800000060, true", "nbf, 1800000060, true", "iat, 1800000061, false", "nbf, 1800000061, false"})
     void shouldTolerateOneMinuteOfClockSkew(String claim, long time, boolean accepted) throws AuthException {
@@ -166,10 +170,10 @@ final class AuthenticatorTest {
         assertThat(authenticator.authenticate("Bearer " + CLUSTER_TOKEN).grants())
                 .isEmpty();
         assertThat(off.isMember("Bearer " + CLUSTER_TOKEN)).isTrue();
-        assertThat(off.isMember("Bearer " + GOOD)).isFalse();
+        assertThat(off.isMember("Bearer " + VALID_JWT)).isFalse();
         assertThat(off.isMember(null)).isFalse();
         assertThat(Authenticator.disabled(List.of()).isMember(null))
-                .as("nothing to lose")
+                .as("without a cluster token, every caller counts as a member")
                 .isTrue();
     }
 
@@ -184,12 +188,12 @@ final class AuthenticatorTest {
     }
 
     @Test
-    void shouldLeaveOnlyUnverifiedJwtsToThrottling() throws AuthException {
-        assertThat(authenticator.isExpensiveToVerify("Bearer " + GOOD)).isTrue();
+    void shouldTreatOnlyUncachedJwtsAsExpensiveToVerify() throws AuthException {
+        assertThat(authenticator.isExpensiveToVerify("Bearer " + VALID_JWT)).isTrue();
 
-        authenticator.authenticate("Bearer " + GOOD);
+        authenticator.authenticate("Bearer " + VALID_JWT);
 
-        assertThat(List.of(GOOD, CLUSTER_TOKEN, TokenSecretFormat.random(), "two.parts", ".no.header"))
+        assertThat(List.of(VALID_JWT, CLUSTER_TOKEN, TokenSecretFormat.random(), "two.parts", ".no.header"))
                 .noneMatch(credential -> authenticator.isExpensiveToVerify("Bearer " + credential));
     }
 
@@ -202,6 +206,7 @@ final class AuthenticatorTest {
         assertThat(Authenticator.missingRole(reader, Role.ADMIN)).hasMessageContainingAll("admin", "read");
     }
 
+    /** A fenced node, such as a removed one, receives no new tokens, so an unknown token may be valid. */
     @Test
     void shouldReportTheFenceInsteadOfCallingAnUnknownTokenInvalid() {
         ServingGate gate = new ServingGate();

@@ -22,32 +22,32 @@ final class JwtCodecTest {
     private static final String ANN = "ann";
     private static final Duration HOUR = Duration.ofHours(1);
 
-    private static JwtCodec with(String... secrets) {
+    private static JwtCodec codec(String... secrets) {
         return new JwtCodec(List.of(secrets), Optional.empty(), Tokens.CLOCK);
     }
 
     @Test
     void shouldAcceptBothSecretsDuringRotationAndSignWithTheFirst() throws AuthException {
-        JwtCodec changing = with(NEW, OLD);
+        JwtCodec rotating = codec(NEW, OLD);
 
-        assertThat(changing.verify(with(OLD).sign(ANN, Role.WRITE, HOUR))
+        assertThat(rotating.verify(codec(OLD).sign(ANN, Role.WRITE, HOUR))
                         .caller()
                         .name())
                 .isEqualTo(ANN);
-        assertThat(with(NEW)
-                        .verify(changing.sign(ANN, Role.WRITE, HOUR))
+        assertThat(codec(NEW)
+                        .verify(rotating.sign(ANN, Role.WRITE, HOUR))
                         .caller()
                         .name())
                 .isEqualTo(ANN);
-        assertThat(changing.verify(with(OLD).sign(ANN, Role.WRITE, HOUR))
+        assertThat(rotating.verify(codec(OLD).sign(ANN, Role.WRITE, HOUR))
                         .caller()
                         .superseded())
                 .isTrue();
-        assertThat(changing.verify(changing.sign(ANN, Role.WRITE, HOUR))
+        assertThat(rotating.verify(rotating.sign(ANN, Role.WRITE, HOUR))
                         .caller()
                         .superseded())
                 .isFalse();
-        assertThatThrownBy(() -> with(OLD).verify(changing.sign(ANN, Role.WRITE, HOUR)))
+        assertThatThrownBy(() -> codec(OLD).verify(rotating.sign(ANN, Role.WRITE, HOUR)))
                 .hasMessage("the token is not valid");
     }
 
@@ -76,17 +76,17 @@ final class JwtCodecTest {
                 ",\"aud\":[] | false",
                 "'' | false"
             })
-    void shouldRequireMatchingAudienceIfConfigured(String claim, boolean taken) throws AuthException {
+    void shouldRequireMatchingAudienceIfConfigured(String claim, boolean accepted) throws AuthException {
         String claims = "{\"sub\":\"ann\",\"role\":\"write\",\"exp\":" + Tokens.FUTURE + claim + "}";
         String token = Tokens.signed("{\"alg\":\"HS256\"}", claims, OLD);
         JwtCodec prod = new JwtCodec(List.of(OLD), Optional.of("prod"), Tokens.CLOCK);
 
-        if (taken) {
+        if (accepted) {
             assertThat(prod.verify(token).caller().name()).isEqualTo(ANN);
         } else {
             assertThatThrownBy(() -> prod.verify(token)).hasMessageContaining("aud claim must be prod");
         }
-        assertThat(with(OLD).verify(token).caller().name())
+        assertThat(codec(OLD).verify(token).caller().name())
                 .as("without an audience")
                 .isEqualTo(ANN);
         assertThat(prod.verify(prod.sign(ANN, Role.WRITE, HOUR)).caller().name())
@@ -95,8 +95,8 @@ final class JwtCodecTest {
 
     @Test
     void shouldRejectShortSecret() {
-        assertThat(with("x".repeat(32)).sign(ANN, Role.READ, HOUR)).isNotEmpty();
-        assertThatThrownBy(() -> with("x".repeat(31)))
+        assertThat(codec("x".repeat(32)).sign(ANN, Role.READ, HOUR)).isNotEmpty();
+        assertThatThrownBy(() -> codec("x".repeat(31)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("32");
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Makes JSON Web Tokens by hand, good ones and such as no library would make. */
+/** Builds JSON Web Tokens without a library, so that tests can also create malformed ones. */
 public final class Tokens {
     public static final String SECRET = "0123456789abcdef0123456789abcdef-test";
     public static final Clock CLOCK = Clock.fixed(Instant.ofEpochSecond(1_800_000_000L), ZoneOffset.UTC);
@@ -19,7 +19,7 @@ public final class Tokens {
 
     private Tokens() {}
 
-    /** Takes the good tokens of this class, and these from members. */
+    /** Returns an authenticator that accepts this class's valid JWTs and the given cluster tokens. */
     public static Authenticator authenticator(String... clusterTokens) {
         return authenticator(TokenLookup.NONE, clusterTokens);
     }
@@ -29,17 +29,17 @@ public final class Tokens {
                 new JwtCodec(List.of(SECRET), Optional.empty(), CLOCK), List.of(clusterTokens), stored, CLOCK);
     }
 
-    /** A good token. */
+    /** Returns a JWT for the subject "ann" that is valid according to {@link #CLOCK}. */
     public static String of(String role) {
         return until(role, FUTURE);
     }
 
-    /** A good token, for agents that go by the real clock. @param expires seconds since 1970 */
+    /** Returns a JWT that expires at the given Unix time, for agents that use the real clock. */
     public static String until(String role, long expires) {
         return signed("{\"alg\":\"HS256\",\"typ\":\"JWT\"}", claims(role, expires), SECRET);
     }
 
-    /** A writer's. @param more claims, each behind a comma */
+    /** Returns a JWT with the write role. Each additional claim in {@code more} must start with a comma. */
     public static String ofOwner(String subject, String more, long expires) {
         String claims = "{\"sub\":\"" + subject + "\",\"role\":\"write\",\"exp\":" + expires + more + "}";
         return signed("{\"alg\":\"HS256\"}", claims, SECRET);

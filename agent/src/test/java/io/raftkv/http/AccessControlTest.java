@@ -18,12 +18,18 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With access control on, exactly the routes marked public stay open. */
+/**
+ * Checks which credentials each HTTP route accepts when authentication is enabled. {@code tokens.issue} stores a new
+ * token and returns its Authorization header.
+ */
 final class AccessControlTest {
     private static final String CLUSTER_TOKEN = "the-token-of-the-cluster";
 
-    /** The contract's table, written down a second time on purpose. */
-    private static final Map<String, Role> CONTRACT = Map.ofEntries(
+    /**
+     * The role that each route requires. The table deliberately duplicates the server's, so that any change fails a
+     * test.
+     */
+    private static final Map<String, Role> REQUIRED_ROLES = Map.ofEntries(
             Map.entry("GET /keys/k", Role.READ),
             Map.entry("HEAD /keys/k", Role.READ),
             Map.entry("PUT /keys/k", Role.WRITE),
@@ -82,7 +88,7 @@ final class AccessControlTest {
 
     @Test
     void shouldRequireCredentialsExactlyAsSpecified() throws IOException {
-        for (var row : CONTRACT.entrySet()) {
+        for (var row : REQUIRED_ROLES.entrySet()) {
             RawClient.Answer response = send(row.getKey());
             if (row.getValue() == Role.PUBLIC) {
                 assertThat(response.status()).as(row.getKey()).isLessThan(400);
@@ -95,18 +101,18 @@ final class AccessControlTest {
 
     @Test
     void shouldGiveEachRoleExactlyItsRoutes() throws IOException {
-        Map<Role, List<Role>> reaches = Map.of(
+        Map<Role, List<Role>> impliedRoles = Map.of(
                 Role.MONITOR, List.of(Role.PUBLIC, Role.MONITOR),
                 Role.READ, List.of(Role.PUBLIC, Role.MONITOR, Role.READ),
                 Role.BACKUP, List.of(Role.PUBLIC, Role.MONITOR, Role.READ, Role.BACKUP),
                 Role.WRITE, List.of(Role.PUBLIC, Role.MONITOR, Role.READ, Role.WRITE),
                 Role.ADMIN, List.of(Role.values()));
-        for (var role : reaches.entrySet()) {
+        for (var role : impliedRoles.entrySet()) {
             List<String> headers = new ArrayList<>(List.of(server.tokens.issue(Grant.of(role.getKey()))));
             Role.ofJwt(role.getKey().label())
                     .ifPresent(jwt -> headers.add("Authorization: Bearer " + Tokens.of(jwt.label())));
             for (String header : headers) {
-                for (var row : CONTRACT.entrySet()) {
+                for (var row : REQUIRED_ROLES.entrySet()) {
                     int status = send(row.getKey(), header).status();
                     assertThat(status == 403)
                             .as("%s as %s: %d", row.getKey(), role.getKey(), status)
@@ -120,14 +126,14 @@ final class AccessControlTest {
     @Test
     void shouldRestrictPrefixTokenToItsKeys() throws IOException {
         String header = server.tokens.issue(new Grant(Role.WRITE, "other/"));
-        for (var row : CONTRACT.entrySet()) {
+        for (var row : REQUIRED_ROLES.entrySet()) {
             boolean open = row.getValue() == Role.PUBLIC || row.getKey().equals("GET /whoami");
-            int refusal = row.getKey().equals("POST /batch") ? 400 : 403; // for its empty body
+            int refusal = row.getKey().equals("POST /batch") ? 400 : 403; // the batch has an empty body
             assertThat(send(row.getKey(), header).status()).as(row.getKey()).isEqualTo(open ? 200 : refusal);
         }
     }
 
-    /** The follower did not know yet, and learns it while it catches up for the read. */
+    /** A lagging follower applies the revocation while it catches up for the linearizable read. */
     @Test
     void shouldRejectReadWhenTokenIsRevokedWhileWaiting() throws IOException {
         try (TestServer behind = new TestServer()) {
@@ -170,7 +176,7 @@ final class AccessControlTest {
 
     @Test
     void shouldRestrictClusterTokenToMemberRoutes() throws IOException {
-        for (var row : CONTRACT.entrySet()) {
+        for (var row : REQUIRED_ROLES.entrySet()) {
             int status =
                     send(row.getKey(), "Authorization: Bearer " + CLUSTER_TOKEN).status();
             boolean open = row.getValue() == Role.PUBLIC || OPEN_TO_MEMBERS.contains(row.getKey());
@@ -211,17 +217,17 @@ final class AccessControlTest {
 
     @Test
     void shouldRequireAuthForNonPublicStatsAndMetrics() throws IOException {
-        try (TestServer closed = new TestServer()) {
-            closed.authenticator = Tokens.authenticator(closed.tokens);
-            closed.publicStats = false;
-            closed.start();
-            try (RawClient client = closed.client()) {
+        try (TestServer secured = new TestServer()) {
+            secured.authenticator = Tokens.authenticator(secured.tokens);
+            secured.publicStats = false;
+            secured.start();
+            try (RawClient client = secured.client()) {
                 assertThat(client.get("/stats").status()).isEqualTo(401);
                 assertThat(client.get("/stats", "Authorization: Bearer " + Tokens.of("read"))
                                 .status())
                         .isEqualTo(200);
                 assertThat(client.get("/metrics").status()).isEqualTo(401);
-                assertThat(client.get("/metrics", closed.tokens.issue(Grant.of(Role.MONITOR)))
+                assertThat(client.get("/metrics", secured.tokens.issue(Grant.of(Role.MONITOR)))
                                 .status())
                         .isEqualTo(200);
             }

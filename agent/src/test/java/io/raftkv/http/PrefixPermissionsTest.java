@@ -17,20 +17,23 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tokens for parts of the keys. */
+/**
+ * Tests tokens that are limited to key prefixes. Most tests use a token that may write below {@code billing/} and read
+ * below {@code shared/}.
+ */
 @Tag("seeded")
 final class PrefixPermissionsTest {
     private static final String LETTERS = "ab/";
 
     private final TestServer server = new TestServer();
     private RawClient client;
-    private String billing;
+    private String billingAuth;
 
     @BeforeEach
     void start() throws IOException {
         server.authenticator = Tokens.authenticator(server.tokens);
         client = server.start().client();
-        billing = server.tokens.issue(new Grant(Role.WRITE, "billing/"), new Grant(Role.READ, "shared/"));
+        billingAuth = server.tokens.issue(new Grant(Role.WRITE, "billing/"), new Grant(Role.READ, "shared/"));
         Stream.of("billing/a", "billing/b", "billing0", "shared/a", "wages/a").forEach(key -> server.kv.set(key, "1"));
     }
 
@@ -40,31 +43,32 @@ final class PrefixPermissionsTest {
         server.close();
     }
 
-    private String refusal(RawClient.Answer response) {
+    /** Asserts that the status is 403, and returns the error message. */
+    private String assertForbidden(RawClient.Answer response) {
         assertThat(response.status()).as(response.text()).isEqualTo(403);
         return response.json().path("error").asText();
     }
 
     @Test
     void shouldNotRevealWhetherForbiddenKeyExists() throws IOException {
-        assertThat(refusal(client.get("/keys/wages/a", billing)))
-                .isEqualTo(refusal(client.get("/keys/wages/absent", billing)))
+        assertThat(assertForbidden(client.get("/keys/wages/a", billingAuth)))
+                .isEqualTo(assertForbidden(client.get("/keys/wages/absent", billingAuth)))
                 .isEqualTo("this token may read only below billing/ or shared/");
         for (String condition : List.of("If-Match: *", "If-None-Match: *", "If-Match: \"1\", \"2\"")) {
-            assertThat(refusal(client.put("/keys/wages/a", "x", billing, condition)))
-                    .isEqualTo(refusal(client.put("/keys/wages/absent", "x", billing, condition)));
+            assertThat(assertForbidden(client.put("/keys/wages/a", "x", billingAuth, condition)))
+                    .isEqualTo(assertForbidden(client.put("/keys/wages/absent", "x", billingAuth, condition)));
         }
     }
 
     @Test
     void shouldMatchPrefixBytewiseWithoutPathNormalization() throws IOException {
         for (String key : List.of("billing/", "billing/%00", "billing/%FF%FF", "billing%2Fc", "billing/../wages/a")) {
-            assertThat(client.put("/keys/" + key, "x", billing).status())
+            assertThat(client.put("/keys/" + key, "x", billingAuth).status())
                     .as(key)
                     .isEqualTo(201);
         }
         for (String key : List.of("billing", "billing0", "Billing/a", "/billing/a", "shared/a")) {
-            refusal(client.put("/keys/" + key, "x", billing));
+            assertForbidden(client.put("/keys/" + key, "x", billingAuth));
         }
         assertThat(client.get("/keys/wages/a", server.tokens.issue(Grant.of(Role.READ)))
                         .text())
@@ -78,13 +82,13 @@ final class PrefixPermissionsTest {
                 .path("next_cursor")
                 .asText();
 
-        assertThat(refusal(client.get("/keys", billing))).endsWith("add prefix=billing/");
-        assertThat(client.get("/keys", billing).json().at("/details/prefix").asText())
+        assertThat(assertForbidden(client.get("/keys", billingAuth))).endsWith("add prefix=billing/");
+        assertThat(client.get("/keys", billingAuth).json().at("/details/prefix").asText())
                 .isEqualTo("billing/");
-        refusal(client.get("/keys?prefix=billing", billing));
-        refusal(client.get("/keys?start=billing/", billing));
-        refusal(client.get("/keys?cursor=" + cursor, billing));
-        assertThat(client.get("/keys?prefix=billing/&cursor=" + cursor, billing)
+        assertForbidden(client.get("/keys?prefix=billing", billingAuth));
+        assertForbidden(client.get("/keys?start=billing/", billingAuth));
+        assertForbidden(client.get("/keys?cursor=" + cursor, billingAuth));
+        assertThat(client.get("/keys?prefix=billing/&cursor=" + cursor, billingAuth)
                         .json()
                         .path("keys"))
                 .extracting(JsonNode::asText)
@@ -97,9 +101,9 @@ final class PrefixPermissionsTest {
         String readable = "{\"op\":\"delete\",\"key\":\"shared/a\"}";
         String ifForeign = ",\"conditions\":[{\"key\":\"wages/a\",\"revision\":0}]";
 
-        assertThat(refusal(client.post("/batch", "{\"operations\":[" + own + "," + readable + "]}", billing)))
+        assertThat(assertForbidden(client.post("/batch", "{\"operations\":[" + own + "," + readable + "]}", billingAuth)))
                 .startsWith("operations[1]: ");
-        assertThat(refusal(client.post("/batch", "{\"operations\":[" + own + "]" + ifForeign + "}", billing)))
+        assertThat(assertForbidden(client.post("/batch", "{\"operations\":[" + own + "]" + ifForeign + "}", billingAuth)))
                 .startsWith("conditions[0]: ");
         assertThat(server.kv.writes).isZero();
     }
@@ -108,19 +112,19 @@ final class PrefixPermissionsTest {
     void shouldReadSeveralKeysOnlyIfAllAreReadable() throws IOException {
         server.kv.views = server.transactions;
 
-        assertThat(client.post("/batch/get", "{\"keys\":[\"billing/a\",\"shared/a\"]}", billing)
+        assertThat(client.post("/batch/get", "{\"keys\":[\"billing/a\",\"shared/a\"]}", billingAuth)
                         .status())
                 .isEqualTo(200);
-        assertThat(refusal(client.post("/batch/get", "{\"keys\":[\"billing/a\",\"wages/a\"]}", billing)))
+        assertThat(assertForbidden(client.post("/batch/get", "{\"keys\":[\"billing/a\",\"wages/a\"]}", billingAuth)))
                 .startsWith("keys[1]: ");
     }
 
     @Test
     void shouldWaitOnlyForChangesToReadableKeys() throws IOException {
         for (String target : List.of("/watch?wait=1ms&prefix=%s/", "/watch?wait=1ms&key=%s/a", "/keys/%s/a?wait=1ms")) {
-            refusal(client.get(target.formatted("wages"), billing));
+            assertForbidden(client.get(target.formatted("wages"), billingAuth));
             assertThat(client.readingChunks()
-                            .get(target.formatted("shared"), billing)
+                            .get(target.formatted("shared"), billingAuth)
                             .status())
                     .as(target)
                     .isEqualTo(200);
@@ -134,10 +138,10 @@ final class PrefixPermissionsTest {
         Random random = new Random(seed);
         for (int run = 0; run < 1700; run++) {
             List<Grant> grants = IntStream.rangeClosed(0, random.nextInt(3))
-                    .mapToObj(i -> new Grant(random.nextBoolean() ? Role.READ : Role.WRITE, text(random, 2)))
+                    .mapToObj(i -> new Grant(random.nextBoolean() ? Role.READ : Role.WRITE, randomKey(random, 2)))
                     .toList();
             String token = server.tokens.issue(grants.toArray(Grant[]::new));
-            String key = text(random, 3);
+            String key = randomKey(random, 3);
             List<Grant> covering = grants.stream()
                     .filter(grant -> key.startsWith(grant.prefix()))
                     .toList();
@@ -152,7 +156,7 @@ final class PrefixPermissionsTest {
         }
     }
 
-    private static String text(Random random, int lengthMax) {
+    private static String randomKey(Random random, int lengthMax) {
         StringBuilder text = new StringBuilder();
         random.ints(1 + random.nextInt(lengthMax), 0, LETTERS.length()).forEach(i -> text.append(LETTERS.charAt(i)));
         return text.toString();

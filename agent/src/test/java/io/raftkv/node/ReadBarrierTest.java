@@ -10,6 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests the wait that precedes a linearizable read. The fake engine's {@code confirmation} is the result of its next
+ * ReadIndex round.
+ */
 final class ReadBarrierTest {
     private final FakeBackupEngine engine = new FakeBackupEngine(10, () -> {});
 

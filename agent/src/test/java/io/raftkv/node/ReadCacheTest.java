@@ -15,7 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The cache never holds what the key space has left, and never more than it may. */
+/**
+ * Checks that the read cache never serves an outdated value or exceeds its limits. A fill loads a value from the store
+ * after a miss, and {@code applied} reports a committed put, or a delete if the value is null.
+ */
 final class ReadCacheTest {
     private static final Bytes KEY = Bytes.utf8("k");
 
@@ -27,7 +30,7 @@ final class ReadCacheTest {
         return new ReadCache(true, entries, bytes, Duration.ZERO);
     }
 
-    /** A fill that read before the commit and stores after it would serve the old value for ever. */
+    /** Otherwise a fill that reads before a commit and finishes after it would cache the old value permanently. */
     @Test
     void shouldOverwriteAFillThatReadBeforeTheCommit() throws Exception {
         ReadCache cache = cache(100, 1 << 20);
@@ -46,7 +49,7 @@ final class ReadCacheTest {
         Thread apply = new Thread(() -> cache.applied(KEY, value(2, 1)));
         apply.start();
         Await.until(
-                "apply waits for the fill, or is through",
+                "the apply thread waits for the fill, or has finished",
                 () -> apply.getState() != Thread.State.RUNNABLE && apply.getState() != Thread.State.NEW);
         mayStore.countDown();
         apply.join(60_000);
@@ -179,7 +182,7 @@ final class ReadCacheTest {
     private static void awaitQuietly(CountDownLatch latch) {
         try {
             if (!latch.await(60, TimeUnit.SECONDS)) {
-                throw new AssertionError("nobody let the fill go on");
+                throw new AssertionError("the fill was never released");
             }
         } catch (InterruptedException e) {
             throw new AssertionError(e);

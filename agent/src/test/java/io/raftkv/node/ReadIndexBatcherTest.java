@@ -15,11 +15,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Tests how concurrent reads share a ReadIndex round. {@code join} requests a round, which starts once the minimum
+ * interval has passed or a full batch is waiting. Most fake rounds return their sequence number.
+ */
 final class ReadIndexBatcherTest {
-    private final AtomicLong begun = new AtomicLong();
+    private final AtomicLong startedRounds = new AtomicLong();
 
-    private ReadIndexBatcher rounds(Duration apart) {
-        return new ReadIndexBatcher(() -> CompletableFuture.completedFuture(begun.incrementAndGet()), apart.toNanos());
+    private ReadIndexBatcher rounds(Duration minInterval) {
+        return new ReadIndexBatcher(() -> CompletableFuture.completedFuture(startedRounds.incrementAndGet()), minInterval.toNanos());
     }
 
     @Test
@@ -75,7 +79,7 @@ final class ReadIndexBatcherTest {
         List<CompletableFuture<Long>> lateReads = new ArrayList<>();
         rounds.set(new ReadIndexBatcher(
                 () -> {
-                    long round = begun.incrementAndGet();
+                    long round = startedRounds.incrementAndGet();
                     if (round == 1) {
                         lateReads.add(rounds.get().join());
                     }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/** Lists wait in their own queue, which these tests run explicitly. Reads of single keys use another executor. */
 final class ReadQueuesTest {
     private static final ListQuery ALL = new ListQuery(KeyRange.ALL, false, 10, false, 1000);
 

@@ -81,6 +81,7 @@ final class Faults {
                 .forEach(Machine::restart);
     }
 
+    /** Makes a restored copy of the cluster, which has a higher epoch, respond to hellos at the host's URL. */
     private void serveCopy(Machine host) {
         world.any(Machine::isUp).ifPresent(source -> {
             NodeIdentity original = source.node().self();

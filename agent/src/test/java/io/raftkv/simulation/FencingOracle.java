@@ -33,7 +33,10 @@ final class FencingOracle {
     private boolean stale;
     private boolean mayBeFenced;
 
-    /** @param witnessJoin the index of the latest join at the responder's URL */
+    /**
+     * A response after which the node must stay stopped. {@code witnessJoin} is the index of the latest join at the
+     * responder's URL.
+     */
     private record Obligation(Reaction reason, HelloExchange cause, boolean stopsEngine, Optional<Long> witnessJoin) {
         @Override
         public String toString() {

@@ -137,7 +137,7 @@ final class Operator {
         long starts = recordedBootCounter(machine) - copy.bootCounter() + 2;
         machine.start();
         if (machine.isUp() && recordedBootCounter(machine) == 0) {
-            world.recordEvent(machine.id() + " lost who knew it while it asked, and gets an empty disk");
+            world.recordEvent(machine.id() + " can no longer be recognized as stale, and gets an empty disk");
             machine.kill();
             deleteTree(machine, machine.data());
             machine.fencing().onDirectoryReplaced(false);

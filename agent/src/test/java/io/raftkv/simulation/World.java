@@ -114,6 +114,7 @@ final class World implements SteppedStart.World {
                 .findFirst();
     }
 
+    /** Returns a random machine that meets the condition. */
     Optional<Machine> any(Predicate<Machine> condition) {
         List<Machine> matching = machines.stream().filter(condition).toList();
         return matching.isEmpty() ? Optional.empty() : Optional.of(matching.get(random.nextInt(matching.size())));
@@ -143,7 +144,7 @@ final class World implements SteppedStart.World {
         }
         MemoryKeySpace initialState = state.copyState();
         requireKnownState(machine, identity, initialState.header());
-        recordEvent(machine.id() + " founds " + name + " on "
+        recordEvent(machine.id() + " bootstraps " + name + " on "
                 + initialState.header().applied());
         IdealGroup bootstrapped = new IdealGroup(name, identity.epoch(), prepared.self(), initialState, random, trace);
         groups.put(name, bootstrapped);
@@ -158,7 +159,7 @@ final class World implements SteppedStart.World {
         for (IdealGroup group : before) {
             long epoch = Long.parseLong(group.name().substring(group.name().indexOf('/') + 1));
             if (epoch >= identity.epoch() && !machine.isKnownStale()) {
-                recordEvent(machine.id() + " founds below " + group.name());
+                recordEvent(machine.id() + " bootstraps an epoch that is not above " + group.name());
             }
         }
         List<StateHeader> states = before.stream()

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A run of entries is cut where replicas are compared; watchers must not notice that. */
+/**
+ * A node splits a batch of entries at the indexes where replicas compare their state hashes. The split must not affect
+ * the changes that watchers receive.
+ */
 final class AppliedChangesTest {
     @Test
     void shouldProduceSameChangesWhereverEntriesAreSplit() {
@@ -21,6 +24,7 @@ final class AppliedChangesTest {
             List<CommittedEntry> run = all.subList(0, length);
             AppliedChanges whole =
                     new KvStateMachine(new MemoryKeySpace()).apply(run).appliedChanges();
+            // The third entry opens an epoch, which discards the changes before it.
             assertThat(whole.steps()).hasSize(length < 3 ? length : length - 3);
             for (int cut = 1; cut < length; cut++) {
                 KvStateMachine machine = new KvStateMachine(new MemoryKeySpace());

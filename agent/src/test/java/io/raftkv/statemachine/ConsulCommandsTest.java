@@ -39,7 +39,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the commands and stored records of format version 3. */
+/**
+ * Tests the commands and stored records behind the Consul API (format version 3). A tombstone records a key's last
+ * deletion for blocking queries, and the floor is the revision up to which tombstones may be pruned. {@code failures}
+ * runs a transaction that must abort, and returns the failures by step index.
+ */
 final class ConsulCommandsTest {
     private final MemoryKeySpace state = new MemoryKeySpace();
     private final KvStateMachine machine = new KvStateMachine(state);
@@ -52,10 +56,10 @@ final class ConsulCommandsTest {
 
     @Test
     void shouldStoreVersionThreeByteForByte() {
-        long ended = open(true);
+        long ended = openSession(true);
         transact(step(LOCK, "a", ended));
         apply(new Command.EndSession(ended, 0));
-        transact(step(LOCK, "b", open(true)), step(SET, "c"), step(DELETE, "c"));
+        transact(step(LOCK, "b", openSession(true)), step(SET, "c"), step(DELETE, "c"));
 
         assertStored(
                 KeyNamespace.DATA, "a", "8000000000000004 80 0000000000000003 0000000000000007 0000000000000001 76");
@@ -107,7 +111,7 @@ final class ConsulCommandsTest {
 
     @Test
     void shouldLetTheHolderUpdateALockedKeyAndCountThatAsAnOverwrite() {
-        long session = open(true);
+        long session = openSession(true);
         assertThat(transact(step(LOCK, "a", session)).overwrites()).isZero();
 
         assertThat(transact(new TransactionStep(LOCK, Bytes.utf8("a"), Bytes.utf8("new"), 0, 0, session))
@@ -181,7 +185,7 @@ final class ConsulCommandsTest {
 
     @Test
     void shouldTakeNoRevisionForPutThatChangesNothing() {
-        long session = open(true);
+        long session = openSession(true);
         transact(step(LOCK, "a", session));
         long revision = state.header().revision();
 
@@ -192,8 +196,8 @@ final class ConsulCommandsTest {
 
     @Test
     void shouldDelayLockAfterSessionEndsButNotAfterRelease() {
-        long first = open(false);
-        long second = open(false);
+        long first = openSession(false);
+        long second = openSession(false);
         transact(step(LOCK, "held", first), step(LOCK, "released", first), step(UNLOCK, "released", first));
         assertThat(failures(step(LOCK, "held", second), step(CHECK_HOLDER, "held", first)))
                 .isEqualTo(Map.of(0, StepFailure.HELD_BY_OTHER));
@@ -215,7 +219,7 @@ final class ConsulCommandsTest {
 
     @Test
     void shouldReleaseLargeValuesInSeveralCommandsAndFenceTheHolderAtOnce() {
-        long session = open(true);
+        long session = openSession(true);
         Bytes large = Bytes.wrap(new byte[Command.EndSession.RELEASED_BYTES_MAX - "a".length()]);
         transact(new TransactionStep(LOCK, Bytes.utf8("a"), large, 0, 0, session), step(LOCK, "b", session));
 
@@ -228,7 +232,7 @@ final class ConsulCommandsTest {
 
     @Test
     void shouldReplaceHolderAndFlagsWithNativePutAndClearItsTtlWithSet() {
-        transact(step(LOCK, "a", open(true)));
+        transact(step(LOCK, "a", openSession(true)));
         Mutation put = new Mutation.Put(Bytes.utf8("a"), Bytes.EMPTY, new ExpiryPolicy.Ttl(5));
 
         apply(new Command.Write(KeyNamespace.DATA, List.of(), List.of(put)));
@@ -274,8 +278,8 @@ final class ConsulCommandsTest {
         return state.get(KeyNamespace.DATA, Bytes.utf8(key));
     }
 
-    /** Opens a session with a lock delay of one second. */
-    private long open(boolean releasesKeys) {
+    /** Opens a session with a lock delay of one second. Its end either releases or deletes its keys. */
+    private long openSession(boolean releasesKeys) {
         SessionOptions options = new SessionOptions(releasesKeys, 1_000_000_000, Bytes.utf8("0s"), Bytes.utf8("n1"));
         return ((CommandResult.SessionOpened) apply(new Command.OpenSession(0, Bytes.EMPTY, Bytes.EMPTY, options)))
                 .id();

@@ -25,6 +25,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/**
+ * Tests how the state machine applies commands. {@link Written} has the revision counter after a write, and
+ * {@link MutationResult} has a key's new revision (0 after a delete) and whether the key existed.
+ * {@link ConditionFailed} has the condition's index, its key and the key's actual revision.
+ */
 class KvStateMachineTest {
     private static final Bytes A = Bytes.utf8("a");
     private static final Bytes B = Bytes.utf8("b");
@@ -58,7 +63,7 @@ class KvStateMachineTest {
         assertThat(keySpace.header().dataBytes()).isEqualTo(2);
     }
 
-    // The key is absent, or was put at revision 1; the counter stands at 2 either way.
+    // The key is absent or has revision 1. In both cases, the revision counter is 2.
     @ParameterizedTest
     @CsvSource({
         "false, revision 0, true",
@@ -132,6 +137,9 @@ class KvStateMachineTest {
         assertThat(results.get(2)).isEqualTo(new ConditionFailed(0, A, 2));
     }
 
+    /**
+     * A restore opens a new epoch, which raises the revision by at least 2^32 so that lost revisions are not reused.
+     */
     @Test
     void shouldRaiseTheRevisionOncePerEpoch() {
         write(put(A, "1"));
@@ -144,14 +152,18 @@ class KvStateMachineTest {
         assertThat(keySpace.header().epoch()).isEqualTo(2);
     }
 
-    /** Two restores of one backup begin with the same state, and may not know of each other. */
+    /**
+     * Two independent restores of one backup must not issue the same revisions. An epoch is the Unix second of the
+     * restore, and each second has its own range of 2^21 revisions. The counter also rises by at least 2^32, and stays
+     * below 2^53 so that JSON clients parse it exactly.
+     */
     @Test
     void shouldGiveEachEpochADistinctRevisionRange() {
-        long second = 1_800_000_000L;
+        long epochSecond = 1_800_000_000L;
         long before = (1L << 32) + 50;
-        long first = new Command.OpenEpoch(second).revisionAfter(before);
-        assertThat(new Command.OpenEpoch(second + 1).revisionAfter(before)).isEqualTo(first + (1 << 21));
-        assertThat(new Command.OpenEpoch(second + 1).revisionAfter(first + 7))
+        long first = new Command.OpenEpoch(epochSecond).revisionAfter(before);
+        assertThat(new Command.OpenEpoch(epochSecond + 1).revisionAfter(before)).isEqualTo(first + (1 << 21));
+        assertThat(new Command.OpenEpoch(epochSecond + 1).revisionAfter(first + 7))
                 .as("a clock that was set back since, or a restore soon after another")
                 .isEqualTo(first + 7 + (1L << 32));
         assertThat(new Command.OpenEpoch(1L << 40).revisionAfter(before)).isEqualTo(before + (1L << 32));

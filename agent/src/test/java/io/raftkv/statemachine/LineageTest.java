@@ -10,7 +10,10 @@ import io.raftkv.command.StateHeader;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Replicas of one log must never look like a fork, and a reverted replica must. */
+/**
+ * A lineage holds the fingerprints of up to 64 of a log's terms, by which backups detect a forked history. Replicas of
+ * one log must never appear forked, but a replica that was reverted and then written to must.
+ */
 final class LineageTest {
     private final KvStateMachine original = new KvStateMachine(new MemoryKeySpace());
     private final KvStateMachine other = new KvStateMachine(new MemoryKeySpace());

@@ -35,7 +35,7 @@ public final class RandomEntries {
     private static final int KEYS = 6;
 
     private final Random random;
-    /** Follows the log, to learn which sessions and revisions there are. */
+    /** Applies the generated entries, so that later commands can refer to existing sessions and revisions. */
     private final KvStateMachine machine = new KvStateMachine(new MemoryKeySpace());
 
     private final List<Long> sessions = new ArrayList<>(List.of(1L));
@@ -171,7 +171,7 @@ public final class RandomEntries {
                 new Command.Write(
                         KeyNamespace.DATA,
                         List.of(),
-                        List.of(new Mutation.Put(key(), value(), lifetime(), random.nextLong())));
+                        List.of(new Mutation.Put(key(), value(), expiryPolicy(), random.nextLong())));
             default ->
                 new Command.Transaction(
                         Stream.generate(this::step).limit(1 + random.nextInt(3)).toList());
@@ -202,12 +202,12 @@ public final class RandomEntries {
         return new Command.Expire(keys);
     }
 
-    /** One of the latest. */
+    /** Returns the ID of one of the two newest sessions. */
     private long session() {
         return sessions.get(Math.max(0, sessions.size() - 1 - random.nextInt(2)));
     }
 
-    private ExpiryPolicy lifetime() {
+    private ExpiryPolicy expiryPolicy() {
         return switch (random.nextInt(3)) {
             case 0 -> new ExpiryPolicy.Ttl(1 + random.nextInt(30));
             case 1 -> new ExpiryPolicy.Session(session());
@@ -229,7 +229,7 @@ public final class RandomEntries {
             mutations.add(
                     random.nextInt(3) == 0
                             ? new Mutation.Delete(key())
-                            : new Mutation.Put(key(), value(), keyNamespace == KeyNamespace.DATA ? lifetime() : null));
+                            : new Mutation.Put(key(), value(), keyNamespace == KeyNamespace.DATA ? expiryPolicy() : null));
         }
         return new Command.Write(keyNamespace, conditions, mutations);
     }

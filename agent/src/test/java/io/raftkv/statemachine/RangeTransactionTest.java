@@ -62,6 +62,7 @@ final class RangeTransactionTest {
 
     @Test
     void shouldDecideNestedConditionsBeforeAnyWrite() {
+        // The first nested transaction stores this record, which raises the format version.
         assertThat(NestingRecord.existsIn(state))
                 .as("the format before the first nested transaction")
                 .isFalse();
@@ -94,12 +95,12 @@ final class RangeTransactionTest {
             KeyField sortBy, boolean descending, int limit, boolean values, String expected) {
         RangeTransaction transaction = RangeTransaction.of(read(sortBy, descending, limit, values));
 
-        Branched unlogged = (Branched) RangeTransactionEvaluator.read(state, transaction, read -> state);
+        Branched localRead = (Branched) RangeTransactionEvaluator.read(state, transaction, read -> state);
 
-        assertThat(entries(unlogged, 0)).containsExactly(expected.split(" "));
-        assertThat(result(unlogged, 0).count()).isEqualTo(3);
-        assertThat(result(unlogged, 0).more()).isEqualTo(limit < 3);
-        assertThat(((Branched) apply(transaction)).results()).isEqualTo(unlogged.results());
+        assertThat(entries(localRead, 0)).containsExactly(expected.split(" "));
+        assertThat(result(localRead, 0).count()).isEqualTo(3);
+        assertThat(result(localRead, 0).more()).isEqualTo(limit < 3);
+        assertThat(((Branched) apply(transaction)).results()).isEqualTo(localRead.results());
     }
 
     @Test
@@ -125,6 +126,9 @@ final class RangeTransactionTest {
         assertAborts(StepFailure.SESSION_GONE, put("a", "4"), useUnknownSession);
     }
 
+    /**
+     * The limit applies only to transactions in the Raft log. A partial delete stops at the limit instead of failing.
+     */
     @Test
     void shouldLimitTheKeysThatALoggedTransactionScans() {
         run(IntStream.range(0, KEYS_MAX).mapToObj(key -> put("many/" + key, "")).toArray(RangeStep[]::new));

@@ -15,7 +15,7 @@ import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
-/** Laws that hold for every log: what replicas, restarts and snapshots rely on. */
+/** Checks on random logs the properties that replication, restarts and snapshots rely on. */
 class StateMachinePropertiesTest {
     private static final int ENTRIES = 120;
 
@@ -54,11 +54,11 @@ class StateMachinePropertiesTest {
     @RepeatedTest(20)
     void shouldMatchFullReplayAfterSnapshotAndOverlappingLog() {
         List<CommittedEntry> log = new RandomEntries(seed).next(ENTRIES);
-        int taken = new Random(seed).nextInt(log.size());
-        MemoryKeySpace snapshot = replayed(log.subList(0, taken)).copy();
+        int snapshotLength = new Random(seed).nextInt(log.size());
+        MemoryKeySpace snapshot = replayed(log.subList(0, snapshotLength)).copy();
 
         // Replay begins before the snapshot, as it does when the log reaches further back.
-        new KvStateMachine(snapshot).apply(log.subList(taken / 2, log.size()));
+        new KvStateMachine(snapshot).apply(log.subList(snapshotLength / 2, log.size()));
 
         assertThat(content(snapshot)).as("seed %s", seed).isEqualTo(content(replayed(log)));
     }
@@ -152,7 +152,7 @@ class StateMachinePropertiesTest {
         return keySpace;
     }
 
-    /** Everything that a snapshot would hold. */
+    /** Returns the header and all keys and values, for comparing two states. */
     private static List<Object> content(KeySpaceReader reader) {
         List<Object> content = new ArrayList<>();
         content.add(reader.header());

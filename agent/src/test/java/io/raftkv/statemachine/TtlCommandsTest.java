@@ -58,6 +58,10 @@ final class TtlCommandsTest {
                 .containsExactly(new AppliedKeyChange(3, 2, true, KEY, null, ExpiryCause.EXPIRED));
     }
 
+    /**
+     * The second argument of {@code EndSession} is the term in which the leader detected the expiry, or 0 if the client
+     * closed the session. Another leader may have acknowledged a renewal since that term.
+     */
     @Test
     void shouldIgnoreSessionExpiryDecidedInAnotherTerm() {
         long id = openSession();
@@ -137,7 +141,10 @@ final class TtlCommandsTest {
                         failure -> assertThat(failure.isOutOfSpace()).isFalse());
     }
 
-    /** The record raises the format version, and revisions trigger the snapshots that bound a log of ticks. */
+    /**
+     * A tick only records the clock in the log. The clock record raises the format version. The tick takes a revision
+     * because revisions trigger snapshots, without which a log of ticks would grow indefinitely.
+     */
     @Test
     void shouldRecordTheClockAndTakeARevisionForATick() {
         assertThat(ClockRecord.existsIn(state)).isFalse();

@@ -13,17 +13,20 @@ import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
-/** It may forget, but what it says is true. */
+/**
+ * The cache may evict any key, but must never return outdated metadata. It has at most one slot per 2,048 bytes of
+ * heap.
+ */
 final class ValueMetadataCacheTest {
     private static final long HEAP_BYTES = 64 << 20;
 
-    private final ValueMetadataCache recent = new ValueMetadataCache(HEAP_BYTES);
+    private final ValueMetadataCache cache = new ValueMetadataCache(HEAP_BYTES);
 
     private static Bytes key(int number) {
         return Bytes.utf8("key" + number);
     }
 
-    private static ValueMetadata stats(long number) {
+    private static ValueMetadata metadata(long number) {
         return new ValueMetadata(number, number + 1, new StateHash(number + 2, number + 3), null);
     }
 
@@ -35,16 +38,16 @@ final class ValueMetadataCacheTest {
         Map<Integer, ValueMetadata> expected = new HashMap<>();
         for (int i = 0; i < 200_000; i++) {
             int number = random.nextInt(keys);
-            ValueMetadata found = recent.get(KeyNamespace.DATA, key(number));
+            ValueMetadata found = cache.get(KeyNamespace.DATA, key(number));
             if (found != null) {
                 assertThat(found).as("seed %s, step %s", seed, i).isEqualTo(expected.get(number));
             }
             if (random.nextInt(10) == 0) {
-                recent.remove(KeyNamespace.DATA, key(number));
+                cache.remove(KeyNamespace.DATA, key(number));
                 expected.remove(number);
             } else {
-                recent.put(KeyNamespace.DATA, key(number), stats(i));
-                expected.put(number, stats(i));
+                cache.put(KeyNamespace.DATA, key(number), metadata(i));
+                expected.put(number, metadata(i));
             }
         }
     }
@@ -54,14 +57,14 @@ final class ValueMetadataCacheTest {
         int keys = (int) (HEAP_BYTES / 2048 / 4);
         for (int round = 0; round < 3; round++) {
             for (int number = 0; number < keys; number++) {
-                recent.put(KeyNamespace.DATA, key(number), stats(number));
+                cache.put(KeyNamespace.DATA, key(number), metadata(number));
             }
         }
-        int known = 0;
+        int hits = 0;
         for (int number = 0; number < keys; number++) {
-            known += recent.get(KeyNamespace.DATA, key(number)) == null ? 0 : 1;
+            hits += cache.get(KeyNamespace.DATA, key(number)) == null ? 0 : 1;
         }
-        assertThat(known).isGreaterThan(keys * 9 / 10);
+        assertThat(hits).isGreaterThan(keys * 9 / 10);
     }
 
     @Test
@@ -69,8 +72,8 @@ final class ValueMetadataCacheTest {
         ValueMetadataCache small = new ValueMetadataCache(4 << 20);
         List<Bytes> cached = new ArrayList<>();
         for (int number = 0; number < 5000; number++) {
-            small.put(KeyNamespace.DATA, key(number), stats(number));
-            assertThat(small.get(KeyNamespace.DATA, key(number))).isEqualTo(stats(number));
+            small.put(KeyNamespace.DATA, key(number), metadata(number));
+            assertThat(small.get(KeyNamespace.DATA, key(number))).isEqualTo(metadata(number));
             cached.add(key(number));
             if (number % 50 == 49) {
                 int before = cached.size() - 50;
@@ -84,18 +87,18 @@ final class ValueMetadataCacheTest {
     void shouldNotCacheOversizedKeys() {
         Bytes longest = Bytes.wrap(new byte[ValueMetadataCache.KEY_BYTES_MAX]);
         Bytes tooLong = Bytes.wrap(new byte[ValueMetadataCache.KEY_BYTES_MAX + 1]);
-        recent.put(KeyNamespace.DATA, longest, stats(1));
-        recent.put(KeyNamespace.DATA, tooLong, stats(2));
-        assertThat(recent.get(KeyNamespace.DATA, longest)).isEqualTo(stats(1));
-        assertThat(recent.get(KeyNamespace.DATA, tooLong)).isNull();
+        cache.put(KeyNamespace.DATA, longest, metadata(1));
+        cache.put(KeyNamespace.DATA, tooLong, metadata(2));
+        assertThat(cache.get(KeyNamespace.DATA, longest)).isEqualTo(metadata(1));
+        assertThat(cache.get(KeyNamespace.DATA, tooLong)).isNull();
     }
 
     @Test
     void shouldDistinguishSameKeyInDifferentSpaces() {
-        recent.put(KeyNamespace.DATA, key(1), stats(1));
-        assertThat(recent.get(KeyNamespace.SYSTEM, key(1))).isNull();
-        recent.put(KeyNamespace.SYSTEM, key(1), stats(2));
-        recent.remove(KeyNamespace.SYSTEM, key(1));
-        assertThat(recent.get(KeyNamespace.DATA, key(1))).isEqualTo(stats(1));
+        cache.put(KeyNamespace.DATA, key(1), metadata(1));
+        assertThat(cache.get(KeyNamespace.SYSTEM, key(1))).isNull();
+        cache.put(KeyNamespace.SYSTEM, key(1), metadata(2));
+        cache.remove(KeyNamespace.SYSTEM, key(1));
+        assertThat(cache.get(KeyNamespace.DATA, key(1))).isEqualTo(metadata(1));
     }
 }

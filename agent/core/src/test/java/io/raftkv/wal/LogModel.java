@@ -37,7 +37,7 @@ final class LogModel {
     void makeRandomCall(Wal wal, Random random) throws IOException {
         pending = randomCall(random, wal.lastTerm());
         execute(wal, pending);
-        acknowledged(wal);
+        applyPendingCall(wal);
     }
 
     private static void execute(Wal wal, Pending call) throws IOException {
@@ -73,7 +73,7 @@ final class LogModel {
     }
 
     /** Applies the pending call to the model after the call has returned. */
-    private void acknowledged(Wal wal) {
+    private void applyPendingCall(Wal wal) {
         if (pending instanceof Pending.Append append) {
             entries.addAll(append.batch());
         } else if (pending instanceof Pending.TruncateSuffix suffix) {
@@ -93,7 +93,7 @@ final class LogModel {
     void requireRecovered(Wal wal) throws IOException {
         List<WalEntry> found = WalFixture.readAll(wal);
         if (pending instanceof Pending.Reset reset && wal.firstIndex() == reset.nextIndex() && found.isEmpty()) {
-            restart(wal, found);
+            resetTo(wal, found);
             return;
         }
         long first = wal.firstIndex();
@@ -112,10 +112,10 @@ final class LogModel {
         assertThat(last).isBetween(lastMin, firstIndex + possible.size() - 1);
         List<WalEntry> expected = possible.subList((int) (first - firstIndex), (int) (last - firstIndex + 1));
         assertThat(WalFixture.described(found)).isEqualTo(WalFixture.described(expected));
-        restart(wal, found);
+        resetTo(wal, found);
     }
 
-    private void restart(Wal wal, List<WalEntry> found) {
+    private void resetTo(Wal wal, List<WalEntry> found) {
         firstIndex = wal.firstIndex();
         entries = new ArrayList<>(found);
         pending = new Pending.Nothing();

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A log of three segments with known record offsets. Tests corrupt copies of it. */
+/**
+ * A log of three segments with known record offsets, which hold the entries 1 to 9, 10 to 16 and 17 to 24. Tests
+ * corrupt copies of it. Every segment but the last ends with a seal, a record that marks the segment as complete.
+ */
 final class SmallLog {
     static final Path DIRECTORY = Path.of("/data");
     private static final WalOptions OPTIONS = new WalOptions(4096, WalFixture.CLUSTER, 1);

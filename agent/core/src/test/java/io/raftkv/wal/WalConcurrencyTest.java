@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Readers and copies beside the appender, on the real disk with the real background thread. */
+/** Tests reads and exports that run concurrently with appends, on a real disk with the real background thread. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class WalConcurrencyTest {
-    /** Together far more than {@code RecentEntries} keeps, so that reads meet the disk. */
+    /** The entries total 14 MB, which exceeds the WAL's 8 MiB cache, so some reads go to the disk. */
     private static final int ENTRIES = 2400;
 
     private static final int PAYLOAD_BYTES = 6000;
@@ -68,7 +68,7 @@ class WalConcurrencyTest {
                 long lastBefore = wal.lastIndex();
                 WalEntry entry = wal.read(index);
                 if (entry == null) {
-                    // Not there yet, or not any more: never in between.
+                    // A missing entry must be truncated or not yet appended.
                     assertThat(index < wal.firstIndex() || index > lastBefore)
                             .as("entry %s is missing", index)
                             .isTrue();
@@ -119,12 +119,16 @@ class WalConcurrencyTest {
         }
     }
 
+    /**
+     * An interrupt closes a {@code FileChannel} that the thread is using. Only the last of the large entries fits in
+     * the WAL's 8 MiB cache, so both reads go to the disk.
+     */
     @Test
     void shouldSurviveAnInterruptedReader() throws IOException {
         try (Wal wal = new WalFixture(disk, directory)
                 .open(new WalOptions(4096, WalFixture.CLUSTER, 1))
                 .wal()) {
-            wal.append(WalFixture.entries(1, 1, 3, 9 << 20 >> 2));
+            wal.append(WalFixture.entries(1, 1, 3, 5 << 20));
             Thread.currentThread().interrupt();
             assertThat(wal.read(1)).isNotNull();
             assertThat(Thread.interrupted()).isTrue();

@@ -112,10 +112,9 @@ class WalCorruptionTest {
     }
 
     /**
-     * The scanner only reports the first index. The start rules detect a gap by comparing that index with the
-     * snapshot's index.
+     * Only a segment's closing record, the seal, shows that it had a successor. Recovery must therefore write a seal
+     * that a crash has prevented.
      */
-    /** Only a seal shows that a segment had a successor, so recovery must write one that a crash has prevented. */
     @Test
     void shouldDetectALostLastSegmentAfterRecoveringFromACrashDuringItsCreation() throws IOException {
         Map<Path, byte[]> files = log.files();
@@ -145,6 +144,10 @@ class WalCorruptionTest {
         assertThatThrownBy(() -> SmallLog.open(disk)).isInstanceOf(WalCorruptException.class);
     }
 
+    /**
+     * The scanner only reports the first index. The node's startup detects a gap by comparing that index with the
+     * snapshot's index.
+     */
     @Test
     void shouldReportFirstIndexWhenFirstSegmentIsMissing() throws IOException {
         Map<Path, byte[]> files = log.files();
@@ -231,6 +234,7 @@ class WalCorruptionTest {
             }
             return;
         }
+        // No entry is affected. A corrupt seal is tolerated unless nonzero bytes follow it.
         boolean beyondTheSeal = damage.to() > log.endOffset(damage.file()) + RecordHeader.SIZE_BYTES;
         boolean hitsTheSeal = damage.from() < log.endOffset(damage.file()) + RecordHeader.SIZE_BYTES;
         if (!lastSegment && hitsTheSeal && beyondTheSeal && !damage.truncated() && !isZeroAfterSeal(damage)) {

@@ -16,12 +16,12 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Power cuts and kills inside random calls: nothing acknowledged is lost, and the log always opens. */
+/** Checks that no power failure, kill or disk error loses an acknowledged entry or prevents the WAL from opening. */
 @Tag("seeded")
 class WalCrashTest {
     private static final int RUNS = 200;
     private static final int TORTURE_RUNS = 2_000;
-    private static final int LIVES = 12;
+    private static final int CRASHES_PER_RUN = 12;
     private static final Path DIRECTORY = Path.of("/data");
 
     @Test
@@ -30,8 +30,8 @@ class WalCrashTest {
     }
 
     /**
-     * The kernel counts what it could not write as written and still shows it: to the process that starts again after
-     * the failure too. What that one finds it takes for durable, so it must have made it so.
+     * After a failed fsync, the kernel marks the unwritten pages as clean but still serves them, even to a restarted
+     * process. Recovery treats the entries that it reads as durable, so it must write them again.
      */
     @Test
     void shouldMakeRecoveredEntriesDurableAfterFailedFsync() throws IOException {
@@ -66,7 +66,7 @@ class WalCrashTest {
                     failures.add(operation);
                 }
             };
-            // The preparation of spares never runs: only forces of the log itself fail here.
+            // The executor never preallocates a segment, so only the log's own fsyncs can fail.
             Wal wal = WalRecovery.open(disk, DIRECTORY, WalFixture.options(), listener, task -> {})
                     .wal();
             wal.append(WalFixture.entries(1, 1, 1, 1500));
@@ -77,7 +77,7 @@ class WalCrashTest {
                     wal.append(WalFixture.entries(1, index, index, 1500));
                     acknowledged = index;
                 }
-                fail("no force failed");
+                fail("no fsync failed");
             } catch (WalClosedException e) {
                 assertThat(e).hasRootCauseInstanceOf(SimulatedDisk.ForceFailed.class);
             }
@@ -127,7 +127,7 @@ class WalCrashTest {
         }
     }
 
-    /** One disk, one log, many lives. */
+    /** Repeatedly opens one WAL, compares it with the model, and makes random calls until the power fails. */
     private static final class Simulation {
         private final Random random;
         private final SimulatedDisk disk;
@@ -141,12 +141,12 @@ class WalCrashTest {
         }
 
         void run() throws IOException {
-            for (int life = 0; life < LIVES; life++) {
+            for (int crash = 0; crash < CRASHES_PER_RUN; crash++) {
                 disk.cutPowerAt(disk.operations() + 1 + random.nextInt(random.nextBoolean() ? 12 : 120));
                 try {
-                    live();
+                    recoverAndCallUntilPowerCut();
                 } catch (SimulatedDisk.PowerCut e) {
-                    // Recovery itself was hit: it changed nothing that counts.
+                    // The power failed during recovery, so the model is unchanged.
                 } catch (WalClosedException e) {
                     assertThat(e).hasRootCauseInstanceOf(SimulatedDisk.PowerCut.class);
                 }
@@ -161,7 +161,7 @@ class WalCrashTest {
             }
         }
 
-        private void live() throws IOException {
+        private void recoverAndCallUntilPowerCut() throws IOException {
             Wal wal = fixture.open().wal();
             model.requireRecovered(wal);
             while (true) {

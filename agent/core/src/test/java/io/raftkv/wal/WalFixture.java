@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.LongStream;
 
-/** Opens logs with known content. The appending thread prepares the spare segment, so that runs are deterministic. */
+/**
+ * Opens logs with known content. The appending thread preallocates the next segment (the spare), so that runs are
+ * deterministic.
+ */
 final class WalFixture {
     static final UUID CLUSTER = UUID.fromString("7f3a0c1e-5b7d-4c58-9a53-2f6f4e1d0b11");
     static final long SEGMENT_BYTES = 4096;

@@ -14,14 +14,15 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Format 1, byte by byte: files that a released version wrote stay readable, and this version writes the same. To write
- * them anew after a deliberate change of the format, run with {@code -Dgolden.write=true}; it needs a new directory.
+ * Compares WAL format 1 with golden files: this version must read the files that a released version wrote, and write
+ * the same bytes. After a deliberate format change, point {@link #GOLDEN} at a new directory and run with
+ * {@code -Dgolden.write=true}.
  */
 class WalGoldenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/testdata/wal-v1");
     private static final Path DIRECTORY = Path.of("/data");
 
-    /** Two epochs, a seal, every type of entry, batches of several, an empty payload. */
+    /** Returns entries of every type, including empty ones. {@link #write} appends them in batches over two epochs. */
     private static List<WalEntry> entries() {
         List<WalEntry> entries = new ArrayList<>();
         entries.add(new WalEntry(1, 1, WalEntryType.NO_OP, 0, new byte[0]));

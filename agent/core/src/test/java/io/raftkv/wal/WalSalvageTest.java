@@ -20,9 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that verification finds every defect, and that a salvage keeps exactly the entries that can be trusted. */
+/**
+ * Checks that verification finds every defect, and that a salvage keeps exactly the entries that can be trusted. A
+ * salvage copies the intact entries after a snapshot's index into a new WAL.
+ */
 final class WalSalvageTest {
     private static final Path TARGET = Path.of("/salvaged");
+    private static final long WRONG_TERM = 7;
 
     private final SmallLog log = new SmallLog();
     private final Map<Path, byte[]> files = log.files();
@@ -141,8 +145,8 @@ final class WalSalvageTest {
                 .isInstanceOf(WalGapException.class)
                 .hasMessageContaining("entry " + (firstKept - 1));
         assertThatThrownBy(() -> export(firstKept, termAt(firstKept), last + 1)).isInstanceOf(WalGapException.class);
-        assertThatThrownBy(() -> export(firstKept - 1, 7, last)).isInstanceOf(WalGapException.class);
-        assertThatThrownBy(() -> export(firstKept, 7, last)).isInstanceOf(WalGapException.class);
+        assertThatThrownBy(() -> export(firstKept - 1, WRONG_TERM, last)).isInstanceOf(WalGapException.class);
+        assertThatThrownBy(() -> export(firstKept, WRONG_TERM, last)).isInstanceOf(WalGapException.class);
     }
 
     @Test

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the WAL on a real disk. Most tests reopen the WAL to verify that a change was persisted. */
+/**
+ * Tests the WAL on a real disk, with segments of 4 KiB. Most tests reopen the WAL to verify that a change was
+ * persisted. {@code entries(term, from, to, payloadBytes)} creates a range of entries.
+ */
 class WalTest {
     @TempDir
     Path directory;
@@ -133,6 +136,7 @@ class WalTest {
         }
     }
 
+    /** A payload may have at most 256 MiB and a batch 1 GiB. A segment must have at least 4 KiB. */
     @Test
     void shouldRejectInvalidArgumentsAndRemainUsable() throws IOException {
         byte[] shared = new byte[1 << 20];
@@ -230,6 +234,7 @@ class WalTest {
         }
     }
 
+    /** A hold, such as that of a running backup, defers the deletion of the entries from its index onward. */
     @Test
     void shouldRetainHeldEntriesUntilHoldIsClosed() throws IOException {
         try (Wal wal = fixture().open().wal()) {
@@ -291,6 +296,7 @@ class WalTest {
         }
     }
 
+    /** The spare is the preallocated file that becomes the next segment. */
     @Test
     void shouldUseSpareSegmentAndDeleteItOnClose() throws IOException {
         try (Wal wal = fixture().open().wal()) {
@@ -305,7 +311,7 @@ class WalTest {
     }
 
     @Test
-    void shouldRemoveASpareThatACrashLeftBehind() throws IOException {
+    void shouldWorkDespiteSpareFilesThatACrashLeftBehind() throws IOException {
         Files.writeString(directory.resolve("next.spare"), "half a spare");
         Files.writeString(directory.resolve("unnamed.spare"), "half a segment");
         try (Wal wal = fixture().open().wal()) {

@@ -69,9 +69,11 @@ public final class HelloFixture {
 
     public final ServingGate gate = new ServingGate();
     public final MemberRecordCache directory = new MemberRecordCache();
+    /** The errors with which the process would have exited. */
     public final List<Throwable> exits = new ArrayList<>();
     public final AtomicBoolean engineStopped = new AtomicBoolean();
     public final Map<String, PeerHello> responsesByUrl = new HashMap<>();
+    /** The URLs to which {@link #client} has sent hellos. */
     public final List<String> asked = new ArrayList<>();
     public final List<PeerHello> requests = new ArrayList<>();
     public final PeerHelloCache peers = new PeerHelloCache(() -> 0);
@@ -83,7 +85,7 @@ public final class HelloFixture {
     public final MatchIndexCache matchIndexes = new MatchIndexCache();
     public final Wal wal;
 
-    /** The evidence on disk. */
+    /** The reasons for a fence or suspension that the node has persisted. */
     public List<FenceEvidence> stored = List.of();
 
     public boolean diskFails;
@@ -191,6 +193,7 @@ public final class HelloFixture {
         };
     }
 
+    /** Applies a member record to the node's state. */
     public void record(String id, String http, MemberIntent intent) {
         apply(member(id, http, intent));
     }
@@ -292,6 +295,7 @@ public final class HelloFixture {
             return this;
         }
 
+        /** Sets the sender's record of the requester: its instance ID, latest boot ID and whether it was removed. */
         public HelloBuilder recorded(String instanceId, Long boot, boolean removed) {
             you = new RecordedPeerState(instanceId, boot, removed, null);
             return this;
@@ -309,6 +313,7 @@ public final class HelloFixture {
             return this;
         }
 
+        /** Sets the members according to the sender's log, which ends at the index. */
         public HelloBuilder members(long lastIndex, String... ids) {
             members = new LoggedMembers(
                     1,

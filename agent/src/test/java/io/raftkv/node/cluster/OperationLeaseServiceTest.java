@@ -43,21 +43,24 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One operation at a time changes the cluster, and one that lost its lease changes nothing. */
+/**
+ * Tests the operation lease, a cluster-wide lock that allows one administrative operation at a time. Its number is a
+ * fencing token, which {@code require} checks for each request. The default TTL is 60 seconds.
+ */
 class OperationLeaseServiceTest {
-    private static final Duration TIME = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final OperationLeaseCache record = new OperationLeaseCache();
     private final ServingGate gate = new ServingGate();
     private final AtomicLong nanos = new AtomicLong(1);
-    private final LeaderExecutor duties = new LeaderExecutor(failure -> {});
+    private final LeaderExecutor leaderExecutor = new LeaderExecutor(failure -> {});
     private final LeadingEngine engine = new LeadingEngine();
     private Proposer proposer;
     private volatile boolean upToDate = true;
     private OperationLeaseService leases;
 
     @BeforeEach
-    void lead() {
+    void startLeader() {
         ProposerOptions options = new ProposerOptions(true, 100, 1 << 20, Duration.ZERO, 100);
         proposer = new Proposer(
                 engine,
@@ -67,14 +70,14 @@ class OperationLeaseServiceTest {
                 BatchLimit.NONE,
                 ProposerListener.NONE);
         LeaderTracker leaderTracker = new LeaderTracker(engine, new MemberRecordCache());
-        CommandSubmitter writer = new CommandSubmitter(proposer, leaderTracker::writeFailure, TIME);
-        MembershipWriter changes = new MembershipWriter(engine, writer, leaderTracker, () -> upToDate, TIME);
-        leases = new OperationLeaseService(record, changes, duties, gate, nanos::get, () -> 1_700_000_000_000L);
+        CommandSubmitter writer = new CommandSubmitter(proposer, leaderTracker::writeFailure, TIMEOUT);
+        MembershipWriter changes = new MembershipWriter(engine, writer, leaderTracker, () -> upToDate, TIMEOUT);
+        leases = new OperationLeaseService(record, changes, leaderExecutor, gate, nanos::get, () -> 1_700_000_000_000L);
     }
 
     @AfterEach
     void stop() {
-        duties.close();
+        leaderExecutor.close();
         proposer.close();
     }
 
@@ -84,7 +87,7 @@ class OperationLeaseServiceTest {
 
         assertThat(alice.lease()).isEqualTo(1);
         assertThat(leases.current()).isEqualTo(alice.expiringIn(60_000));
-        refused(() -> acquire("bob", null), ErrorCode.LEASE_HELD, "alice holds lease 1 for 'upgrade' since 2023-11-14");
+        assertRefused(() -> acquire("bob", null), ErrorCode.LEASE_HELD, "alice holds lease 1 for 'upgrade' since 2023-11-14");
     }
 
     @Test
@@ -110,21 +113,21 @@ class OperationLeaseServiceTest {
     @Test
     void shouldExpireUnrenewedLease() {
         acquire("alice", 10_000L);
-        pass(Duration.ofSeconds(10));
-        refused(() -> acquire("bob", null), ErrorCode.LEASE_HELD, "expires in 0 s");
-        pass(Duration.ofMillis(1));
+        advanceClock(Duration.ofSeconds(10));
+        assertRefused(() -> acquire("bob", null), ErrorCode.LEASE_HELD, "expires in 0 s");
+        advanceClock(Duration.ofMillis(1));
 
         assertThat(acquire("bob", null).lease()).isEqualTo(2);
-        refused(() -> leases.renew(1).join(), ErrorCode.LEASE_LOST, "bob holds lease 2");
-        refused(() -> leases.require(OptionalLong.of(1)), ErrorCode.LEASE_LOST, "this request had no effect");
+        assertRefused(() -> leases.renew(1).join(), ErrorCode.LEASE_LOST, "bob holds lease 2");
+        assertRefused(() -> leases.require(OptionalLong.of(1)), ErrorCode.LEASE_LOST, "this request had no effect");
     }
 
     @Test
     void shouldReportRemainingTtlOnlyOnLeader() {
         acquire("alice", 10_000L);
-        pass(Duration.ofSeconds(4));
+        advanceClock(Duration.ofSeconds(4));
         assertThat(leases.current().expiresInMs()).isEqualTo(6_000);
-        pass(Duration.ofSeconds(60));
+        advanceClock(Duration.ofSeconds(60));
         assertThat(leases.current().expiresInMs()).isZero();
 
         engine.role = EngineRole.FOLLOWER;
@@ -136,41 +139,41 @@ class OperationLeaseServiceTest {
     void shouldKeepRenewedLeaseAlive() {
         acquire("alice", 10_000L);
         for (int i = 0; i < 5; i++) {
-            pass(Duration.ofSeconds(9));
+            advanceClock(Duration.ofSeconds(9));
             assertThat(leases.renew(1).join().holder()).isEqualTo("alice");
         }
-        refused(() -> acquire("bob", null), ErrorCode.LEASE_HELD, "alice");
+        assertRefused(() -> acquire("bob", null), ErrorCode.LEASE_HELD, "alice");
     }
 
     @Test
     void shouldResetTtlOnLeaderChange() {
         acquire("alice", 10_000L);
-        pass(Duration.ofSeconds(60));
+        advanceClock(Duration.ofSeconds(60));
         leases.onLeadershipGained();
 
-        refused(() -> acquire("bob", null), ErrorCode.LEASE_HELD, "expires in 10 s");
-        pass(Duration.ofSeconds(11));
+        assertRefused(() -> acquire("bob", null), ErrorCode.LEASE_HELD, "expires in 10 s");
+        advanceClock(Duration.ofSeconds(11));
         assertThat(acquire("bob", null).lease()).isEqualTo(2);
     }
 
     @Test
     void shouldLetExpiredHolderContinueUntilLeaseIsTaken() {
         acquire("alice", 10_000L);
-        pass(Duration.ofMinutes(5));
+        advanceClock(Duration.ofMinutes(5));
 
         leases.require(OptionalLong.of(1));
         assertThat(leases.renew(1).join().held()).isTrue();
-        refused(() -> acquire("bob", null), ErrorCode.LEASE_HELD, "alice");
+        assertRefused(() -> acquire("bob", null), ErrorCode.LEASE_HELD, "alice");
     }
 
     @Test
     void shouldAllowTakeoverOnlyWithCurrentLeaseNumber() {
         acquire("alice", null);
-        refused(() -> takeOver("bob", 7), ErrorCode.LEASE_HELD, "alice holds lease 1");
+        assertRefused(() -> takeOver("bob", 7), ErrorCode.LEASE_HELD, "alice holds lease 1");
 
         assertThat(takeOver("bob", 1).lease()).isEqualTo(2);
-        refused(() -> takeOver("carol", 1), ErrorCode.LEASE_HELD, "bob holds lease 2");
-        refused(() -> leases.require(OptionalLong.of(1)), ErrorCode.LEASE_LOST, "bob holds lease 2");
+        assertRefused(() -> takeOver("carol", 1), ErrorCode.LEASE_HELD, "bob holds lease 2");
+        assertRefused(() -> leases.require(OptionalLong.of(1)), ErrorCode.LEASE_LOST, "bob holds lease 2");
         leases.require(OptionalLong.of(2));
     }
 
@@ -178,8 +181,8 @@ class OperationLeaseServiceTest {
     void shouldRejectChangesWithoutLeaseOnlyWhileLeaseIsHeld() {
         leases.require(OptionalLong.empty());
         acquire("alice", 10_000L);
-        refused(() -> leases.require(OptionalLong.empty()), ErrorCode.LEASE_HELD, "alice");
-        pass(Duration.ofSeconds(11));
+        assertRefused(() -> leases.require(OptionalLong.empty()), ErrorCode.LEASE_HELD, "alice");
+        advanceClock(Duration.ofSeconds(11));
         leases.require(OptionalLong.empty());
     }
 
@@ -188,14 +191,17 @@ class OperationLeaseServiceTest {
         acquire("alice", null);
         assertThat(leases.release(1).join().held()).isFalse();
         assertThat(leases.release(1).join().held()).isFalse();
-        refused(() -> leases.renew(1).join(), ErrorCode.LEASE_LOST, "it was released");
+        assertRefused(() -> leases.renew(1).join(), ErrorCode.LEASE_LOST, "it was released");
         assertThat(acquire("bob", null).lease()).isEqualTo(2);
         assertThat(leases.release(1).join().holder())
                 .as("a late release of another's lease")
                 .isEqualTo("bob");
     }
 
-    /** The lease of a snapshot from before alice's second one: her number must mean nothing after a restore. */
+    /**
+     * The restored snapshot contains lease 1, but lease 2 may have been granted after it. The new epoch must not reuse
+     * that number.
+     */
     @Test
     void shouldInvalidateAllLeasesFromPreviousEpoch() {
         acquire("alice", null);
@@ -209,16 +215,16 @@ class OperationLeaseServiceTest {
                 1,
                 "1.0.0");
         EpochInitializer opening = new EpochInitializer(
-                self, engine, engine.keySpace, new MemberRecordCache(), record, List::of, origin -> {}, TIME);
+                self, engine, engine.keySpace, new MemberRecordCache(), record, List::of, origin -> {}, TIMEOUT);
         engine.propose(new CommandGroup(1, opening.commands()));
 
         assertThat(leases.current().held()).isFalse();
         LeaseResponse bob = acquire("bob", null);
         assertThat(bob.lease()).isGreaterThan(1_000_000);
-        refused(() -> leases.require(OptionalLong.of(2)), ErrorCode.LEASE_LOST, "bob holds lease");
+        assertRefused(() -> leases.require(OptionalLong.of(2)), ErrorCode.LEASE_LOST, "bob holds lease");
     }
 
-    /** Its records are those of some time in the past, in which the lease may have been another one's. */
+    /** A new leader's state may be outdated, and still name a previous holder. */
     @Test
     void shouldApplyEarlierTermsBeforeCheckingLease() throws Exception {
         acquire("alice", null);
@@ -230,7 +236,7 @@ class OperationLeaseServiceTest {
         engine.propose(new CommandGroup(
                 1, List.of(new Command.Write(KeyNamespace.SYSTEM, List.of(), List.of(OperationLeaseCache.put(bobs))))));
         upToDate = true;
-        refused(asked::join, ErrorCode.LEASE_LOST, "bob holds lease 2");
+        assertRefused(asked::join, ErrorCode.LEASE_LOST, "bob holds lease 2");
     }
 
     @Test
@@ -250,11 +256,11 @@ class OperationLeaseServiceTest {
 
     @Test
     void shouldRejectInvalidHolderOrTtl() {
-        refused(() -> acquire(" ", null), ErrorCode.BAD_REQUEST, "'holder' is missing");
-        refused(() -> acquire("a\nb", null), ErrorCode.BAD_REQUEST, "one line");
-        refused(() -> acquire("x".repeat(201), null), ErrorCode.BAD_REQUEST, "at most 200");
-        refused(() -> acquire("alice", 999L), ErrorCode.BAD_REQUEST, "between 1000 and 600000");
-        refused(() -> acquire("alice", 600_001L), ErrorCode.BAD_REQUEST, "between 1000 and 600000");
+        assertRefused(() -> acquire(" ", null), ErrorCode.BAD_REQUEST, "'holder' is missing");
+        assertRefused(() -> acquire("a\nb", null), ErrorCode.BAD_REQUEST, "one line");
+        assertRefused(() -> acquire("x".repeat(201), null), ErrorCode.BAD_REQUEST, "at most 200");
+        assertRefused(() -> acquire("alice", 999L), ErrorCode.BAD_REQUEST, "between 1000 and 600000");
+        assertRefused(() -> acquire("alice", 600_001L), ErrorCode.BAD_REQUEST, "between 1000 and 600000");
     }
 
     private LeaseResponse acquire(String holder, Long ttlMillis) {
@@ -265,7 +271,8 @@ class OperationLeaseServiceTest {
         return joined(leases.acquire(new LeaseRequest(holder, "upgrade", null, lease)));
     }
 
-    private void pass(Duration time) {
+    private void advanceClock(Duration time) {
+        // The leader does this periodically, and measures the TTL from when it first sees a renewal.
         leases.observeRenewal();
         nanos.addAndGet(time.toNanos());
     }
@@ -278,7 +285,7 @@ class OperationLeaseServiceTest {
         }
     }
 
-    private static void refused(ThrowingCallable call, ErrorCode code, String text) {
+    private static void assertRefused(ThrowingCallable call, ErrorCode code, String text) {
         assertThatThrownBy(call).satisfies(thrown -> {
             Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
             assertThat(cause).isInstanceOf(ApiException.class).hasMessageContaining(text);
@@ -286,7 +293,7 @@ class OperationLeaseServiceTest {
         });
     }
 
-    /** Commits at once. */
+    /** A leader that commits and applies every proposal immediately. */
     private final class LeadingEngine extends RaftEngineStub {
         private final MemoryKeySpace keySpace = new MemoryKeySpace();
         private final KvStateMachine machine = new KvStateMachine(keySpace);

@@ -10,52 +10,56 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Replicas that differ are seen, and the one that the majority contradicts stops serving. */
+/**
+ * Tests how node1 compares its state hash with the hashes in its peers' hellos. Any mismatch raises an alarm, but node1
+ * stops serving only if a majority of the voters agree on another hash.
+ */
 final class DivergenceDetectorTest {
     private static final long INDEX = DivergenceDetector.INTERVAL_ENTRIES;
 
-    private final List<Boolean> alarms = new ArrayList<>();
+    /** Receives true when node1 differs from a peer without being in a majority, and false when that ends. */
+    private final List<Boolean> ownDivergenceReports = new ArrayList<>();
     private final List<HealthProblem> outvoted = new ArrayList<>();
-    private DivergenceDetector hashes = among("node1", "node2", "node3");
+    private DivergenceDetector detector = withVoters("node1", "node2", "node3");
 
-    private DivergenceDetector among(String... voters) {
-        return new DivergenceDetector("node1", () -> Set.of(voters), outvoted::add, alarms::add);
+    private DivergenceDetector withVoters(String... voters) {
+        return new DivergenceDetector("node1", () -> Set.of(voters), outvoted::add, ownDivergenceReports::add);
     }
 
     @Test
     void shouldNotAlarmOnEqualHashesOrDifferentIndexes() {
-        hashes.localSample(INDEX, "aa");
-        hashes.onHello(from("node2").hash(INDEX, "aa").hello());
-        hashes.onHello(from("node3").hash(2 * INDEX, "bb").hello());
-        hashes.onHello(from("node3").hello());
+        detector.localSample(INDEX, "aa");
+        detector.onHello(from("node2").hash(INDEX, "aa").hello());
+        detector.onHello(from("node3").hash(2 * INDEX, "bb").hello());
+        detector.onHello(from("node3").hello());
 
-        assertThat(hashes.alarm()).isEmpty();
-        assertThat(alarms).isEmpty();
+        assertThat(detector.alarm()).isEmpty();
+        assertThat(ownDivergenceReports).isEmpty();
         assertThat(outvoted).isEmpty();
     }
 
     @Test
     void shouldAlarmButKeepServingWhenMajorityAgreesWithThisNode() {
-        hashes.localSample(INDEX, "aa");
-        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
+        detector.localSample(INDEX, "aa");
+        detector.onHello(from("node2").hash(INDEX, "bb").hello());
 
-        assertThat(hashes.alarm().orElseThrow().details())
+        assertThat(detector.alarm().orElseThrow().details())
                 .containsOnly(
                         entry("index", Long.toString(INDEX)), entry("hash.node1", "aa"), entry("hash.node2", "bb"));
-        assertThat(alarms).as("it could be this one").containsExactly(true);
-        hashes.onHello(from("node3").hash(INDEX, "aa").hello());
-        assertThat(alarms).as("it is the other one").containsExactly(true, false);
-        assertThat(hashes.alarm()).isPresent();
+        assertThat(ownDivergenceReports).as("either node could be wrong").containsExactly(true);
+        detector.onHello(from("node3").hash(INDEX, "aa").hello());
+        assertThat(ownDivergenceReports).as("node2 is in the minority").containsExactly(true, false);
+        assertThat(detector.alarm()).isPresent();
         assertThat(outvoted).isEmpty();
     }
 
     @Test
     void shouldStopServingWhenMajorityHasDifferentState() {
-        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
-        hashes.onHello(from("node3").hash(INDEX, "bb").hello());
+        detector.onHello(from("node2").hash(INDEX, "bb").hello());
+        detector.onHello(from("node3").hash(INDEX, "bb").hello());
         assertThat(outvoted).isEmpty();
 
-        hashes.localSample(INDEX, "aa");
+        detector.localSample(INDEX, "aa");
 
         assertThat(outvoted).hasSize(1);
         assertThat(outvoted.get(0).remedy()).contains("raftkvctl replace node1");
@@ -63,130 +67,130 @@ final class DivergenceDetectorTest {
 
     @Test
     void shouldStopNoNodeOnEvenSplit() {
-        hashes = among("node1", "node2");
-        hashes.localSample(INDEX, "aa");
-        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
-        assertThat(hashes.alarm()).isPresent();
+        detector = withVoters("node1", "node2");
+        detector.localSample(INDEX, "aa");
+        detector.onHello(from("node2").hash(INDEX, "bb").hello());
+        assertThat(detector.alarm()).isPresent();
 
-        hashes = among("node1", "node2", "node3", "node4");
-        hashes.localSample(INDEX, "aa");
-        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
-        hashes.onHello(from("node3").hash(INDEX, "bb").hello());
-        hashes.onHello(from("node4").hash(INDEX, "aa").hello());
-        assertThat(hashes.alarm()).isPresent();
+        detector = withVoters("node1", "node2", "node3", "node4");
+        detector.localSample(INDEX, "aa");
+        detector.onHello(from("node2").hash(INDEX, "bb").hello());
+        detector.onHello(from("node3").hash(INDEX, "bb").hello());
+        detector.onHello(from("node4").hash(INDEX, "aa").hello());
+        assertThat(detector.alarm()).isPresent();
 
         assertThat(outvoted).isEmpty();
     }
 
     @Test
     void shouldNotLetNonvotersOrNonMembersOutvoteVoter() {
-        hashes = among("node1");
-        hashes.localSample(INDEX, "aa");
-        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
-        hashes.onHello(from("node3").hash(INDEX, "bb").hello());
+        detector = withVoters("node1");
+        detector.localSample(INDEX, "aa");
+        detector.onHello(from("node2").hash(INDEX, "bb").hello());
+        detector.onHello(from("node3").hash(INDEX, "bb").hello());
 
-        assertThat(hashes.alarm()).isPresent();
+        assertThat(detector.alarm()).isPresent();
         assertThat(outvoted).isEmpty();
     }
 
     @Test
     void shouldLetTheVotersOutvoteANonvoter() {
-        hashes = among("node2");
-        hashes.localSample(INDEX, "aa");
-        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
+        detector = withVoters("node2");
+        detector.localSample(INDEX, "aa");
+        detector.onHello(from("node2").hash(INDEX, "bb").hello());
 
         assertThat(outvoted).hasSize(1);
     }
 
     @Test
     void shouldCountEachMemberOnce() {
-        hashes.localSample(INDEX, "aa");
+        detector.localSample(INDEX, "aa");
         for (int i = 0; i < 10; i++) {
-            hashes.onHello(from("node2").hash(INDEX, "bb").hello());
+            detector.onHello(from("node2").hash(INDEX, "bb").hello());
         }
         assertThat(outvoted).isEmpty();
     }
 
     @Test
     void shouldClearAlarmWhenAllVotersAgreeAtLaterIndex() {
-        hashes.localSample(INDEX, "aa");
-        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
-        hashes.localSample(2 * INDEX, "cc");
-        hashes.onHello(from("node2").hash(2 * INDEX, "cc").hello());
-        assertThat(hashes.alarm()).as("node3 was not heard").isPresent();
-        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
-        assertThat(alarms).as("a late word of the old difference").containsExactly(true, false);
+        detector.localSample(INDEX, "aa");
+        detector.onHello(from("node2").hash(INDEX, "bb").hello());
+        detector.localSample(2 * INDEX, "cc");
+        detector.onHello(from("node2").hash(2 * INDEX, "cc").hello());
+        assertThat(detector.alarm()).as("node3 has not reported yet").isPresent();
+        detector.onHello(from("node2").hash(INDEX, "bb").hello());
+        assertThat(ownDivergenceReports).as("a delayed hello with the old mismatch").containsExactly(true, false);
 
-        hashes.onHello(from("node3").hash(2 * INDEX, "cc").hello());
+        detector.onHello(from("node3").hash(2 * INDEX, "cc").hello());
 
-        assertThat(hashes.alarm()).isEmpty();
-        assertThat(alarms).containsExactly(true, false);
+        assertThat(detector.alarm()).isEmpty();
+        assertThat(ownDivergenceReports).containsExactly(true, false);
     }
 
     @Test
     void shouldClearAlarmWhenDivergentMemberIsReplaced() {
-        hashes.localSample(INDEX, "aa");
-        hashes.onHello(from("node2").hash(INDEX, "aa").hello());
-        hashes.onHello(from("node3").hash(INDEX, "bb").hello());
-        hashes.onHello(from("node2").instance("after another replacement").hello());
-        assertThat(hashes.alarm()).as("node3 still differs").isPresent();
+        detector.localSample(INDEX, "aa");
+        detector.onHello(from("node2").hash(INDEX, "aa").hello());
+        detector.onHello(from("node3").hash(INDEX, "bb").hello());
+        detector.onHello(from("node2").instance("after another replacement").hello());
+        assertThat(detector.alarm()).as("node3 still differs").isPresent();
 
-        hashes.onHello(from("node3").instance("after its replacement").hello());
+        detector.onHello(from("node3").instance("after its replacement").hello());
 
-        assertThat(hashes.alarm()).isEmpty();
+        assertThat(detector.alarm()).isEmpty();
     }
 
     @Test
     void shouldStopReportingOwnDivergenceWhenTheOnlyDifferingMemberIsReplaced() {
-        hashes = among("node1", "node2", "node3", "node4");
-        hashes.localSample(INDEX, "aa");
-        hashes.onHello(from("node2").hash(INDEX, "aa").hello());
-        hashes.onHello(from("node3").hash(INDEX, "bb").hello());
+        detector = withVoters("node1", "node2", "node3", "node4");
+        detector.localSample(INDEX, "aa");
+        detector.onHello(from("node2").hash(INDEX, "aa").hello());
+        detector.onHello(from("node3").hash(INDEX, "bb").hello());
 
-        hashes.onHello(from("node3").instance("after its replacement").hello());
+        detector.onHello(from("node3").instance("after its replacement").hello());
 
-        assertThat(hashes.alarm()).isEmpty();
-        assertThat(alarms).containsExactly(true, false);
+        assertThat(detector.alarm()).isEmpty();
+        assertThat(ownDivergenceReports).containsExactly(true, false);
     }
 
     @Test
     void shouldReportLatestMismatchUntilVotersAgreeAtLaterIndex() {
-        hashes = among("node1", "node2");
-        hashes.localSample(INDEX, "aa");
-        hashes.localSample(2 * INDEX, "cc");
-        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
-        hashes.onHello(from("node2").hash(2 * INDEX, "dd").hello());
+        detector = withVoters("node1", "node2");
+        detector.localSample(INDEX, "aa");
+        detector.localSample(2 * INDEX, "cc");
+        detector.onHello(from("node2").hash(INDEX, "bb").hello());
+        detector.onHello(from("node2").hash(2 * INDEX, "dd").hello());
 
-        hashes.onHello(from("node2").hash(2 * INDEX, "cc").hello());
+        detector.onHello(from("node2").hash(2 * INDEX, "cc").hello());
 
-        assertThat(hashes.alarm().orElseThrow().details()).containsEntry("index", Long.toString(2 * INDEX));
+        assertThat(detector.alarm().orElseThrow().details()).containsEntry("index", Long.toString(2 * INDEX));
     }
 
     @Test
     void shouldRetainOnlyTheLastSixteenSamples() {
         for (int sample = 1; sample <= 17; sample++) {
-            hashes.onHello(from("node2")
+            detector.onHello(from("node2")
                     .hash(sample * INDEX, sample == 1 ? "bb" : "aa")
                     .hello());
         }
         for (int sample = 1; sample <= 17; sample++) {
-            hashes.localSample(sample * INDEX, "aa");
+            detector.localSample(sample * INDEX, "aa");
         }
 
-        assertThat(alarms).as("the differing hash was evicted").isEmpty();
-        assertThat(hashes.sampleFor(INDEX)).isEqualTo(hashes.latest());
-        assertThat(hashes.sampleFor(2 * INDEX).index()).isEqualTo(2 * INDEX);
+        assertThat(ownDivergenceReports).as("the differing hash was evicted").isEmpty();
+        assertThat(detector.sampleFor(INDEX)).isEqualTo(detector.latest());
+        assertThat(detector.sampleFor(2 * INDEX).index()).isEqualTo(2 * INDEX);
     }
 
     @Test
     void shouldReturnSampleThatPeerCanCompare() {
-        assertThat(hashes.latest()).isNull();
-        assertThat(hashes.sampleFor(INDEX)).isNull();
-        hashes.localSample(INDEX, "aa");
-        hashes.localSample(2 * INDEX, "bb");
-        assertThat(hashes.latest()).isEqualTo(new StateHashSample(2 * INDEX, "bb"));
-        assertThat(hashes.sampleFor(INDEX)).isEqualTo(new StateHashSample(INDEX, "aa"));
-        assertThat(hashes.sampleFor(3 * INDEX)).isEqualTo(hashes.latest());
-        assertThat(hashes.sampleFor(null)).isEqualTo(hashes.latest());
+        assertThat(detector.latest()).isNull();
+        assertThat(detector.sampleFor(INDEX)).isNull();
+        detector.localSample(INDEX, "aa");
+        detector.localSample(2 * INDEX, "bb");
+        assertThat(detector.latest()).isEqualTo(new StateHashSample(2 * INDEX, "bb"));
+        assertThat(detector.sampleFor(INDEX)).isEqualTo(new StateHashSample(INDEX, "aa"));
+        assertThat(detector.sampleFor(3 * INDEX)).isEqualTo(detector.latest());
+        assertThat(detector.sampleFor(null)).isEqualTo(detector.latest());
     }
 }

@@ -14,7 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An incoming hello proves nothing, and only makes the node call the member back. */
+/**
+ * An incoming hello can be forged, so node1 only reacts by sending its own hello to that member, and trusts the
+ * response. Node1 is in epoch 1, so a confirmed epoch 7 supersedes it. The second argument of {@code hello} is whether
+ * the sender has the cluster token, and {@code asked} lists the URLs that node1 has contacted.
+ */
 final class HelloVerifierTest {
     private final HelloFixture node = new HelloFixture().withRunningEngine();
 
@@ -132,13 +136,13 @@ final class HelloVerifierTest {
 
     @Test
     void shouldAllowTlsDowngradeOnlyForAuthenticatedMemberWhenPlaintextIsAccepted() {
-        HelloFixture opening = new HelloFixture(true);
+        HelloFixture acceptingPlaintext = new HelloFixture(true);
         for (String id : List.of("node2", "node3")) {
-            opening.record(id, "https://" + id + ":8080", MemberIntent.VOTER);
-            opening.service.hello(from(id).http("http://" + id + ":8080").hello(), id.equals("node2"));
+            acceptingPlaintext.record(id, "https://" + id + ":8080", MemberIntent.VOTER);
+            acceptingPlaintext.service.hello(from(id).http("http://" + id + ":8080").hello(), id.equals("node2"));
         }
 
-        assertThat(opening.asked).containsExactly("http://node2:8080", "https://node3:8080");
+        assertThat(acceptingPlaintext.asked).containsExactly("http://node2:8080", "https://node3:8080");
     }
 
     @Test

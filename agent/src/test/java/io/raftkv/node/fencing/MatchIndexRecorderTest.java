@@ -55,6 +55,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * The leader periodically replicates a record of how far each member's log has reached, so that a member which later
+ * loses entries can be detected. The record is itself a log entry, which must not cause another record.
+ */
 final class MatchIndexRecorderTest {
     private static final PeerAddress NODE2 = new PeerAddress("node2", 7000);
 
@@ -106,21 +110,22 @@ final class MatchIndexRecorderTest {
         return engine.record.matchIndexOf(NODE2);
     }
 
+    /** The arguments are the last record, the current indexes, and whether anything else was written in between. */
     @Test
     void shouldRecordAfterWritesButNotAfterItsOwnEntry() {
-        assertThat(MatchIndexRecorder.shouldWrite(MatchIndexes.EMPTY, reached(10, 10), true))
+        assertThat(MatchIndexRecorder.shouldWrite(MatchIndexes.EMPTY, matchIndexes(10, 10), true))
                 .isTrue();
-        assertThat(MatchIndexRecorder.shouldWrite(reached(10, 10), reached(15, 15), true))
+        assertThat(MatchIndexRecorder.shouldWrite(matchIndexes(10, 10), matchIndexes(15, 15), true))
                 .isTrue();
-        assertThat(MatchIndexRecorder.shouldWrite(reached(10, 10), reached(11, 11), false))
+        assertThat(MatchIndexRecorder.shouldWrite(matchIndexes(10, 10), matchIndexes(11, 11), false))
                 .isFalse();
     }
 
     @Test
     void shouldRecordAgainWhenLaggingMemberCatchesUp() {
-        assertThat(MatchIndexRecorder.shouldWrite(reached(10, 4), reached(11, 4), false))
+        assertThat(MatchIndexRecorder.shouldWrite(matchIndexes(10, 4), matchIndexes(11, 4), false))
                 .isFalse();
-        assertThat(MatchIndexRecorder.shouldWrite(reached(10, 4), reached(11, 11), false))
+        assertThat(MatchIndexRecorder.shouldWrite(matchIndexes(10, 4), matchIndexes(11, 11), false))
                 .isTrue();
     }
 
@@ -171,18 +176,18 @@ final class MatchIndexRecorderTest {
         assertThat(engine.lastIndex).as("two writes and two records").isEqualTo(4);
     }
 
-    /** A member that restarts without a leader has applied nothing of its log, and is asked for its vote at once. */
+    /** After a restart without a leader, a member has applied nothing from its log, but may be asked to vote. */
     @Test
     void shouldLoadRecordFromLogBeforeAnythingIsApplied() throws IOException {
         try (Wal log = open()) {
             log.append(List.of(
-                    entry(1, MatchIndexCache.put(reached(10, 7))),
-                    entry(2, MatchIndexCache.put(reached(12, 12))),
+                    entry(1, MatchIndexCache.put(matchIndexes(10, 7))),
+                    entry(2, MatchIndexCache.put(matchIndexes(12, 12))),
                     entry(3, new Mutation.Put(Bytes.utf8("lease"), Bytes.utf8("{}")))));
 
             MatchIndexCache record = new MatchIndexCache();
             record.scanWal(log, 0);
-            Mutation.Put replayed = (Mutation.Put) MatchIndexCache.put(reached(10, 7));
+            Mutation.Put replayed = (Mutation.Put) MatchIndexCache.put(matchIndexes(10, 7));
             record.onApplied(replayed.key(), new StoredValue(1, replayed.value()));
 
             assertThat(record.matchIndexOf(NODE2)).isEqualTo(12);
@@ -191,26 +196,29 @@ final class MatchIndexRecorderTest {
         }
     }
 
-    /** Without a leader nothing is applied, and the only member that knows this node's log as longer may be a new one. */
+    /**
+     * Without a leader, nothing is applied. A member whose join is only in the log may be the only one that knows that
+     * this node has lost entries.
+     */
     @Test
     void shouldContactMembersFromLogUntilLogIsApplied() throws IOException {
         MatchIndexCache record = new MatchIndexCache();
         try (Wal log = open()) {
             log.append(List.of(
-                    entry(1, MatchIndexCache.put(reached(10, 7))),
+                    entry(1, MatchIndexCache.put(matchIndexes(10, 7))),
                     entry(2, member("node3")),
                     entry(3, member("node1"))));
             record.scanWal(log, 0);
         }
         AtomicReference<StateHeader> state = new AtomicReference<>(StateHeader.EMPTY);
-        FencingPeerUrlSupplier asked =
+        FencingPeerUrlSupplier peerUrls =
                 new FencingPeerUrlSupplier(HelloFixture.SELF, () -> Set.of("http://node4:8080"), record, state::get);
 
-        assertThat(asked.urls())
+        assertThat(peerUrls.urls())
                 .containsExactlyInAnyOrder("http://node2:8080", "http://node3:8080", "http://node4:8080");
 
         state.set(StateHeader.EMPTY.withApplied(new LogPosition(1, 3)));
-        assertThat(asked.urls()).as("from now on the records alone count").containsExactly("http://node4:8080");
+        assertThat(peerUrls.urls()).as("from now on the records alone count").containsExactly("http://node4:8080");
     }
 
     private Wal open() throws IOException {
@@ -224,7 +232,8 @@ final class MatchIndexRecorderTest {
                 TestNodeDescriptions.at(id, id + ":7000", "http://" + id + ":8080"), MemberIntent.VOTER));
     }
 
-    private static MatchIndexes reached(long committed, long index) {
+    /** Returns a record with the leader's commit index and node2's match index. */
+    private static MatchIndexes matchIndexes(long committed, long index) {
         return new MatchIndexes(
                 committed, List.of(new MemberMatchIndex(NODE2.toString(), "http://node2:8080", "i2", index)));
     }

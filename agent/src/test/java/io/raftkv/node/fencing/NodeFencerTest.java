@@ -30,7 +30,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
-/** Tests when a node stops, when its fence is confirmed, and when it serves again. */
+/**
+ * Tests when node1 stops, when its fence is confirmed, and when it serves again. Node1 has the instance ID i1 and is in
+ * epoch 1 with node2 and node3. A higher epoch without a leader suspends it: it rejects clients, but still votes. A
+ * higher epoch with a leader, a removal or a stale data directory fences it, which also stops its Raft engine. The peer
+ * that reported the reason is the witness. {@code recorded(instanceId, bootId, removed)} is a peer's record of node1.
+ */
 final class NodeFencerTest {
     private final HelloFixture node = new HelloFixture().withRunningEngine();
 
@@ -65,6 +70,7 @@ final class NodeFencerTest {
         assertThat(node.gate.rejection()).as("without an engine").isPresent();
     }
 
+    /** A witness "returns" when its address responds in this node's epoch again. */
     @Test
     void shouldSuspendOnALeaderlessHigherEpochUntilThatMemberReturns() {
         node.exchangeHello(from("node2").epoch(7));
@@ -365,7 +371,7 @@ final class NodeFencerTest {
     }
 
     @Test
-    void shouldIgnoreARemovalThatItsOwnRecordsHaveOutlived() {
+    void shouldIgnoreARemovalThatIsOlderThanItsOwnRecords() {
         node.appliedIndex = 21;
 
         node.exchangeHello(from("node2").leads().applied(20).recorded("predecessor", null, true));

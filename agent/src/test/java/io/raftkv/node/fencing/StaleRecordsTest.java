@@ -34,8 +34,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * All members of a restored cluster start at once. Their states are those of the backup, their logs hold what came
- * after it, with the joins: until that is applied, nobody's records count against anybody.
+ * All members of a restored cluster restart at once. Their applied state is the backup's (index 54), which records
+ * node1 with the instance ID "old". The join with its new ID is only in the log (up to index 60). A peer's records must
+ * not fence a node until the peer has applied those entries.
  */
 class StaleRecordsTest {
     private static final UUID CLUSTER = UUID.randomUUID();
@@ -52,30 +53,32 @@ class StaleRecordsTest {
 
     @ParameterizedTest
     @CsvSource({"54,", "59,", "60, OTHER_INSTANCE"})
-    void shouldNotTrustRecordsThatMayPredateLocalLog(long appliedThere, FenceReason expected) {
-        assertThat(RESTARTED.evaluate(answer(appliedThere))).isEqualTo(Optional.ofNullable(expected));
+    void shouldNotTrustRecordsThatMayPredateLocalLog(long peerAppliedIndex, FenceReason expected) {
+        assertThat(RESTARTED.evaluate(responseWithOldInstance(peerAppliedIndex))).isEqualTo(Optional.ofNullable(expected));
     }
 
     @ParameterizedTest
     @CsvSource({"LEADER, false, false", "LEADER, true, true", "FOLLOWER, false, true"})
-    void shouldShareRecordsAsLeaderOnlyAfterApplyingEarlierTerms(EngineRole role, boolean leads, boolean tells) {
+    void shouldShareRecordsAsLeaderOnlyAfterApplyingEarlierTerms(EngineRole role, boolean caughtUpAsLeader, boolean sharesRecord) {
         MemberRecordCache directory = directoryOf(member("node2", "old"), member("node1", SELF.instanceId()));
 
-        PeerHello answer = introductions(role, leads, directory).reply(hello("node2", 0, "null"));
+        PeerHello response = handlerInRole(role, caughtUpAsLeader, directory).reply(hello("node2", 0, "null"));
 
-        assertThat(answer.knowsYou()).isTrue();
-        assertThat(answer.you() != null).isEqualTo(tells);
+        assertThat(response.knowsYou()).isTrue();
+        assertThat(response.you() != null).isEqualTo(sharesRecord);
     }
 
-    /** The records of its own former life are not enough: the one who asks may have been removed since. */
+    /**
+     * A record with the responder's previous instance ID is outdated, and the requester may have been removed since.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"of its former life", "new"})
     void shouldNotReportMembershipBeforeOwnJoinIsApplied(String instanceId) {
         MemberRecordCache directory = directoryOf(member("node2", "old"), member("node1", instanceId));
 
-        PeerHello answer = introductions(EngineRole.FOLLOWER, false, directory).reply(hello("node2", 0, "null"));
+        PeerHello response = handlerInRole(EngineRole.FOLLOWER, false, directory).reply(hello("node2", 0, "null"));
 
-        assertThat(answer.knowsYou()).isEqualTo(instanceId.equals(SELF.instanceId()) ? true : null);
+        assertThat(response.knowsYou()).isEqualTo(instanceId.equals(SELF.instanceId()) ? true : null);
     }
 
     @ParameterizedTest
@@ -155,12 +158,12 @@ class StaleRecordsTest {
         directory.onApplied(record.key(), new StoredValue(1, record.value()));
     }
 
-    private static HelloHandler introductions(EngineRole role, boolean leads, MemberRecordCache directory) {
-        return handler(inRole(role), directory, () -> 54, () -> leads);
+    private static HelloHandler handlerInRole(EngineRole role, boolean caughtUpAsLeader, MemberRecordCache directory) {
+        return handler(inRole(role), directory, () -> 54, () -> caughtUpAsLeader);
     }
 
     private static HelloHandler handler(
-            RaftEngine engine, MemberRecordCache directory, LongSupplier appliedIndex, BooleanSupplier leads) {
+            RaftEngine engine, MemberRecordCache directory, LongSupplier appliedIndex, BooleanSupplier caughtUpAsLeader) {
         ServingGate gate = new ServingGate();
         return new HelloHandler(
                 SELF,
@@ -172,7 +175,7 @@ class StaleRecordsTest {
                 new MatchIndexCache(),
                 new PeerHelloCache(() -> 0),
                 Optional::empty,
-                new MembershipReconciler(SELF, directory, null, null, null, null, leads),
+                new MembershipReconciler(SELF, directory, null, null, null, null, caughtUpAsLeader),
                 () -> null);
     }
 
@@ -185,11 +188,11 @@ class StaleRecordsTest {
         };
     }
 
-    private static PeerHello answer(long applied) {
+    private static PeerHello responseWithOldInstance(long applied) {
         return hello("node3", applied, "{\"instance_id\":\"old\",\"boot_id\":1,\"removed\":false}");
     }
 
-    /** From JSON, as it comes. */
+    /** Parses a hello, in which {@code you} is the JSON of the sender's record of the recipient. */
     private static PeerHello hello(String nodeId, long applied, String you) {
         String json = "{\"node_id\":\"" + nodeId + "\",\"cluster_id\":\"" + CLUSTER
                 + "\",\"epoch\":7,\"state\":\"Follower\",\"applied_index\":" + applied + ",\"you\":" + you + "}";

@@ -120,6 +120,10 @@ final class ClusterViewTest {
         assertThat(view.hasAppliedOwnRemoval()).isEqualTo(own);
     }
 
+    /**
+     * The lag is the leader's index 1,000 minus the recorded 880. It is unknown for the member whose recorded index
+     * belongs to another instance ID than its current one, "i".
+     */
     @Test
     void shouldReportLagOfUnreachableMember() {
         PeerAddress offline = new PeerAddress("host1", 7000);

@@ -81,9 +81,10 @@ final class HttpPeerClientTest {
         client.stop();
     }
 
+    /** The caller retries a join whose future fails, whereas {@code Refused} is final. */
     @ParameterizedTest
     @ValueSource(ints = {404, 408, 425, 429, 500, 502, 503, 504, 507})
-    void shouldRetryOnTransientError(int response) {
+    void shouldReportATransientErrorAsRetryable(int response) {
         status = response;
         body = "{\"error\":\"later\",\"code\":\"X\"}";
         assertThat(Await.failure(join())).hasMessageContaining(response + ": later");
@@ -106,15 +107,15 @@ final class HttpPeerClientTest {
     /** An operator may supply any URL for the version and the initialization status. */
     @Test
     void shouldReadEachResponseAndSendTheTokenOnlyToMembers() {
-        respond(HELLO);
+        respondWith(HELLO);
         assertThat(Await.result(peers().hello(url(), HELLO))).isEqualTo(HELLO);
         JoinResponse joined = new JoinResponse("c", 1, "node4", "Nonvoter", false);
-        respond(joined);
+        respondWith(joined);
         assertThat(Await.result(join())).isEqualTo(new JoinOutcome.Accepted(joined));
-        respond(Map.of("version", "2.0"));
+        respondWith(Map.of("version", "2.0"));
         assertThat(Await.result(peers().version(url())).version()).isEqualTo("2.0");
         InitStatus waiting = new InitStatus("node2", null, List.of(), null, 0, true);
-        respond(waiting);
+        respondWith(waiting);
         assertThat(Await.result(peers().initStatus(url()))).contains(waiting);
         status = 204;
         body = "";
@@ -132,20 +133,20 @@ final class HttpPeerClientTest {
     @Test
     void shouldNotExposeTheTokenInPlaintextWhileTheClusterIsBeingSecured(@TempDir Path directory) throws Exception {
         TestAuthority authority = TestAuthority.named("peers");
-        String own = TestAuthority.put(
+        String pemFile = TestAuthority.put(
                         directory.resolve("node.pem"), authority.member().pem())
                 .toString();
         Map<String, String> flags = Map.of(
                 "tls.enabled", "true",
-                "tls.certificate", own,
-                "tls.key", own,
+                "tls.certificate", pemFile,
+                "tls.key", pemFile,
                 "tls.plain", "used",
                 "auth.enabled", "true",
                 "auth.jwt_secret", "0123456789abcdef0123456789abcdef",
                 "auth.anonymous", "admin");
         config = ConfigLoader.load(new ConfigSources(flags, Map.of(), Optional.empty()))
                 .config();
-        respond(HELLO);
+        respondWith(HELLO);
 
         Await.result(peers().hello(url(), HELLO));
 
@@ -171,7 +172,7 @@ final class HttpPeerClientTest {
 
     @Test
     void shouldReuseConnectionsWhileTheMembersAddressIsUnchanged() {
-        respond(HELLO);
+        respondWith(HELLO);
 
         for (int i = 0; i < 10; i++) {
             Await.result(peers().hello(url(), HELLO));
@@ -180,7 +181,7 @@ final class HttpPeerClientTest {
         assertThat(connections).hasSizeLessThan(10);
     }
 
-    private void respond(Object response) {
+    private void respondWith(Object response) {
         status = 200;
         body = new String(Json.bytes(response), StandardCharsets.UTF_8);
     }

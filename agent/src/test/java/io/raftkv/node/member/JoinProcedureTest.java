@@ -26,10 +26,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the validation that rejects a join before anything is written. */
+/**
+ * Tests the validation that rejects a join before anything is written. The procedure's second argument is whether Raft
+ * is enabled. {@link FakeAgents} sets the probed node's hello, and whether its Raft port is open.
+ */
 class JoinProcedureTest {
+    private static final String MEMBER_INSTANCE_ID = "its own";
+    private static final String OTHER_INSTANCE_ID = "other";
+    private static final String CLUSTER_ID = "c";
+    private static final String LEADER_INSTANCE_ID = "i";
     private static final NodeIdentity NODE1 = new NodeIdentity(
-            "node1", PeerAddress.parse("node1:7000"), "http://node1:8080", UUID.randomUUID(), 1, "i", 1, "1.0.0");
+            "node1", PeerAddress.parse("node1:7000"), "http://node1:8080", UUID.randomUUID(), 1, LEADER_INSTANCE_ID, 1, "1.0.0");
 
     @Test
     void shouldRejectJoinOnStandaloneNode() {
@@ -57,7 +64,11 @@ class JoinProcedureTest {
                 .contains("http is '" + http + "'");
     }
 
-    /** The node may belong to another cluster and use another port. It would then remain an unreachable nonvoter. */
+    /**
+     * {@code rejectForeignNode} throws for a node of another cluster, and otherwise returns a warning or null. A node
+     * that an operator adds may run in another cluster on another HTTP port, and would then remain an unreachable
+     * nonvoter. An agent's automatic request names its cluster if it has one, so it needs no warning.
+     */
     @Test
     void shouldWarnWhenJoiningNodeCannotBeProbed() {
         JoinProcedure procedure =
@@ -70,6 +81,7 @@ class JoinProcedureTest {
         assertThat(procedure.rejectForeignNode(automatic, address)).isNull();
     }
 
+    /** A node that waits to join keeps its Raft port closed, so an open port means that it is already in a cluster. */
     @Test
     void shouldRejectNodeWithOpenRaftPortButNoHttpResponse() {
         JoinProcedure procedure =
@@ -83,15 +95,19 @@ class JoinProcedureTest {
                 .contains("node4:7000 is open", "--http");
     }
 
-    /** The remedy for a wiped disk would remove the healthy member from the cluster. */
+    /**
+     * A join with a member's node ID but another instance ID has two possible causes. If the member still responds with
+     * its recorded instance ID, a second node runs a copy of its configuration. The error must then not advise
+     * {@code raftkvctl replace}, which is meant for a wiped disk and would remove the healthy member.
+     */
     @Test
     void shouldDistinguishCopiedConfigurationFromWipedDisk() {
         MemberRecord member = new MemberRecord(
-                new NodeDescription("node1", "node1:7000", "http://node1:8080", "its own", 1, "test", null),
+                new NodeDescription("node1", "node1:7000", "http://node1:8080", MEMBER_INSTANCE_ID, 1, "test", null),
                 MemberIntent.VOTER);
         MemberRecords memberRecords = new MemberRecords(Map.of("node1", new VersionedRecord<>(member, 1)), Map.of());
-        PeerHello memberHello = PeerHello.probe(member.node(), "c", 1, 1);
-        JoinRequest duplicate = new JoinRequest("node1", "node1:7000", null, true, "other", null, null, null, null);
+        PeerHello memberHello = PeerHello.probe(member.node(), CLUSTER_ID, 1, 1);
+        JoinRequest duplicate = new JoinRequest("node1", "node1:7000", null, true, OTHER_INSTANCE_ID, null, null, null, null);
 
         assertThatThrownBy(() -> new JoinProcedure(
                                 NODE1, true, null, null, new FakeAgents(Optional.of(memberHello), true), null, null)
@@ -99,6 +115,7 @@ class JoinProcedureTest {
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("set raft.node_id")
                 .hasMessageNotContaining("replace");
+        // The member does not respond, so its disk may have been wiped, and this check passes.
         new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), true), null, null)
                 .rejectDuplicateNodeId(duplicate, memberRecords);
     }
@@ -106,6 +123,7 @@ class JoinProcedureTest {
     /** A newer version may have upgraded the cluster to formats that the joining node cannot read. */
     @Test
     void shouldRejectVersionThatCannotReadClusterFormats() {
+        // This release reads versions 2 to 3 of the command format. A release that announces nothing reads version 1.
         SupportedFormats later = new SupportedFormats(Map.of("command", 3), Map.of("command", 2));
         Map<String, Integer> updated = Map.of("command", 3);
 
@@ -121,8 +139,9 @@ class JoinProcedureTest {
                 .hasMessageContaining("from version 2 to 3, but this cluster writes version 1");
     }
 
+    /** The first stored access token or expiring key raises a format to version 2, which release 1.1.0 cannot read. */
     @Test
-    void shouldAdmitOlderVersionUntilTokensOrTtlsAreUsed() {
+    void shouldAdmitOlderVersionUntilTokensOrExpiringKeysAreUsed() {
         FormatCompatibilityChecker.requireCompatible(Map.of(), "node4", "1.1.0", SupportedFormats.NOT_ANNOUNCED);
         for (Map<String, Integer> written : List.of(Map.of("access", 2), AgentFormats.WITH_TTL)) {
             FormatCompatibilityChecker.requireCompatible(written, "node4", "1.2.0", AgentFormats.READABLE);
@@ -132,6 +151,7 @@ class JoinProcedureTest {
         }
     }
 
+    /** Returns an operator's request without an HTTP address. */
     private static JoinRequest request(String nodeId) {
         return new JoinRequest(nodeId, nodeId + ":7000", null, null, null, null, null, null, null);
     }

@@ -77,6 +77,7 @@ import java.util.stream.Stream;
 
 /** The leader node1 with the voters node2 and node3 and the spare node4, on an engine that commits every change at once. */
 final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
+    /** The time that the leader waits before it replaces a failed voter or moves leadership. */
     static final Duration PERIOD = PlacementRecords.SWAP_AFTER_DEFAULT;
     static final long LAST_INDEX = 1_000;
     static final Duration WINDOW = Duration.ofMillis(1);

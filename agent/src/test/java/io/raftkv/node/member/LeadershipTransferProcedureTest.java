@@ -30,10 +30,11 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests how a leader chooses a successor if the request names none, and how long it waits. In order of priority, it
- * prefers a voter that is reachable, is not drained, is nearly caught up and has the longest uptime.
+ * prefers a voter that is reachable, is not drained, is nearly caught up and has the longest uptime. The leader's log
+ * ends at index 110, and a {@link PeerProgress} has a voter's match index and the milliseconds since its last response.
  */
 final class LeadershipTransferProcedureTest {
-    private static final Duration WINDOW = Duration.ofMillis(100);
+    private static final Duration CONTACT_WINDOW = Duration.ofMillis(100);
     private static final PeerAddress NODE2 = new PeerAddress("node2", 7000);
     private static final PeerAddress NODE3 = new PeerAddress("node3", 7000);
 
@@ -73,7 +74,7 @@ final class LeadershipTransferProcedureTest {
 
     @Test
     void shouldChooseADrainedVoterRatherThanNone() {
-        progress.put(NODE2, new PeerProgress(90, WINDOW.toMillis() + 1, false));
+        progress.put(NODE2, new PeerProgress(90, CONTACT_WINDOW.toMillis() + 1, false));
         progress.put(NODE3, new PeerProgress(100, 10, false));
         receiveHello("node2", false);
         receiveHello("node3", true);
@@ -164,7 +165,7 @@ final class LeadershipTransferProcedureTest {
         InstantTransferEngine stopping = new InstantTransferEngine() {
             @Override
             public CompletableFuture<Void> transferLeadership(PeerAddress to) {
-                progress.put(to, new PeerProgress(110, WINDOW.toMillis() + 1, false));
+                progress.put(to, new PeerProgress(110, CONTACT_WINDOW.toMillis() + 1, false));
                 return CompletableFuture.completedFuture(null);
             }
         };
@@ -207,8 +208,8 @@ final class LeadershipTransferProcedureTest {
 
     private LeadershipTransferProcedure transfer(RaftEngine engine, Duration timeout) {
         MemberRecordCache directory = new MemberRecordCache();
-        ClusterView view = new ClusterView(HelloFixture.SELF, engine, directory, peers, new MatchIndexCache(), WINDOW);
-        return new LeadershipTransferProcedure(engine, view, new LeaderTracker(engine, directory), WINDOW, timeout);
+        ClusterView view = new ClusterView(HelloFixture.SELF, engine, directory, peers, new MatchIndexCache(), CONTACT_WINDOW);
+        return new LeadershipTransferProcedure(engine, view, new LeaderTracker(engine, directory), CONTACT_WINDOW, timeout);
     }
 
     /** Completes a leadership transfer immediately. */

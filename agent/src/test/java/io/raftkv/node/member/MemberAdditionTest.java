@@ -29,7 +29,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that a node joins under one identity, and votes only once it has the log on disk. */
+/**
+ * Checks that a node joins under one identity, and votes only once it has the log on disk. The cluster starts with the
+ * voters node1 to node3 and the nonvoter node4. The second argument of {@code join} is whether the sender has the
+ * cluster token, and {@code pass} runs the leader's periodic tasks.
+ */
 final class MemberAdditionTest {
     private static final String URL = "http://node5:8080";
     private static final long DOCUMENTED_LAG_MAX = 100;
@@ -302,6 +306,7 @@ final class MemberAdditionTest {
         cluster.assertRejects(ErrorCode.CONFLICT, () -> cluster.join(request, true));
     }
 
+    /** Returns an agent's own request, with the instance ID of its data directory and its boot ID. */
     private static JoinRequest fromAgent(String id, String address, String instance, long boot) {
         return new JoinRequest(
                 id,

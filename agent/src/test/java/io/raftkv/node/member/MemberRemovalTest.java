@@ -21,7 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that a removal never costs the cluster its quorum, and that any leader can finish it. */
+/**
+ * Checks that a removal never costs the cluster its quorum, and that any leader can finish it. Node1 leads, node2 and
+ * node3 vote, and node4 is a nonvoter. The second argument of {@code remove} is the cluster ID with which an operator
+ * accepts the loss of quorum.
+ */
 final class MemberRemovalTest {
     private static final String CLUSTER_ID = HelloFixture.SELF.clusterId().toString();
 

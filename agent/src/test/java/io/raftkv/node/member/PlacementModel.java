@@ -15,8 +15,8 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * A cluster whose faults have lasted for longer than any waiting period. Members are numbers, and a set of members is a bit
- * mask. The tolerances come from trying every loss.
+ * Models a cluster whose faults have lasted longer than any waiting period. Members are numbers, and a set of members,
+ * such as a layout of voters, is a bit mask. Fault tolerance is computed by trying every combination of failures.
  */
 final class PlacementModel {
     enum Condition {
@@ -39,7 +39,7 @@ final class PlacementModel {
     private int spares;
     private VoterSwap swap;
 
-    /** @param brokenLink the two ends of a link, or no member */
+    /** @param brokenLink the two members that cannot reach each other, or 0 */
     PlacementModel(int voterCount, List<String> zones, List<Condition> conditions, int brokenLink, String leaderZone) {
         this.zones = zones;
         this.conditions = conditions;
@@ -97,7 +97,7 @@ final class PlacementModel {
         }
     }
 
-    /** Gives each member the role of its intent after an exchange, and returns whether anything has changed. */
+    /** Gives each member its intended role after a swap, and returns whether anything has changed. */
     boolean reconcile() {
         boolean changes = configured != all();
         configured = all();

@@ -20,8 +20,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the policy from every layout of three zones, with every condition of the members and every broken link. The first member
- * is the healthy leader, in zone a. The preferred zone is b, so that layouts without that zone cover the lack of a preference.
+ * Runs the policy that swaps voters with spares and moves leadership, starting from every assignment of members to
+ * three zones, every health condition and every single broken link. The first member is the healthy leader, in zone a.
+ * The preferred leader zone is b, so assignments without that zone also cover having no preference.
  */
 @Tag("slow")
 @Tag("seeded")
@@ -74,6 +75,7 @@ final class PlacementPolicyTest {
                 .isEmpty();
     }
 
+    /** Applies the policy's steps until none is due, and returns the first violation. */
     private static Optional<String> settle(PlacementModel cluster) {
         for (int steps = 0; steps < STEPS_MAX; steps++) {
             Optional<PlacementStep> step =
@@ -106,7 +108,7 @@ final class PlacementPolicyTest {
         int readySpares = cluster.spares() & cluster.ready();
         int workingVoters = voters & cluster.working();
         if (Integer.bitCount(voters) != voterCount || (voters != workingVoters && readySpares != 0)) {
-            return Optional.of("a seat is not filled");
+            return Optional.of("a voter is missing or was not replaced");
         }
         // Only zones are a reason for a swap of working voters. A broken link between two voters is left to the
         // operator.
@@ -124,7 +126,10 @@ final class PlacementPolicyTest {
                 : Optional.empty();
     }
 
-    /** One voter leaves at a time, from a zone that has a majority, and the links among all others must be known to work. */
+    /**
+     * Returns whether the policy can start moving to the layout. The first voter to leave must be in a zone that has a
+     * majority, and the links among all other members must be known to work.
+     */
     private static boolean isReachable(PlacementModel cluster, int layout) {
         int crowded = ZONES.stream()
                 .mapToInt(zone -> cluster.inZone(zone) & cluster.voters())

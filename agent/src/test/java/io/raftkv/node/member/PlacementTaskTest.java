@@ -33,8 +33,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Tests how the leader swaps voters with spares, which are nonvoters that it may promote, and moves leadership to the
+ * preferred zone. Node1 leads, node2 and node3 vote, and node4 is the spare. {@code pass} advances the clock and runs
+ * the leader's tasks, which act once a condition has lasted for {@code PERIOD}. The tolerance is the number of further
+ * voters that may fail, and the spread is the distribution of voters over zones.
+ */
 final class PlacementTaskTest {
-    private static final Duration ALMOST = PERIOD.minusSeconds(1);
+    private static final Duration ALMOST_PERIOD = PERIOD.minusSeconds(1);
     private static final Duration FIRST_CONTACT = Duration.ofSeconds(3);
 
     private static final SupportedFormats RELEASE_1_5 = new SupportedFormats(Map.of("placement", 2), Map.of());
@@ -80,15 +86,15 @@ final class PlacementTaskTest {
     @Test
     void shouldRestartTheWaitingPeriodWhenTheVoterRespondsOrTheLeaderChanges() {
         cluster.down.add("node3");
-        cluster.pass(ALMOST);
+        cluster.pass(ALMOST_PERIOD);
         assertThat(cluster.placement().waiting().remainingMs()).isEqualTo(1000);
         cluster.down.clear();
         cluster.pass(Duration.ZERO);
         assertThat(cluster.placement().waiting()).isNull();
         cluster.down.add("node3");
-        cluster.pass(ALMOST);
+        cluster.pass(ALMOST_PERIOD);
         cluster.electLeader();
-        cluster.pass(ALMOST);
+        cluster.pass(ALMOST_PERIOD);
 
         assertThat(cluster.placement().swap()).isNull();
     }
@@ -134,7 +140,7 @@ final class PlacementTaskTest {
     }
 
     @Test
-    void shouldCancelIfTheVoterReturnsBeforeItIsTakenOut() {
+    void shouldCancelASwapIfTheVoterReturnsBeforeItLosesItsVote() {
         cluster.down.add("node3");
         cluster.afterChange = cluster.down::clear;
         cluster.pass(PERIOD);
@@ -200,11 +206,11 @@ final class PlacementTaskTest {
         cluster.leaseActive = true;
         cluster.pass(PERIOD);
         cluster.leaseActive = false;
-        cluster.pass(ALMOST);
+        cluster.pass(ALMOST_PERIOD);
         cluster.down.add("node2");
         cluster.pass(Duration.ZERO);
         cluster.down.clear();
-        cluster.pass(ALMOST);
+        cluster.pass(ALMOST_PERIOD);
         assertThat(cluster.transfers).isEmpty();
 
         cluster.pass(Duration.ofSeconds(1));
@@ -216,7 +222,7 @@ final class PlacementTaskTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
     void shouldRestoreTheSpreadWithoutLoweringTheToleranceIfTheLeaderFailsAfterAnyChange(int change) {
-        crowdZoneC();
+        putTwoVotersInZoneC();
         List<Integer> voterCounts = new ArrayList<>();
         cluster.afterChange = () -> {
             voterCounts.add(cluster.voters.size());
@@ -240,7 +246,7 @@ final class PlacementTaskTest {
 
     @Test
     void shouldTakeTheVoteBackIfTheSpareFailsWhileBothVote() {
-        crowdZoneC();
+        putTwoVotersInZoneC();
         cluster.afterChange = () -> {
             if (cluster.voters.contains("node4")) {
                 cluster.down.add("node4");
@@ -256,7 +262,7 @@ final class PlacementTaskTest {
 
     @Test
     void shouldNotPromoteTheSpareIfAnotherVoterFailsAfterTheSwapHasBegun() {
-        crowdZoneC();
+        putTwoVotersInZoneC();
         List<Set<String>> layouts = new ArrayList<>();
         cluster.afterChange = () -> {
             cluster.down.add("node3");
@@ -271,7 +277,7 @@ final class PlacementTaskTest {
 
     @Test
     void shouldSwapAWorkingVoterOnlyIfAllMembersCanFinishTheSwap() {
-        crowdZoneC();
+        putTwoVotersInZoneC();
         cluster.setMember("node3", MemberIntent.VOTER, RELEASE_1_5);
         cluster.pass(PERIOD);
 
@@ -299,7 +305,7 @@ final class PlacementTaskTest {
 
     @Test
     void shouldDoubleTheWaitWithEachFailureUpToTheCapAcrossElections() {
-        crowdZoneC();
+        putTwoVotersInZoneC();
         List<Long> periods = new ArrayList<>();
         for (int failure = 0; failure < 7; failure++) {
             cluster.down.add("node4");
@@ -322,9 +328,9 @@ final class PlacementTaskTest {
     void shouldKeepLeadershipWhileASwapIsCountingDown() {
         Map.of("node1", "a", "node2", "b").forEach(cluster::setZone);
         preferZone("b");
-        cluster.pass(ALMOST);
+        cluster.pass(ALMOST_PERIOD);
         cluster.down.add("node3");
-        cluster.pass(ALMOST);
+        cluster.pass(ALMOST_PERIOD);
         assertThat(cluster.transfers).isEmpty();
 
         cluster.pass(Duration.ofSeconds(1));
@@ -347,6 +353,7 @@ final class PlacementTaskTest {
         assertThat(cluster.placement().swap().returned()).isTrue();
     }
 
+    /** A voter counts as caught up if it lags by at most 100 entries. */
     @ParameterizedTest
     @CsvSource({"100, node2", "101, node3"})
     void shouldReturnLeadershipToAVoterThatHasCaughtUp(long lagOfNode2, String successor) {
@@ -385,7 +392,7 @@ final class PlacementTaskTest {
 
     @Test
     void shouldReportABlockedSwapRatherThanABlockedTransfer() {
-        crowdZoneC();
+        putTwoVotersInZoneC();
         preferZone("b");
         cluster.down.add("node4");
         assertNext(PlacementAction.RESTORE_SPREAD, PlacementReason.NO_READY_SPARE, "node4");
@@ -546,10 +553,11 @@ final class PlacementTaskTest {
         assertThat(cluster.placement().swap()).isNull();
     }
 
-    private void crowdZoneC() {
+    private void putTwoVotersInZoneC() {
         Map.of("node1", "a", "node2", "c", "node3", "c", "node4", "b").forEach(cluster::setZone);
     }
 
+    /** Stores the journal of a {@code raftkvctl} operation, which is unfinished unless its last record is "ended". */
     private void recordOperation(long epoch, String lastRecord) {
         cluster.apply(PlacementStore.put(
                 "operation/9f2c",

@@ -13,9 +13,12 @@ final class PromoteProcedureTest {
         assertThat(PromoteProcedure.lag(new PeerProgress(101, 0, false), 100)).isZero();
     }
 
-    /** A cluster that was just restored has fewer entries than a member may be behind. */
+    /**
+     * A newly restored cluster's whole log can be shorter than the allowed lag. A member that has no entries, or has
+     * never responded, must still count as too far behind.
+     */
     @Test
-    void shouldNotPromoteMemberWithEmptyLog() {
+    void shouldTreatAnEmptyOrUnreachableMemberAsTooFarBehind() {
         long shortLog = PromoteProcedure.MAX_LAG_ENTRIES / 2;
 
         assertThat(PromoteProcedure.lag(new PeerProgress(0, 0, false), shortLog))

@@ -12,15 +12,19 @@ import io.raftkv.node.cluster.VersionedRecord;
 import io.raftkv.statemachine.StoredValue;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A hello waits in a queue before the leader uses it to update the sender's member record. Meanwhile, the member may
+ * have been removed and added again with a new data directory, and thus a new instance ID.
+ */
 final class QueuedHelloTest {
     private final MemberRecordCache members = new MemberRecordCache();
 
     @Test
     void shouldNotAssignOldInstanceToMemberThatWasAddedAgain() {
-        record("old", 1);
+        applyRecord("old", 1);
         QueuedHello beforeRemoval = helloFrom("old");
 
-        VersionedRecord<MemberRecord> addedAgain = record(null, 5);
+        VersionedRecord<MemberRecord> addedAgain = applyRecord(null, 5);
 
         assertThat(beforeRemoval.isFrom(addedAgain)).isFalse();
         assertThat(helloFrom("new").isFrom(addedAgain)).isTrue();
@@ -28,18 +32,18 @@ final class QueuedHelloTest {
 
     @Test
     void shouldMatchRecordedInstanceAtAnyRevision() {
-        record("old", 1);
+        applyRecord("old", 1);
         QueuedHello queued = helloFrom("old");
 
-        assertThat(queued.isFrom(record("old", 2))).isTrue();
-        assertThat(queued.isFrom(record("new", 3))).isFalse();
+        assertThat(queued.isFrom(applyRecord("old", 2))).isTrue();
+        assertThat(queued.isFrom(applyRecord("new", 3))).isFalse();
     }
 
     private QueuedHello helloFrom(String instanceId) {
         return QueuedHello.of(HelloFixture.from("node2").instance(instanceId).hello(), members.contents());
     }
 
-    private VersionedRecord<MemberRecord> record(String instanceId, long revision) {
+    private VersionedRecord<MemberRecord> applyRecord(String instanceId, long revision) {
         NodeDescription node = new NodeDescription("node2", "node2:7000", null, instanceId, 0, null, null);
         Mutation.Put put = (Mutation.Put) MemberRecordCache.put(new MemberRecord(node, MemberIntent.VOTER));
         members.onApplied(put.key(), new StoredValue(revision, put.value()));

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Over every cluster of up to seven voters and every choice of silent ones. */
+/** Checks the removal of each voter from every cluster of up to seven voters, with any subset of them unreachable. */
 final class QuorumGuardTest {
     private static final int VOTERS_MAX = 7;
 
@@ -17,11 +17,11 @@ final class QuorumGuardTest {
                 List<VoterLiveness> voters = voters(size, alive);
                 for (int target = 0; target < size; target++) {
                     int left = size - 1;
-                    int answering = Integer.bitCount(alive & ~(1 << target));
-                    boolean decides = left > 0 && 2 * answering > left;
+                    int responding = Integer.bitCount(alive & ~(1 << target));
+                    boolean keepsQuorum = left > 0 && 2 * responding > left;
                     assertThat(QuorumGuard.checkRemoval("n" + target, voters).isEmpty())
                             .as("remove n%s of %s, alive %s", target, size, Integer.toBinaryString(alive))
-                            .isEqualTo(decides);
+                            .isEqualTo(keepsQuorum);
                 }
                 assertThat(QuorumGuard.checkRemoval("nonvoter", voters)).isEmpty();
             }

@@ -44,6 +44,7 @@ class RemoveProcedureTest {
     private final MemberRecord member =
             new MemberRecord(TestNodeDescriptions.at("node3", LEAVING.toString(), null), MemberIntent.LEAVING);
 
+    /** The former leader last responded 60 seconds ago. */
     @Test
     void shouldDeferRemovalThatWouldLoseQuorum() {
         progress.put(LEAVING, new PeerProgress(9, 0, false));

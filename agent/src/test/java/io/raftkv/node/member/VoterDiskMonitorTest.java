@@ -25,7 +25,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Three voters, and {@code node1} leads: who should lead instead, and when nobody may write. */
+/**
+ * Tests when the leader node1, one of three voters, transfers leadership or rejects writes because of low disk space.
+ * Each node has a reserve of 100 bytes. It is full below the reserve, and needs twice the reserve to take over.
+ */
 final class VoterDiskMonitorTest {
     private static final PeerStorageStatus PLENTY = new PeerStorageStatus(300, 100, false, false, false, null, false);
     private static final PeerStorageStatus ENOUGH = new PeerStorageStatus(150, 100, false, false, false, null, false);
@@ -37,22 +40,22 @@ final class VoterDiskMonitorTest {
     private final AtomicLong nanos = new AtomicLong();
     private final PeerHelloCache peers = new PeerHelloCache(nanos::get);
     private final Engine engine = new Engine();
-    private PeerStorageStatus mine = PLENTY;
-    private final VoterDiskMonitor voters = voters();
+    private PeerStorageStatus leaderStorage = PLENTY;
+    private final VoterDiskMonitor monitor = newMonitor();
 
-    private VoterDiskMonitor voters() {
+    private VoterDiskMonitor newMonitor() {
         MemberRecordCache directory = new MemberRecordCache();
         ClusterView view = new ClusterView(HelloFixture.SELF, engine, directory, peers, new MatchIndexCache(), WINDOW);
         LeadershipTransferProcedure transfer = new LeadershipTransferProcedure(
                 engine, view, new LeaderTracker(engine, directory), WINDOW, Duration.ofSeconds(5));
-        return new VoterDiskMonitor(HelloFixture.SELF, () -> mine, engine, view, transfer, nanos::get);
+        return new VoterDiskMonitor(HelloFixture.SELF, () -> leaderStorage, engine, view, transfer, nanos::get);
     }
 
-    private void says(String node, PeerStorageStatus storage) {
-        says(node, storage, NODE1.toString());
+    private void receiveHello(String node, PeerStorageStatus storage) {
+        receiveHello(node, storage, NODE1.toString());
     }
 
-    private void says(String node, PeerStorageStatus storage, String leader) {
+    private void receiveHello(String node, PeerStorageStatus storage, String leader) {
         peers.update(new PeerHello(
                 TestNodeDescriptions.called(node),
                 "c",
@@ -73,27 +76,28 @@ final class VoterDiskMonitorTest {
                 null));
     }
 
-    private String leaderAfterLook() {
-        voters.check();
+    private String leaderAfterCheck() {
+        monitor.check();
         return engine.leader.host();
     }
 
     @Test
     void shouldTransferLeadershipToVoterWithAmpleDiskSpace() {
-        says("node2", ENOUGH);
-        says("node3", PLENTY);
-        assertThat(leaderAfterLook()).isEqualTo("node1");
+        receiveHello("node2", ENOUGH);
+        receiveHello("node3", PLENTY);
+        assertThat(leaderAfterCheck()).isEqualTo("node1");
 
-        mine = FULL;
-        assertThat(leaderAfterLook()).isEqualTo("node3");
+        leaderStorage = FULL;
+        assertThat(leaderAfterCheck()).isEqualTo("node3");
     }
 
+    /** After a transfer, the monitor waits ten minutes before the next one. */
     @Test
     void shouldNotFlapLeadership() {
-        says("node2", PLENTY);
-        says("node3", PLENTY);
-        mine = FULL;
-        assertThat(leaderAfterLook()).isNotEqualTo("node1");
+        receiveHello("node2", PLENTY);
+        receiveHello("node3", PLENTY);
+        leaderStorage = FULL;
+        assertThat(leaderAfterCheck()).isNotEqualTo("node1");
 
         engine.leader = NODE1;
         assertThat(leaderWithAmpleSpaceAfter(Duration.ofMinutes(9))).isEqualTo("node1");
@@ -102,10 +106,10 @@ final class VoterDiskMonitorTest {
 
     @Test
     void shouldRetrySoonAfterFindingNoSuccessor() {
-        says("node2", ENOUGH);
-        says("node3", ENOUGH);
-        mine = FULL;
-        voters.check();
+        receiveHello("node2", ENOUGH);
+        receiveHello("node3", ENOUGH);
+        leaderStorage = FULL;
+        monitor.check();
 
         assertThat(leaderWithAmpleSpaceAfter(Duration.ofSeconds(9))).isEqualTo("node1");
         assertThat(leaderWithAmpleSpaceAfter(Duration.ofSeconds(1))).isNotEqualTo("node1");
@@ -113,66 +117,69 @@ final class VoterDiskMonitorTest {
 
     private String leaderWithAmpleSpaceAfter(Duration time) {
         nanos.addAndGet(time.toNanos());
-        says("node2", PLENTY);
-        says("node3", PLENTY);
-        return leaderAfterLook();
+        receiveHello("node2", PLENTY);
+        receiveHello("node3", PLENTY);
+        return leaderAfterCheck();
     }
 
     @Test
     void shouldKeepLeadershipWithoutBetterCandidate() {
-        mine = FULL;
-        says("node2", ENOUGH);
-        says("node3", ENOUGH);
-        assertThat(leaderAfterLook()).as("they would be full soon").isEqualTo("node1");
+        leaderStorage = FULL;
+        receiveHello("node2", ENOUGH);
+        receiveHello("node3", ENOUGH);
+        assertThat(leaderAfterCheck()).as("they would be full soon").isEqualTo("node1");
 
         nanos.addAndGet(Duration.ofMinutes(1).toNanos());
-        says("node2", PLENTY);
-        says("node3", FULL);
-        assertThat(leaderAfterLook()).as("a majority has no room").isEqualTo("node1");
+        receiveHello("node2", PLENTY);
+        receiveHello("node3", FULL);
+        assertThat(leaderAfterCheck()).as("a majority has no disk space").isEqualTo("node1");
 
-        says("node3", null);
-        assertThat(leaderAfterLook()).as("an earlier version does not tell").isEqualTo("node1");
+        receiveHello("node3", null);
+        assertThat(leaderAfterCheck()).as("an older version reports no storage status").isEqualTo("node1");
     }
 
     @Test
     void shouldRejectWritesWhenMajorityLacksDiskSpace() {
-        says("node2", FULL);
-        says("node3", DELETED);
-        voters.check();
-        assertThat(voters.rejection()).map(ApiException::code).contains(ErrorCode.NO_SPACE);
-        assertThat(voters.rejection().orElseThrow().getMessage())
+        receiveHello("node2", FULL);
+        receiveHello("node3", DELETED);
+        monitor.check();
+        assertThat(monitor.rejection()).map(ApiException::code).contains(ErrorCode.NO_SPACE);
+        assertThat(monitor.rejection().orElseThrow().getMessage())
                 .contains("node2 has 99B free, less than its reserve of 100B")
                 .contains("the files of node3 were deleted");
 
-        says("node2", ENOUGH);
-        voters.check();
-        assertThat(voters.rejection()).isEmpty();
+        receiveHello("node2", ENOUGH);
+        monitor.check();
+        assertThat(monitor.rejection()).isEmpty();
     }
 
-    /** Silence of both is no reason, but the last one with room must not be filled up by a majority of two. */
+    /**
+     * Two unreachable voters alone do not reject writes. Once one of them reports a full disk, only the leader is known
+     * to have space, which is not a quorum.
+     */
     @Test
     void shouldNotCountUnreachableVoterOnceAnotherIsFull() {
-        voters.check();
-        assertThat(voters.rejection()).isEmpty();
+        monitor.check();
+        assertThat(monitor.rejection()).isEmpty();
 
-        says("node2", FULL);
-        voters.check();
-        assertThat(voters.rejection()).isPresent();
+        receiveHello("node2", FULL);
+        monitor.check();
+        assertThat(monitor.rejection()).isPresent();
     }
 
     @Test
     void shouldReportWhetherOtherVotersHaveTheirFiles() {
-        assertThat(voters.isSafeWithoutThisNode()).as("nobody answers").isFalse();
-        says("node2", FULL);
-        says("node3", null);
-        assertThat(voters.isSafeWithoutThisNode()).isTrue();
-        says("node3", DELETED);
-        assertThat(voters.isSafeWithoutThisNode()).isFalse();
-        says("node3", FULL, null);
-        assertThat(voters.isSafeWithoutThisNode()).as("with a fenced voter").isFalse();
+        assertThat(monitor.isSafeWithoutThisNode()).as("no voter responds").isFalse();
+        receiveHello("node2", FULL);
+        receiveHello("node3", null);
+        assertThat(monitor.isSafeWithoutThisNode()).isTrue();
+        receiveHello("node3", DELETED);
+        assertThat(monitor.isSafeWithoutThisNode()).isFalse();
+        receiveHello("node3", FULL, null);
+        assertThat(monitor.isSafeWithoutThisNode()).as("with a fenced voter").isFalse();
     }
 
-    /** Hands leadership over as soon as it is asked. */
+    /** Completes a leadership transfer immediately. */
     private static final class Engine extends RaftEngineStub {
         private static final List<PeerAddress> VOTERS =
                 List.of(NODE1, new PeerAddress("node2", 7000), new PeerAddress("node3", 7000));
@@ -194,8 +201,8 @@ final class VoterDiskMonitorTest {
 
         @Override
         public Map<PeerAddress, PeerProgress> progress() {
-            PeerProgress inTouch = new PeerProgress(110, 10, false);
-            return Map.of(VOTERS.get(1), inTouch, VOTERS.get(2), inTouch);
+            PeerProgress reachable = new PeerProgress(110, 10, false);
+            return Map.of(VOTERS.get(1), reachable, VOTERS.get(2), reachable);
         }
 
         @Override

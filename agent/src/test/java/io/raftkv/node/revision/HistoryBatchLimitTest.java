@@ -38,7 +38,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs the real proposer and state machine, and checks that a group commit never erases the revision history. */
+/**
+ * Runs the real proposer and state machine, and checks that a group commit never erases the revision history. The
+ * history copies every replaced value, and is erased if one log entry replaces more than 16 MiB. The proposer therefore
+ * ends a group commit at 12 MiB. That is 13 of the 21 large values, so replacing all of them takes two entries.
+ */
 @Tag("slow")
 final class HistoryBatchLimitTest {
     private static final Bytes LARGE = Bytes.wrap(new byte[900_000]);
@@ -104,14 +108,15 @@ final class HistoryBatchLimitTest {
 
     @Test
     void shouldSplitSessionsThatEndTogether() {
-        commit(forAllKeys(key -> endOfSessionWith(Stream.of(key))));
+        commit(forAllKeys(key -> openSessionAndPutKeys(Stream.of(key))));
 
         assertThat(state.header().keyCount()).isZero();
         assertThat(losses).isEmpty();
     }
 
+    /** Until a new leader has applied earlier terms, it cannot know how much a command replaces. */
     @Test
-    void shouldBatchSmallWritesOnceTheLeaderHasCaughtUp() {
+    void shouldGroupDeletesOfAbsentKeysOnlyOnceTheLeaderHasCaughtUp() {
         caughtUp = false;
         assertThat(commit(forAllKeys(HistoryBatchLimitTest::delete))).isEqualTo(KEYS);
         caughtUp = true;
@@ -120,14 +125,15 @@ final class HistoryBatchLimitTest {
 
     @Test
     void shouldNameTheCauseIfOneCommandErasesTheHistory() {
-        commit(List.of(endOfSessionWith(keys())));
+        commit(List.of(openSessionAndPutKeys(keys())));
         commit(forAllKeys(HistoryBatchLimitTest::put));
         commit(List.of(write(keys().map(Mutation.Delete::new).toArray(Mutation[]::new))));
 
         assertThat(losses).containsExactly(HistoryLossCause.LARGE_SESSION, HistoryLossCause.LARGE_WRITE);
     }
 
-    private Command endOfSessionWith(Stream<Bytes> keys) {
+    /** Commits a session with a large value for each key, and returns the uncommitted command that ends it. */
+    private Command openSessionAndPutKeys(Stream<Bytes> keys) {
         commit(List.of(new Command.OpenSession(1000, Bytes.EMPTY, Bytes.EMPTY)));
         long id = state.header().revision();
         commit(keys.map(key -> write(new Mutation.Put(key, LARGE, new ExpiryPolicy.Session(id))))

@@ -25,7 +25,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 
-/** Compares the revision history of random logs with a copy of the state after each change. */
+/**
+ * Compares the revision history of random logs with a copy of the state after each change. The floor is the oldest
+ * readable revision, like the compact revision in etcd.
+ */
 final class RevisionHistoryModelTest {
     private static final int ENTRIES = 200;
 

@@ -29,7 +29,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the revision history stays bounded in age, on disk and in memory. */
+/**
+ * Checks that the revision history stays bounded in age, on disk and in memory. It keeps changes for one hour, and each
+ * {@code put} writes 1 MiB to the numbered key. The floor is the oldest readable revision.
+ */
 final class RevisionLimitsTest {
     private static final long HOUR = 3_600_000;
     private static final Bytes MEBIBYTE = Bytes.wrap(new byte[1 << 20]);
@@ -46,7 +49,7 @@ final class RevisionLimitsTest {
     }
 
     @Test
-    void shouldPruneOnlyExpiredChangesAndThenRest() {
+    void shouldPruneOnlyExpiredChangesAndThenBecomeIdle() {
         put(0);
         long expired = put(0);
         nowMillis += HOUR;
@@ -112,7 +115,7 @@ final class RevisionLimitsTest {
     }
 
     @Test
-    void shouldStartAgainIfOneEntryReplacesTooMuch() {
+    void shouldEraseTheHistoryIfOneEntryReplacesMoreThan16MiB() {
         IntStream.range(0, 40).forEach(this::put);
         long before = state.header().revision();
 
@@ -147,6 +150,7 @@ final class RevisionLimitsTest {
         assertThat(StateTotals.of(state).matches(state.header())).isTrue();
     }
 
+    /** The results of one batch may hold 16 MiB, which is enough for 15 of the values with their keys. */
     @Test
     void shouldDiscardResultsThatDoNotFitInMemoryButApplyTheirWrites() {
         put(0);

@@ -11,9 +11,13 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Data is only given up where a majority of the voters cannot be brought back. */
+/**
+ * Quorum recovery can lose data, so {@code require} throws unless a majority of the voters is permanently lost. Its
+ * argument is the restore command that an error suggests. A check consists of the survivors (the members that still
+ * have data), the stopped survivors, all members, and whether the operator has passed {@code --keep-epoch}.
+ */
 final class QuorumLossCheckTest {
-    /** One to seven voters, each of them whole, damaged or gone: 3,279 clusters. */
+    /** Covers one to seven voters, each of which is intact, unusable or lost: 3,279 clusters. */
     @Test
     void shouldReportQuorumLossExactlyWhenTooFewVotersAreIntact() {
         int clusters = 0;
@@ -37,6 +41,10 @@ final class QuorumLossCheckTest {
         assertThat(clusters).isEqualTo(3_279);
     }
 
+    /**
+     * Each base-3 digit of {@code states}, starting with the lowest for node1, is 0 for lost, 1 for intact or 2 for
+     * unusable.
+     */
     private static QuorumLossCheck cluster(int voters, int states) {
         List<Survivor> survivors = new ArrayList<>();
         List<KnownMember> members = new ArrayList<>();
@@ -57,7 +65,7 @@ final class QuorumLossCheckTest {
         } catch (CtlException e) {
             return e;
         }
-        throw new AssertionError("was taken for a loss: " + loss);
+        throw new AssertionError("recovery was not refused: " + loss);
     }
 
     @Test
@@ -95,7 +103,7 @@ final class QuorumLossCheckTest {
                 .hasMessageContaining("node1 belongs to cluster c, node2 belongs to cluster d");
     }
 
-    /** Its agent runs and answers, and the files of it would say no more than that it was left behind. */
+    /** Node3 has intact data, but from epoch 1, so only one of the three voters in epoch 2 has survived. */
     @Test
     void shouldNotCountNodesFromEarlierEpoch() {
         List<KnownMember> members =
@@ -109,6 +117,7 @@ final class QuorumLossCheckTest {
                 .doesNotThrowAnyException();
     }
 
+    /** Node2 was superseded by epoch 7, whose nodes may have newer data. */
     @Test
     void shouldRefuseWhenNewerEpochExistsElsewhere() {
         Survivor fenced = new Survivor(
@@ -121,7 +130,7 @@ final class QuorumLossCheckTest {
                         () -> new QuorumLossCheck(List.of(old, fenced), Set.of(), List.of(), false).require("restore"))
                 .hasMessageContaining("node2 may be outdated");
         assertThatCode(() -> new QuorumLossCheck(List.of(ahead, fenced), Set.of(), List.of(), false).require("restore"))
-                .as("the one that is ahead survives")
+                .as("a survivor belongs to the newer epoch")
                 .doesNotThrowAnyException();
     }
 

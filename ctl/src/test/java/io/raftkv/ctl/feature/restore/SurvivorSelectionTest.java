@@ -12,11 +12,14 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Raft §5.4.1 decides who reaches furthest; damage decides who is asked at all. */
+/**
+ * Tests which surviving node a quorum recovery rebuilds the cluster from: the usable survivor with the most up-to-date
+ * log (Raft paper, section 5.4.1).
+ */
 final class SurvivorSelectionTest {
     private static final int SURVIVORS = 3;
 
-    /** Every three survivors with terms 1 to 2, indexes 1 to 3, and each kind of health: 5,832 clusters. */
+    /** Covers all combinations of three survivors with terms 1 to 2, indexes 1 to 3 and any health: 5,832 clusters. */
     @Test
     void shouldChooseTheLaterTermThenTheLongerLogAmongTheUsable() {
         int clusters = 0;
@@ -36,23 +39,26 @@ final class SurvivorSelectionTest {
             Survivor chosen = choice.chosen();
             assertThat(usable).contains(chosen);
             for (Survivor other : usable) {
-                boolean further = other.extent().term() > chosen.extent().term()
+                boolean newer = other.extent().term() > chosen.extent().term()
                         || other.extent().term() == chosen.extent().term()
                                 && other.extent().index() > chosen.extent().index();
-                assertThat(further).as("%s instead of %s", other, chosen).isFalse();
+                assertThat(newer).as("%s instead of %s", other, chosen).isFalse();
             }
-            requireWordsForWhatIsGivenUp(survivors, choice);
-            List<Survivor> mirrored = new ArrayList<>(survivors);
-            Collections.reverse(mirrored);
-            assertThat(SurvivorSelection.select(mirrored, Optional.empty(), "restore")
+            assertWarnsAboutLostData(survivors, choice);
+            List<Survivor> reversed = new ArrayList<>(survivors);
+            Collections.reverse(reversed);
+            assertThat(SurvivorSelection.select(reversed, Optional.empty(), "restore")
                             .chosen())
-                    .as("whoever is asked first")
+                    .as("the order of the survivors is irrelevant")
                     .isEqualTo(chosen);
         }
         assertThat(clusters).isEqualTo(5_832);
     }
 
-    /** A log that grew longer in an older term holds what the newer one has replaced. */
+    /**
+     * A longer log from an older term contains entries that the newer term has replaced. The arguments of
+     * {@code isBehind} are a backup's epoch and last position.
+     */
     @Test
     void shouldCompareBackupByTermThenIndex() {
         Survivor survivor = survivor("a", 4, 120, SurvivorHealth.WHOLE);
@@ -79,19 +85,19 @@ final class SurvivorSelectionTest {
         assertThat(running.isBehind(1, new LogPosition(5, 121))).isTrue();
     }
 
-    private static void requireWordsForWhatIsGivenUp(List<Survivor> survivors, SurvivorSelection choice) {
+    private static void assertWarnsAboutLostData(List<Survivor> survivors, SurvivorSelection choice) {
         Survivor chosen = choice.chosen();
         for (Survivor other : survivors) {
-            boolean further = figure(other) > figure(chosen);
+            boolean newer = logRank(other) > logRank(chosen);
             assertThat(choice.remarks().stream()
-                            .anyMatch(words -> words.startsWith(other.node()) && words.endsWith("will be lost")))
+                            .anyMatch(remark -> remark.startsWith(other.node()) && remark.endsWith("will be lost")))
                     .as("%s, chosen %s: %s", other, chosen, choice.remarks())
-                    .isEqualTo(further);
+                    .isEqualTo(newer);
         }
     }
 
-    /** Greater for who reaches further; indexes are below ten here. */
-    private static long figure(Survivor survivor) {
+    /** Returns a number that orders logs by term and then by index, for indexes below ten. */
+    private static long logRank(Survivor survivor) {
         return survivor.extent().term() * 10 + survivor.extent().index();
     }
 
@@ -106,7 +112,7 @@ final class SurvivorSelectionTest {
 
         assertThat(choice.chosen().node()).isEqualTo("node2");
         assertThat(choice.remarks())
-                .anyMatch(words -> words.startsWith("node1 has newer data, up to index 3 of term 2"));
+                .anyMatch(remark -> remark.startsWith("node1 has newer data, up to index 3 of term 2"));
         assertThatThrownBy(() -> SurvivorSelection.select(survivors, Optional.of("node3"), "restore"))
                 .hasMessageContaining("node3: broken");
         assertThatThrownBy(() -> SurvivorSelection.select(survivors, Optional.of("node4"), "restore"))

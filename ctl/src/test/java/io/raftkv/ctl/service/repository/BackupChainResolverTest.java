@@ -26,11 +26,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Generated histories with backups of them, some lost or damaged; each question is answered a second time by trying
- * all.
+ * Tests which chain of a full backup and its incremental backups a restore uses. The seeded tests generate backups,
+ * some of them missing or corrupt, and compare the resolver with an exhaustive search.
  */
 @Tag("seeded")
 final class BackupChainResolverTest {
+    /** The repository's name in error messages. */
+    private static final String LOCATION = "here";
+
     private static final long START = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
     private final List<GeneratedHistory> histories = new ArrayList<>();
@@ -38,7 +41,9 @@ final class BackupChainResolverTest {
     private BackupChainResolver chains;
     private final Map<String, List<CatalogEntry>> ancestries = new HashMap<>();
 
-    /** One cluster with restores in between, so that indexes repeat, and perhaps another one. */
+    /**
+     * Generates one cluster's epochs, whose indexes overlap as they do after restores, and sometimes a second cluster.
+     */
     private void generate(Random random) {
         histories.clear();
         ancestries.clear();
@@ -69,17 +74,17 @@ final class BackupChainResolverTest {
         return entries.stream().filter(each -> each.id().equals(id)).findFirst();
     }
 
-    /** Oldest first; empty when the beginning cannot be reached. */
+    /** Returns the chain from the full backup to the entry, or an empty list if any link is missing or corrupt. */
     private List<CatalogEntry> ancestry(CatalogEntry entry) {
         List<CatalogEntry> known = ancestries.get(entry.id());
         if (known == null) {
-            known = trace(entry);
+            known = computeAncestry(entry);
             ancestries.put(entry.id(), known);
         }
         return known;
     }
 
-    private List<CatalogEntry> trace(CatalogEntry entry) {
+    private List<CatalogEntry> computeAncestry(CatalogEntry entry) {
         if (entry.verification() != null) {
             return List.of();
         }
@@ -95,8 +100,8 @@ final class BackupChainResolverTest {
         return before.isEmpty() ? List.of() : all;
     }
 
-    /** The entry that a restore of this backup would end with; empty when it cannot know the target. */
-    private OptionalLong reached(CatalogEntry end, RestoreTarget target) {
+    /** Returns the index at which a restore of this backup stops, or empty if its chain does not cover the target. */
+    private OptionalLong restoredIndex(CatalogEntry end, RestoreTarget target) {
         List<CatalogEntry> all = ancestry(end);
         if (all.isEmpty()) {
             return OptionalLong.empty();
@@ -127,12 +132,12 @@ final class BackupChainResolverTest {
                 .orElseThrow();
     }
 
-    private List<GeneratedHistory> newestFirst(List<CatalogEntry> among) {
-        List<GeneratedHistory> order = new ArrayList<>(new HashSet<>(among.stream()
+    private List<GeneratedHistory> newestFirst(List<CatalogEntry> candidates) {
+        List<GeneratedHistory> order = new ArrayList<>(new HashSet<>(candidates.stream()
                 .filter(entry -> !ancestry(entry).isEmpty())
                 .map(this::historyOf)
                 .toList()));
-        order.sort(Comparator.comparingLong(history -> -among.stream()
+        order.sort(Comparator.comparingLong(history -> -candidates.stream()
                 .filter(entry -> historyOf(entry) == history && !ancestry(entry).isEmpty())
                 .mapToLong(CatalogEntry::createdMillis)
                 .max()
@@ -140,37 +145,37 @@ final class BackupChainResolverTest {
         return order;
     }
 
-    private void requireRight(
-            List<CatalogEntry> among, RestoreTarget target, java.util.function.Supplier<ChainSelection> asked) {
-        List<CatalogEntry> holding =
-                among.stream().filter(each -> reached(each, target).isPresent()).toList();
-        if (holding.isEmpty()) {
-            assertThatThrownBy(asked::get).isInstanceOfSatisfying(PointNotCoveredException.class, refused -> {
+    private void assertMatchesExhaustiveSearch(
+            List<CatalogEntry> candidates, RestoreTarget target, java.util.function.Supplier<ChainSelection> resolve) {
+        List<CatalogEntry> covering =
+                candidates.stream().filter(each -> restoredIndex(each, target).isPresent()).toList();
+        if (covering.isEmpty()) {
+            assertThatThrownBy(resolve::get).isInstanceOfSatisfying(PointNotCoveredException.class, refused -> {
                 assertThat(refused.exitCode()).isEqualTo(ExitCode.NOT_COVERED);
-                requireNearest(among, target, refused);
+                assertReportsNearestPoints(candidates, target, refused);
             });
             return;
         }
-        ChainSelection chainSelection = asked.get();
+        ChainSelection chainSelection = resolve.get();
         CatalogEntry end = chainSelection.chain().end();
         assertThat(chainSelection.chain().archives()).isEqualTo(ancestry(end));
-        GeneratedHistory newest = newestFirst(among).stream()
-                .filter(history -> holding.stream().anyMatch(each -> historyOf(each) == history))
+        GeneratedHistory newest = newestFirst(candidates).stream()
+                .filter(history -> covering.stream().anyMatch(each -> historyOf(each) == history))
                 .findFirst()
                 .orElseThrow();
         assertThat(historyOf(end)).as("history of %s", end).isSameAs(newest);
         Set<GeneratedHistory> others =
-                new HashSet<>(holding.stream().map(this::historyOf).toList());
+                new HashSet<>(covering.stream().map(this::historyOf).toList());
         assertThat(chainSelection.others()).hasSize(others.size() - 1);
         List<CatalogEntry> same =
-                holding.stream().filter(each -> historyOf(each) == newest).toList();
+                covering.stream().filter(each -> historyOf(each) == newest).toList();
         long furthest = same.stream()
-                .mapToLong(each -> reached(each, target).orElseThrow())
+                .mapToLong(each -> restoredIndex(each, target).orElseThrow())
                 .max()
                 .orElseThrow();
-        assertThat(reached(end, target)).as("by %s", end).hasValue(furthest);
+        assertThat(restoredIndex(end, target)).as("by %s", end).hasValue(furthest);
         assertThat(chainSelection.chain().archives().stream()
-                        .filter(each -> reached(each, target).equals(OptionalLong.of(furthest))))
+                        .filter(each -> restoredIndex(each, target).equals(OptionalLong.of(furthest))))
                 .as("no archive that is not needed")
                 .hasSizeLessThanOrEqualTo(
                         target instanceof RestoreTarget.AtTime
@@ -178,7 +183,7 @@ final class BackupChainResolverTest {
                                 : 1);
     }
 
-    private void requireNearest(List<CatalogEntry> among, RestoreTarget target, PointNotCoveredException refused) {
+    private void assertReportsNearestPoints(List<CatalogEntry> candidates, RestoreTarget target, PointNotCoveredException refused) {
         boolean time = target instanceof RestoreTarget.AtTime;
         long wanted = time
                 ? ((RestoreTarget.AtTime) target).wanted().toEpochMilli()
@@ -186,9 +191,9 @@ final class BackupChainResolverTest {
         ToLongFunction<RecoveryPoint> measure = time ? RecoveryPoint::stampMillis : RecoveryPoint::index;
         OptionalLong before = OptionalLong.empty();
         OptionalLong after = OptionalLong.empty();
-        for (GeneratedHistory history : newestFirst(among)) {
+        for (GeneratedHistory history : newestFirst(candidates)) {
             TreeSet<Long> known = new TreeSet<>();
-            for (CatalogEntry end : among) {
+            for (CatalogEntry end : candidates) {
                 List<CatalogEntry> all = historyOf(end) == history ? ancestry(end) : List.of();
                 if (!all.isEmpty() && time) {
                     known.add(end.lastStampMillis());
@@ -234,14 +239,14 @@ final class BackupChainResolverTest {
             generate(random);
             for (int i = 0; i < 10; i++) {
                 RestoreTarget target = target(random);
-                requireRight(entries, target, () -> chains.choose(target, "here"));
+                assertMatchesExhaustiveSearch(entries, target, () -> chains.choose(target, LOCATION));
                 if (!entries.isEmpty()) {
                     CatalogEntry named = entries.get(random.nextInt(entries.size()));
                     List<CatalogEntry> related = entries.stream()
                             .filter(each -> ancestry(each).contains(named)
                                     || ancestry(named).contains(each))
                             .toList();
-                    requireRight(related, target, () -> chains.chooseWith(named.id(), target, "here"));
+                    assertMatchesExhaustiveSearch(related, target, () -> chains.chooseWith(named.id(), target, LOCATION));
                 }
             }
         });
@@ -264,7 +269,7 @@ final class BackupChainResolverTest {
         });
     }
 
-    /** The clock of the node that a backup came from ran ahead: that must not make it the latest for a day. */
+    /** One backup's node had a clock that was a day ahead, which must not make that backup the newest for a day. */
     @Test
     void shouldTreatChainWithHighestIndexAsNewest() {
         CatalogEntry ahead =
@@ -284,6 +289,7 @@ final class BackupChainResolverTest {
                 .containsExactly(newest);
     }
 
+    /** The only backup covers the indexes 10 to 20, which were written 900 and 1,000 ms after the Unix epoch. */
     @Test
     void shouldReportNearestRestorePointsAsIndexAndTime() {
         CatalogEntry only = CatalogEntryFixtures.verified(Instant.ofEpochMilli(START), null);
@@ -304,7 +310,7 @@ final class BackupChainResolverTest {
                 .hasMessageContaining("no backup in /backup covers the end");
     }
 
-    /** A machine whose clock was ahead for one night must not hide everything that came later. */
+    /** A backup with a future timestamp must not hide the backups that were created after it. */
     @Test
     void shouldSelectNewestEntryByIndexInsteadOfTimestamp() {
         CatalogEntry future = CatalogEntryFixtures.reaching(20, Instant.parse("2030-01-01T00:00:00Z"));

@@ -13,6 +13,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests the file of backup metrics for Prometheus's textfile collector. {@code recordFailure} takes an exit code, and
+ * {@code recordBackup} a duration in milliseconds. Each archive has 4 bytes, and {@code CREATED} is the Unix time
+ * 1767225600.
+ */
 final class BackupMetricsFileTest {
     private static final Instant CREATED = Instant.parse("2026-01-01T00:00:00Z");
     private static final String LABELS = "{cluster=\"prod\",repo=\"main\",kind=\"%s\"} ";

@@ -21,6 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/**
+ * Tests which backups a prune deletes from a repository directory. The numbers passed to {@link BackupSequence} are
+ * each backup's last log index, and its default cluster is "one".
+ */
 final class BackupPrunerTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final BackupRetentionPolicy KEEP_ONE = new BackupRetentionPolicy(1, 0, 0, 0, 0);
@@ -39,6 +43,10 @@ final class BackupPrunerTest {
         repository = Repository.open(storage);
     }
 
+    /**
+     * Stores a verified backup dated {@code hour} hours after the start, which is full if it has no parent, and returns
+     * its ID.
+     */
     private String add(int hour, String parent) throws IOException {
         return store(CatalogEntryFixtures.verified(START.plus(Duration.ofHours(hour)), parent))
                 .id();
@@ -90,7 +98,7 @@ final class BackupPrunerTest {
         assertThat(remaining()).hasSize(2);
     }
 
-    /** The catalogue alone would keep the one that is gone, and delete the others. */
+    /** A prune that trusted the catalog would keep only the backup whose archive is missing. */
     @Test
     void shouldKeepNewestBackupWhoseArchiveExists() throws IOException {
         add(0, null);
@@ -105,6 +113,7 @@ final class BackupPrunerTest {
                 .hasSize(1);
     }
 
+    /** A drill is a test restore. */
     @Test
     void shouldKeepDrillRecordsOfPrunedBackups() throws IOException {
         String drilled = add(0, null);
@@ -121,6 +130,7 @@ final class BackupPrunerTest {
         assertThat(new CatalogConsistencyCheck(repository).run()).isEmpty();
     }
 
+    /** A final backup preserves the data that a restore replaced. */
     @ParameterizedTest
     @CsvSource({"6, true", "8, false"})
     void shouldKeepAFinalBackupForAWeekWithoutCountingIt(int ageDays, boolean kept) throws IOException {
@@ -146,7 +156,7 @@ final class BackupPrunerTest {
         assertThat(directory.resolve("b-2026.tar.gz")).hasContent("somebody's");
     }
 
-    /** A cable, or a server that was away: nothing goes for that, and nothing that continues it. */
+    /** An I/O error does not prove corruption, so the backup and its incremental backup are kept. */
     @Test
     void shouldKeepBackupAfterTransientReadFailure() throws IOException {
         String unread = add(0, null);

@@ -13,7 +13,11 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Branches in catalogs without lineages, as versions before 1.3.0 wrote them. */
+/**
+ * Tests restore selection and pruning when a restore or a reverted disk has split a cluster's backups into branches.
+ * The catalog has no lineages (term fingerprints), as in versions before 1.3.0, so only epochs, indexes and times
+ * distinguish the branches. {@code backUp} takes an epoch and a last index.
+ */
 final class BranchTreeTest {
     private static final BackupRetentionPolicy KEEP_ONE = new BackupRetentionPolicy(1, 0, 0, 0, 0);
 
@@ -31,10 +35,10 @@ final class BranchTreeTest {
                         .chain()
                         .end())
                 .isEqualTo(before);
-        assertThat(pruned()).containsExactly(before, after);
+        assertThat(pruneAndList()).containsExactly(before, after);
 
         retire(before, after);
-        assertThat(pruned()).containsExactly(after);
+        assertThat(pruneAndList()).containsExactly(after);
     }
 
     @Test
@@ -62,7 +66,7 @@ final class BranchTreeTest {
         now = now.plusSeconds(60);
         CatalogEntry again = add(1, 50, before.lastStampMillis());
 
-        assertThat(pruned()).containsExactly(after, again);
+        assertThat(pruneAndList()).containsExactly(after, again);
     }
 
     @Test
@@ -73,7 +77,7 @@ final class BranchTreeTest {
 
         assertThatThrownBy(() -> latest(Optional.empty())).hasMessageContainingAll(abandoned.id(), live.id());
         assertThat(latest(Optional.of(HistoryPoint.startOfEpoch("one", 1)))).isEqualTo(live);
-        assertThat(pruned()).containsExactly(abandoned, live);
+        assertThat(pruneAndList()).containsExactly(abandoned, live);
     }
 
     @Test
@@ -91,9 +95,9 @@ final class BranchTreeTest {
         CatalogEntry evidence = backUp(1, 20);
         CatalogEntry live = backUp(1, 100);
 
-        pruned();
+        pruneAndList();
 
-        assertThat(pruned()).containsExactly(reverted, evidence, live);
+        assertThat(pruneAndList()).containsExactly(reverted, evidence, live);
         assertThat(latest(Optional.of(live.end()))).isEqualTo(live);
     }
 
@@ -116,16 +120,18 @@ final class BranchTreeTest {
         assertThat(catalog.entries()).containsExactly(nextDay);
     }
 
+    /** Confirms that the successor has replaced the branch, which allows the branch to be pruned. */
     private void retire(CatalogEntry branch, CatalogEntry successor) {
         catalog.update(tree -> tree.retire(
                 tree.containing(branch).get(0), tree.containing(successor).get(0)));
     }
 
+    /** Selects the latest backup. {@code live} is the running cluster's position, or empty if it does not respond. */
     private CatalogEntry latest(Optional<HistoryPoint> live) {
         return catalog.selector(live).latest(Optional.empty());
     }
 
-    private List<CatalogEntry> pruned() {
+    private List<CatalogEntry> pruneAndList() {
         catalog.prune(KEEP_ONE, Optional.empty());
         return catalog.entries();
     }

@@ -2,7 +2,7 @@ package io.raftkv.ctl.service.repository;
 
 import java.io.IOException;
 
-/** A place where archives find room, and entries of the catalogue do not. */
+/** A storage that accepts archives, but fails with a full disk when a catalog entry is written. */
 final class CatalogDiskFullStorage extends ForwardingStorage {
     CatalogDiskFullStorage(RepositoryStorage storage) {
         super(storage);

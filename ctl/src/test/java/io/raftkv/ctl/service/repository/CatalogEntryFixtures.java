@@ -3,7 +3,7 @@ package io.raftkv.ctl.service.repository;
 import io.raftkv.command.LogPosition;
 import java.time.Instant;
 
-/** Catalogue entries of archives that need not exist. */
+/** Creates catalog entries whose archives need not exist. */
 final class CatalogEntryFixtures {
     private CatalogEntryFixtures() {}
 
@@ -51,7 +51,7 @@ final class CatalogEntryFixtures {
                 null);
     }
 
-    /** @param last index of its last entry */
+    /** Returns a verified full backup with a snapshot at index 10 and the log up to {@code last}. */
     static CatalogEntry reaching(long last, Instant created) {
         return spanning(10, last, created, null);
     }

@@ -16,9 +16,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Selects backups by time from one log. All times are hours after a date in the past. */
+/**
+ * Tests restores to a point in time when a clock was wrong. All times are hours after a date in the past. Each backup
+ * has three clock readings: the leader's for the last write, the source node's, and the backup job's.
+ */
 final class ClockFaultsTest {
     private static final int MONTH = 30 * 24;
+    private static final String LOCATION = "here";
 
     private final List<CatalogEntry> entries = new ArrayList<>();
     private long highestStampMillis;
@@ -35,8 +39,8 @@ final class ClockFaultsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldRefuseTimesAfterAFastClockEvenOnceItsTimeHasPassed(boolean newCatalog) {
-        recordsTimes = newCatalog;
+    void shouldRefuseTimesAfterAFastClockEvenOnceItsTimeHasPassed(boolean catalogRecordsTimes) {
+        recordsTimes = catalogRecordsTimes;
         String first = full(0, 1, 1);
         incremental(MONTH + 2, 3, 3);
         incremental(4, 5, 5);
@@ -48,8 +52,8 @@ final class ClockFaultsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldDistrustABackupWhoseJobSharedTheFastClock(boolean newCatalog) {
-        recordsTimes = newCatalog;
+    void shouldDistrustABackupWhoseJobSharedTheFastClock(boolean catalogRecordsTimes) {
+        recordsTimes = catalogRecordsTimes;
         full(0, 1, 1);
         incremental(MONTH + 2, MONTH + 3, MONTH + 3);
         full(4, 5, 5);
@@ -120,7 +124,7 @@ final class ClockFaultsTest {
 
     private String choose(int hour) {
         return BackupChainResolver.of(entries)
-                .choose(new RestoreTarget.AtTime(time(hour)), "here")
+                .choose(new RestoreTarget.AtTime(time(hour)), LOCATION)
                 .chain()
                 .end()
                 .id();

@@ -7,25 +7,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A place whose user is killed after some changes, and then does nothing any more. Locks and marks name a process that
- * is gone, so that others find the user dead without waiting.
+ * Simulates a process that is killed after a number of storage changes, so that all later calls fail. Its locks and
+ * markers name a process that does not exist, so other clients can take them over without waiting.
  */
 public final class CrashingStorage extends ForwardingStorage {
-    private int left;
+    private int remainingChanges;
 
-    /** @param changes that succeed */
+    /** @param changes the number of changes that succeed */
     public CrashingStorage(RepositoryStorage storage, int changes) {
         super(storage);
-        this.left = changes;
+        this.remainingChanges = changes;
     }
 
     public boolean isDead() {
-        return left < 0;
+        return remainingChanges < 0;
     }
 
-    private void change() throws IOException {
-        if (left >= 0) {
-            left--;
+    private void countChange() throws IOException {
+        if (remainingChanges >= 0) {
+            remainingChanges--;
         }
         requireAlive();
     }
@@ -36,7 +36,7 @@ public final class CrashingStorage extends ForwardingStorage {
         }
     }
 
-    private static byte[] ofTheDead(byte[] content) throws IOException {
+    private static byte[] withDeadHolder(byte[] content) throws IOException {
         Optional<RepositoryLockHolder> holder = RepositoryLockHolder.decode(content);
         if (holder.isEmpty() || holder.get().process() == null) {
             return content;
@@ -71,31 +71,31 @@ public final class CrashingStorage extends ForwardingStorage {
 
     @Override
     public boolean create(String name, byte[] content) throws IOException {
-        change();
-        return super.create(name, ofTheDead(content));
+        countChange();
+        return super.create(name, withDeadHolder(content));
     }
 
     @Override
     public void put(String name, byte[] content) throws IOException {
-        change();
+        countChange();
         super.put(name, content);
     }
 
     @Override
     public boolean refresh(String name, byte[] content) throws IOException {
         requireAlive();
-        return super.refresh(name, ofTheDead(content));
+        return super.refresh(name, withDeadHolder(content));
     }
 
     @Override
     public boolean delete(String name) throws IOException {
-        change();
+        countChange();
         return super.delete(name);
     }
 
     @Override
     public boolean revoke(String name) throws IOException {
-        change();
+        countChange();
         return super.revoke(name);
     }
 
@@ -107,19 +107,19 @@ public final class CrashingStorage extends ForwardingStorage {
 
     @Override
     public void uploadStaged(String archive) throws IOException {
-        change();
+        countChange();
         super.uploadStaged(archive);
     }
 
     @Override
     public void publish(String archive) throws IOException {
-        change();
+        countChange();
         super.publish(archive);
     }
 
     @Override
     public void discard(String archive) throws IOException {
-        change();
+        countChange();
         super.discard(archive);
     }
 }

@@ -8,6 +8,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/**
+ * An extra full backup keeps restores fast. It is due once the log since the last full backup has 400,000 entries or
+ * 128 MiB and is twice as large as the data, or once a full backup of at least 64 MiB would shrink to a quarter. The
+ * node's snapshot predicts the next full backup's size.
+ */
 final class ExtraFullBackupPolicyTest {
     private final ExtraFullBackupPolicy policy = new ExtraFullBackupPolicy(ExtraFullBackupPolicy.SLOW_ENTRIES);
 

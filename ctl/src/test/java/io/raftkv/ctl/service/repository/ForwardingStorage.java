@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Another place, as it is; for those that change something about it. */
+/** Delegates to another storage, so that subclasses can override single operations. */
 public abstract class ForwardingStorage implements RepositoryStorage {
     private final RepositoryStorage storage;
 

@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** The log of one epoch, and backups that were made while it grew. */
+/** Generates the random log of one epoch and its backups. Some backups are corrupt or do not continue their parent. */
 final class GeneratedHistory {
     final String cluster;
     final long epoch;
     final long firstIndex;
-    /** Leader's time of each entry, the first one that of {@code firstIndex}; never falling, often the same. */
+    /** The leader's timestamp of each entry from {@code firstIndex} onward. Timestamps repeat, but never decrease. */
     final List<Long> stamps = new ArrayList<>();
 
     final List<CatalogEntry> backups = new ArrayList<>();
@@ -19,7 +19,7 @@ final class GeneratedHistory {
     private final Random random;
     private final long end;
 
-    /** @param startMillis no entry and no backup is older */
+    /** @param startMillis the earliest time of any entry or backup */
     GeneratedHistory(String cluster, long epoch, long firstIndex, long startMillis, Random random) {
         this.cluster = cluster;
         this.epoch = epoch;
@@ -32,7 +32,7 @@ final class GeneratedHistory {
             at += random.nextInt(3) * 400L;
             stamps.add(at);
             if (random.nextInt(backupEvery) == 0) {
-                // Nothing is written for a while: the end of a backup can be later than its last entry.
+                // The cluster may be idle, so a backup can end later than its last entry.
                 at += random.nextInt(3) == 0 ? 300 : 0;
                 backUp(startMillis + i * 1000L, at);
             }
@@ -40,7 +40,7 @@ final class GeneratedHistory {
         end = Math.max(at, startMillis + entries * 1000L) + 1000;
     }
 
-    /** Everything in it is older. */
+    /** Returns a time after all entries and backups. */
     long endMillis() {
         return end;
     }
@@ -63,8 +63,8 @@ final class GeneratedHistory {
             return;
         }
         CatalogEntry parent = backups.get(backups.size() - 1 - random.nextInt(Math.min(3, backups.size())));
-        boolean astray = random.nextInt(20) == 0 && parent.last().index() > firstIndex;
-        LogPosition follows = astray ? position(parent.last().index() - 1) : parent.last();
+        boolean discontinuous = random.nextInt(20) == 0 && parent.last().index() > firstIndex;
+        LogPosition follows = discontinuous ? position(parent.last().index() - 1) : parent.last();
         backups.add(entry(id, parent.id(), follows, parent.lastStampMillis(), last, stamp, created));
     }
 

@@ -7,13 +7,17 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Simulates a day of continuous backup, which adds an incremental archive every 10 seconds and merges small archives
+ * into larger ones. A merge reads the log again, so the nodes must retain that part of their WAL.
+ */
 @Tag("slow")
 final class MergePolicyTest {
     private static final int INTERVALS_PER_DAY = 8640;
 
     @Test
     void shouldKeepADaysChainShortAndWriteEachEntryAtMostThreeTimes() {
-        Day day = followForADay(1_000);
+        Day day = simulateADay(1_000);
 
         assertThat(day.longestChain()).isLessThan(70);
         assertThat(day.writtenBytes()).isLessThanOrEqualTo(3L * INTERVALS_PER_DAY * 1_000);
@@ -23,14 +27,14 @@ final class MergePolicyTest {
     void shouldBoundTheLogThatNodesRetainForMergesUnderHeavyLoad() {
         long bytesPerInterval = 3 << 20;
 
-        assertThat(followForADay(bytesPerInterval).mostRetainedEntries() * bytesPerInterval)
+        assertThat(simulateADay(bytesPerInterval).mostRetainedEntries() * bytesPerInterval)
                 .isLessThan(MergePolicy.FINAL_BYTES);
     }
 
     private record Day(int longestChain, long writtenBytes, long mostRetainedEntries) {}
 
     /** Each interval adds one log entry. */
-    private static Day followForADay(long bytesPerInterval) {
+    private static Day simulateADay(long bytesPerInterval) {
         BackupChain chain = new BackupChain(List.of(entry(0, 0, 0, null)));
         int longest = 0;
         long written = 0;

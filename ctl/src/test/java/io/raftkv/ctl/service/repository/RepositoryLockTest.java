@@ -22,8 +22,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests the lock files with which processes share a backup repository. A holder refreshes its file periodically.
+ * Another process can take the lock over once it has expired, or once the holder is known to be dead.
+ */
 final class RepositoryLockTest {
-    private static final RepositoryLockTiming NEVER_SIGNS =
+    private static final RepositoryLockTiming EIGHT_HOUR_EXPIRY =
             new RepositoryLockTiming(Duration.ofHours(8), Duration.ofHours(1));
 
     @TempDir
@@ -37,7 +41,7 @@ final class RepositoryLockTest {
     void init() throws IOException {
         storage = new DirectoryStorage(new LocalDisk(), directory.resolve("repo"));
         Repository.init(storage, Optional.empty(), Optional.empty(), Instant.now());
-        repository = Repository.open(storage, NEVER_SIGNS);
+        repository = Repository.open(storage, EIGHT_HOUR_EXPIRY);
     }
 
     private Path onlyLock() throws IOException {
@@ -46,7 +50,7 @@ final class RepositoryLockTest {
         return directory.resolve("repo/locks").resolve(locks.get(0).name());
     }
 
-    private void foreignLock(RepositoryLockHolder holder, Duration age) throws IOException {
+    private void writeForeignLock(RepositoryLockHolder holder, Duration age) throws IOException {
         storage.create("locks/foreign.json", holder.encode());
         Files.setLastModifiedTime(
                 directory.resolve("repo/locks/foreign.json"),
@@ -65,7 +69,7 @@ final class RepositoryLockTest {
                         CtlException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.LOCKED));
     }
 
-    /** A backup that takes longer than the pause between two must not be joined by the next one, and the one after. */
+    /** Scheduled runs must not pile up if a backup takes longer than the interval between them. */
     @Test
     void shouldAllowOneRunPerScheduleAtATime() throws IOException {
         Optional<String> schedule = Optional.of("prod");
@@ -86,8 +90,9 @@ final class RepositoryLockTest {
     void shouldTakeOverLockOfDeadProcess() throws IOException {
         ProcessIdentity self = ProcessIdentity.ofThisProcess();
         RepositoryLockHolder own = RepositoryLockHolder.ofThisProcess("x", true, Instant.now());
+        // The same PID with another start time identifies a process that has exited.
         ProcessIdentity gone = new ProcessIdentity(self.pid(), self.startTicks() - 1, self.bootId());
-        foreignLock(holder(gone, own.pidNamespace()), Duration.ZERO);
+        writeForeignLock(holder(gone, own.pidNamespace()), Duration.ZERO);
 
         try (RepositoryLock lock = repository.lockExclusive("backup prune", takenOver::add)) {
             lock.requireHeld();
@@ -103,7 +108,7 @@ final class RepositoryLockTest {
         for (RepositoryLockHolder other : List.of(
                 holder(new ProcessIdentity(1, 1, "another-boot"), own.pidNamespace()),
                 holder(new ProcessIdentity(self.pid(), 1, self.bootId()), "pid:[1]"))) {
-            foreignLock(other, Duration.ofHours(7));
+            writeForeignLock(other, Duration.ofHours(7));
             assertLocked(() -> repository.lockShared("backup create", takenOver::add));
             storage.delete("locks/foreign.json");
         }
@@ -111,7 +116,7 @@ final class RepositoryLockTest {
 
     @Test
     void shouldTakeOverLockAfterHeartbeatTimeout() throws IOException {
-        foreignLock(holder(new ProcessIdentity(1, 1, "another-boot"), ""), Duration.ofHours(9));
+        writeForeignLock(holder(new ProcessIdentity(1, 1, "another-boot"), ""), Duration.ofHours(9));
 
         repository.lockExclusive("backup prune", takenOver::add).close();
 
@@ -137,22 +142,25 @@ final class RepositoryLockTest {
             FileTime longAgo = FileTime.from(Instant.now().minus(Duration.ofHours(1)));
             Files.setLastModifiedTime(file, longAgo);
             Await.that(
-                    "a sign of life",
+                    "a refresh of the lock",
                     Duration.ofSeconds(30),
                     () -> Files.getLastModifiedTime(file).compareTo(longAgo) > 0);
             lock.requireHeld();
         }
     }
 
-    /** Everything that could sign was stopped with the process: the file is there, and nobody may rely on it. */
+    /**
+     * A holder that cannot refresh its lock stops relying on it after half of the expiry time, even though the file
+     * still exists. The lock stays lost when refreshes work again.
+     */
     @Test
     void shouldTreatLockAsLostBeforeOthersCanTakeOver() throws Exception {
         RepositoryLockTiming times = new RepositoryLockTiming(Duration.ofMillis(400), Duration.ofMillis(100));
-        StallingStorage stopped = new StallingStorage(storage);
-        try (RepositoryLock lock = Repository.open(stopped, times).lockShared("backup create", takenOver::add)) {
+        StallingStorage stalling = new StallingStorage(storage);
+        try (RepositoryLock lock = Repository.open(stalling, times).lockShared("backup create", takenOver::add)) {
             lock.requireHeld();
-            stopped.stop();
-            Await.that("trust to end", Duration.ofSeconds(30), () -> {
+            stalling.stall();
+            Await.that("the lock to count as lost", Duration.ofSeconds(30), () -> {
                 try {
                     lock.requireHeld();
                     return false;
@@ -162,7 +170,7 @@ final class RepositoryLockTest {
                     return false;
                 }
             });
-            stopped.goOn();
+            stalling.resume();
             assertLocked(() -> {
                 lock.requireHeld();
                 return lock;

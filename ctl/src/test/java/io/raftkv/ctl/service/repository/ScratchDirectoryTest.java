@@ -14,6 +14,10 @@ final class ScratchDirectoryTest {
     @TempDir
     private Path parent;
 
+    /**
+     * Creating a scratch directory checks the other directories' lock files to find abandoned ones. Closing any
+     * descriptor of a file releases the process's POSIX lock on it, so that check must skip the process's own files.
+     */
     @Test
     void shouldKeepItsLockWhenTheSameProcessCreatesAnotherDirectory() throws IOException {
         List<Path> cleared = new ArrayList<>();

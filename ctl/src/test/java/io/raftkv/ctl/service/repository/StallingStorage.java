@@ -2,25 +2,25 @@ package io.raftkv.ctl.service.repository;
 
 import java.io.IOException;
 
-/** A place that can stop to answer signs of life, as a mount does whose server is away. */
+/** A storage whose lock refreshes can be made to fail, like those on a mount whose server is unreachable. */
 final class StallingStorage extends ForwardingStorage {
-    private volatile boolean stopped;
+    private volatile boolean stalled;
 
     StallingStorage(RepositoryStorage storage) {
         super(storage);
     }
 
-    void stop() {
-        stopped = true;
+    void stall() {
+        stalled = true;
     }
 
-    void goOn() {
-        stopped = false;
+    void resume() {
+        stalled = false;
     }
 
     @Override
     public boolean refresh(String name, byte[] content) throws IOException {
-        if (stopped) {
+        if (stalled) {
             throw new IOException("the server is away");
         }
         return super.refresh(name, content);
