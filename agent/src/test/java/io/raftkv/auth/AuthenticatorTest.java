@@ -41,7 +41,10 @@ final class AuthenticatorTest {
                 bad("two parts", AuthFailureReason.BAD_TOKEN, "Bearer " + parts[0] + "." + parts[1]),
                 bad("no signature", AuthFailureReason.BAD_TOKEN, "Bearer " + parts[0] + "." + parts[1] + "."),
                 bad("four parts", AuthFailureReason.BAD_TOKEN, "Bearer " + VALID_JWT + ".x"),
-                bad("truncated signature", AuthFailureReason.BAD_TOKEN, "Bearer " + VALID_JWT.substring(0, VALID_JWT.length() - 4)),
+                bad(
+                        "truncated signature",
+                        AuthFailureReason.BAD_TOKEN,
+                        "Bearer " + VALID_JWT.substring(0, VALID_JWT.length() - 4)),
                 bad(
                         "claims changed",
                         AuthFailureReason.BAD_TOKEN,

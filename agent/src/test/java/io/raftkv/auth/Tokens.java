@@ -40,7 +40,7 @@ public final class Tokens {
     }
 
     /** Returns a JWT with the write role. Each additional claim in {@code more} must start with a comma. */
-    public static String ofOwner(String subject, String more, long expires) {
+    public static String ofWriter(String subject, String more, long expires) {
         String claims = "{\"sub\":\"" + subject + "\",\"role\":\"write\",\"exp\":" + expires + more + "}";
         return signed("{\"alg\":\"HS256\"}", claims, SECRET);
     }

@@ -101,9 +101,11 @@ final class PrefixPermissionsTest {
         String readable = "{\"op\":\"delete\",\"key\":\"shared/a\"}";
         String ifForeign = ",\"conditions\":[{\"key\":\"wages/a\",\"revision\":0}]";
 
-        assertThat(assertForbidden(client.post("/batch", "{\"operations\":[" + own + "," + readable + "]}", billingAuth)))
+        assertThat(assertForbidden(
+                        client.post("/batch", "{\"operations\":[" + own + "," + readable + "]}", billingAuth)))
                 .startsWith("operations[1]: ");
-        assertThat(assertForbidden(client.post("/batch", "{\"operations\":[" + own + "]" + ifForeign + "}", billingAuth)))
+        assertThat(assertForbidden(
+                        client.post("/batch", "{\"operations\":[" + own + "]" + ifForeign + "}", billingAuth)))
                 .startsWith("conditions[0]: ");
         assertThat(server.kv.writes).isZero();
     }

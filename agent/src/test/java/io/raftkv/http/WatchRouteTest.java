@@ -174,13 +174,13 @@ final class WatchRouteTest {
 
         WatchChange binary =
                 new WatchChange("put", "/wA=", "base64", "/wA=", "base64", null, 2, null, null, null, null, null);
-        assertThat(one.news().changes()).containsExactly(binary);
-        assertThat(all.news().changes().get(0).value()).isEmpty();
-        assertThat(all.news().changes()).containsExactly(binary);
-        assertThat(all.news().changes())
+        assertThat(one.nextNonBookmark().changes()).containsExactly(binary);
+        assertThat(all.nextNonBookmark().changes().get(0).value()).isEmpty();
+        assertThat(all.nextNonBookmark().changes()).containsExactly(binary);
+        assertThat(all.nextNonBookmark().changes())
                 .containsExactly(new WatchChange(
                         "put", "a\n\"\u00e4", null, "line\nfeed", null, null, 3, null, null, null, null, null));
-        assertThat(all.news().changes())
+        assertThat(all.nextNonBookmark().changes())
                 .containsExactly(
                         new WatchChange("put", "large", null, null, null, true, 4, null, null, null, null, null));
     }
@@ -194,7 +194,7 @@ final class WatchRouteTest {
                 .collect(Collectors.joining(","));
         client.post("/batch", "{\"operations\":[" + operations + "]}");
 
-        List<WatchLine> lines = List.of(watch.news(), watch.news(), watch.news());
+        List<WatchLine> lines = List.of(watch.nextNonBookmark(), watch.nextNonBookmark(), watch.nextNonBookmark());
 
         assertThat(lines).extracting(WatchLine::revision).containsExactly(null, null, 5L);
         assertThat(lines).flatExtracting(WatchLine::changes).hasSize(5);
@@ -442,7 +442,7 @@ final class WatchRouteTest {
     private void flood(WatchClient fastClient) throws IOException {
         for (int i = 0; i < 150; i++) {
             server.kv.set("a", "v".repeat(60_000));
-            assertThat(fastClient.news().revision()).isEqualTo(i + 1);
+            assertThat(fastClient.nextNonBookmark().revision()).isEqualTo(i + 1);
         }
     }
 
@@ -467,7 +467,7 @@ final class WatchRouteTest {
         server.tokens.revokeAll();
         server.kv.set("app/b", "secret");
 
-        assertThat(watch.news().end()).isEqualTo("UNAUTHENTICATED");
+        assertThat(watch.nextNonBookmark().end()).isEqualTo("UNAUTHENTICATED");
         assertThat(waiter.answer(false).status()).isEqualTo(401);
     }
 

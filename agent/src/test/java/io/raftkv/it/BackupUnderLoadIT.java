@@ -44,7 +44,8 @@ final class BackupUnderLoadIT {
 
     @Test
     void shouldProduceCompleteConsistentBackupOrNone() throws Exception {
-        cluster.equip(node -> node.set("storage.snapshot_every", "2000").set("storage.snapshot_min_interval", "1s"));
+        cluster.configureNewNodes(
+                node -> node.set("storage.snapshot_every", "2000").set("storage.snapshot_min_interval", "1s"));
         cluster.voters(3);
         cluster.awaitLeader();
         try (SequentialWriters writers = SequentialWriters.start(cluster, WRITERS)) {

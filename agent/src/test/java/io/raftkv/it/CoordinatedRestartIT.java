@@ -78,8 +78,9 @@ final class CoordinatedRestartIT {
 
     @Test
     void shouldSerializeConcurrentRestartsOfOldAgentsWithAuthEnabled() throws Exception {
-        cluster.equip(node -> node.set("auth.enabled", "true").setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET));
-        cluster.equip(node -> node.running(ReleasedAgent.V1_0_0.program()));
+        cluster.configureNewNodes(
+                node -> node.set("auth.enabled", "true").setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET));
+        cluster.configureNewNodes(node -> node.running(ReleasedAgent.V1_0_0.program()));
         List<PendingRestart> waiting = new ArrayList<>();
         for (TestNode node : cluster.voters(3)) {
             waiting.add(launchInTurn(node, "5m"));

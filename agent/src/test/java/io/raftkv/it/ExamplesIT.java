@@ -129,7 +129,8 @@ final class ExamplesIT {
             builds.add(launch("go", Map.of(), List.of(go, "build", "-o", program, example("raftkv.go"))));
             languages.add(new Language("go", List.of(program)));
         }
-        cluster.equip(node -> node.set("auth.enabled", "true").setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET));
+        cluster.configureNewNodes(
+                node -> node.set("auth.enabled", "true").setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET));
         cluster.voters(3);
         token = new TokenAdministrator(cluster, ADMIN).create("app", new Grant(Role.WRITE, "app/"));
         leader = cluster.awaitLeader();

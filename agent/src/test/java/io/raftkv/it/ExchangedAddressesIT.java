@@ -95,7 +95,7 @@ final class ExchangedAddressesIT {
                 """);
         Http.trust(file("ca.pem"));
         for (String section : List.of("tls", "raft.tls")) {
-            cluster.equip(node -> node.set(section + ".enabled", "true")
+            cluster.configureNewNodes(node -> node.set(section + ".enabled", "true")
                     .set(section + ".certificate", file("node.pem").toString())
                     .set(section + ".key", file("node.key").toString())
                     .set(section + ".ca", file("ca.pem").toString())

@@ -19,7 +19,7 @@ class FastStartIT {
     @Test
     void shouldStartWithoutLoadingJmxServerOrCldrLocales() throws IOException {
         Path classes = cluster.home().resolve("classes").toAbsolutePath();
-        cluster.equip(node -> node.setEnvironment("JAVA_OPTS", "-Xlog:class+load:file=" + classes));
+        cluster.configureNewNodes(node -> node.setEnvironment("JAVA_OPTS", "-Xlog:class+load:file=" + classes));
         TestNode node = cluster.single();
 
         assertThat(node.get("/metrics").text()).contains("jvm_memory_used_bytes", "process_cpu_seconds_total");

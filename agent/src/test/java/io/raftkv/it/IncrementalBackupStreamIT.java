@@ -60,7 +60,7 @@ final class IncrementalBackupStreamIT {
 
     @Test
     void shouldServeIncrementalBackupWhileLogIsRetained() throws Exception {
-        cluster.equip(configured -> {
+        cluster.configureNewNodes(configured -> {
             configured.set("wal.segment_size", "64KiB").set("wal.compaction_margin", "0");
             // The hashes are compared across requests, so the node must not write its own events in between.
             configured.setEnvironment("JAVA_OPTS", TestNode.JAVA_OPTS + " -Draftkv.eventLogMillis=86400000");

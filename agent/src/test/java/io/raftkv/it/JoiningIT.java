@@ -48,7 +48,7 @@ class JoiningIT {
     /** The leader's snapshot threshold is reached many times during the transfer, which must not restart each time. */
     @Test
     void shouldCatchUpUnderLoadDespiteSlowSnapshotTransfer() throws IOException {
-        cluster.equip(node -> node.set("storage.snapshot_every", "50")
+        cluster.configureNewNodes(node -> node.set("storage.snapshot_every", "50")
                 .set("storage.snapshot_min_interval", "1s")
                 .set("wal.segment_size", "256KiB")
                 .set("wal.compaction_margin", "0")

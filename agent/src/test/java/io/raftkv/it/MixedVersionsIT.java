@@ -33,7 +33,7 @@ class MixedVersionsIT {
 
     @Test
     void shouldServeAndAdmitMembersOfBothVersionsWhicheverLeads() throws IOException {
-        cluster.equip(node -> node.set("wal.segment_size", "256KiB").set("wal.compaction_margin", "0"));
+        cluster.configureNewNodes(node -> node.set("wal.segment_size", "256KiB").set("wal.compaction_margin", "0"));
         TestNode old1 = cluster.newNode("node1").set("raft.bootstrap", "true").running(ReleasedAgent.V1_0_0.program());
         cluster.joining("node2", old1).running(ReleasedAgent.V1_0_0.program());
         cluster.startTogether();

@@ -41,7 +41,8 @@ final class TokensIT {
     @BeforeAll
     static void start() throws IOException {
         CLUSTER.open("TokensIT");
-        CLUSTER.equip(node -> node.set("auth.enabled", "true").setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET));
+        CLUSTER.configureNewNodes(
+                node -> node.set("auth.enabled", "true").setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET));
         CLUSTER.voters(3);
     }
 
@@ -121,7 +122,7 @@ final class TokensIT {
     void shouldRevokeTheJwtsOfOneOwnerButNotThoseIssuedLater() throws IOException {
         long now = Instant.now().getEpochSecond();
         List<String> before =
-                List.of(Tokens.ofOwner("bob", "", IN_AN_HOUR), Tokens.ofOwner("bob", ",\"iat\":" + now, IN_AN_HOUR));
+                List.of(Tokens.ofWriter("bob", "", IN_AN_HOUR), Tokens.ofWriter("bob", ",\"iat\":" + now, IN_AN_HOUR));
         assertThat(statuses(before.get(0))).containsExactly(200);
 
         TOKENS.change("DELETE /admin/tokens?name=bob&jwt=true", null);
@@ -129,7 +130,7 @@ final class TokensIT {
         for (String jwt : before) {
             assertThat(statuses(jwt)).containsExactly(401);
         }
-        String later = Tokens.ofOwner("bob", ",\"iat\":" + (Instant.now().getEpochSecond() + 1), IN_AN_HOUR);
+        String later = Tokens.ofWriter("bob", ",\"iat\":" + (Instant.now().getEpochSecond() + 1), IN_AN_HOUR);
         assertThat(statuses(later)).containsExactly(200);
     }
 

@@ -73,7 +73,7 @@ final class WatchIT {
                 Files.writeString(home.resolve("node.pem"), signer.member().pem());
         Http.trust(authority);
         tls = Http.trusting(authority).getSocketFactory();
-        cluster.equip(node -> node.set("auth.enabled", "true")
+        cluster.configureNewNodes(node -> node.set("auth.enabled", "true")
                 .setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET)
                 // Many watchers need the heap that an agent has by default.
                 .setEnvironment("JAVA_OPTS", TestNode.JAVA_OPTS + " -Xmx" + Campaign.scaled(192, 1024) + "m")
@@ -161,7 +161,7 @@ final class WatchIT {
         tokens.change("DELETE /admin/tokens?name=revoked", null);
         long revision = put("app/a", "secret");
 
-        assertThat(revoked.news().end()).isEqualTo("UNAUTHENTICATED");
+        assertThat(revoked.nextNonBookmark().end()).isEqualTo("UNAUTHENTICATED");
         awaitChange(kept, revision);
         assertThat(expiring.end()).isEqualTo("UNAUTHENTICATED");
         assertThat(System.currentTimeMillis()).isBetween(expiresMillis, expiresMillis + 5000);
@@ -203,17 +203,17 @@ final class WatchIT {
         }
         behind.resume();
 
-        assertThat(plain.news().end()).isEqualTo("COMPACTED");
-        assertThat(withInitialState.news().reset()).isTrue();
+        assertThat(plain.nextNonBookmark().end()).isEqualTo("COMPACTED");
+        assertThat(withInitialState.nextNonBookmark().reset()).isTrue();
         assertThat(withInitialState.next().changes())
                 .extracting(WatchChange::revision)
                 .containsExactly(revision);
         // The node may install a second snapshot, so a linearizable read waits until it has caught up.
         sendUntilSuccessful(behind, "GET /keys/snapshot/a", null);
         long later = put("snapshot/b", "2");
-        WatchLine line = withInitialState.news();
+        WatchLine line = withInitialState.nextNonBookmark();
         while (line.revision() == null) {
-            line = withInitialState.news();
+            line = withInitialState.nextNonBookmark();
         }
         assertThat(line.changes()).extracting(WatchChange::key).containsExactly("snapshot/b");
         assertThat(line.revision()).isLessThanOrEqualTo(later);
@@ -260,7 +260,7 @@ final class WatchIT {
     private static void awaitChange(WatchClient watch, long revision) throws IOException {
         WatchLine line;
         do {
-            line = watch.news();
+            line = watch.nextNonBookmark();
             assertThat(line.changes()).as("%s", line).isNotNull();
         } while (line.revision() < revision);
         assertThat(line.changes()).extracting(WatchChange::revision).containsExactly(revision);

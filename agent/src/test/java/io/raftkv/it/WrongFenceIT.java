@@ -138,7 +138,7 @@ final class WrongFenceIT {
     void shouldNotFenceAVoterThatIsSwappedAndKilledWhileItsDiskIsStalled() throws IOException {
         // With this timeout, node3 keeps accepting entries into memory, so the leader's record does not depend on
         // timing.
-        cluster.equip(
+        cluster.configureNewNodes(
                 node -> DiskProbe.on(node.id().equals("node3") ? node.set("raft.election_timeout", "60s") : node));
         List<TestNode> nodes = cluster.voters(3);
         TestNode stalled = nodes.get(2);

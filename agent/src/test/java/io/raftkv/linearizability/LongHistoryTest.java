@@ -55,6 +55,7 @@ class LongHistoryTest {
      */
     private static List<Operation> component(int number) {
         List<String> keys = List.of(number + "/x", number + "/y", number + "/z");
-        return new RandomHistory(number, keys, number * 1_000_000L, number * 1_000L).of(OPERATIONS_PER_COMPONENT, CONCURRENCY);
+        return new RandomHistory(number, keys, number * 1_000_000L, number * 1_000L)
+                .of(OPERATIONS_PER_COMPONENT, CONCURRENCY);
     }
 }

@@ -72,7 +72,8 @@ final class FatalErrorHandlerTest {
 
     @Test
     void shouldRecordDiskFailureForNextStart() throws IOException {
-        FatalErrorHandler handler = new FatalErrorHandler(data, new HistoryRecorder(data, Optional.empty()), code -> {});
+        FatalErrorHandler handler =
+                new FatalErrorHandler(data, new HistoryRecorder(data, Optional.empty()), code -> {});
         double begun = System.currentTimeMillis() / 1000;
 
         new FatalErrorHandler(data, new HistoryRecorder(data, Optional.empty()), code -> {})

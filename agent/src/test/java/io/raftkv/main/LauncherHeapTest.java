@@ -93,7 +93,8 @@ class LauncherHeapTest {
 
     @Test
     void shouldReadMemoryLimitFromFileWithCrlf() throws Exception {
-        assertThat(heapOption("--config=" + INPUTS.resolve("04-crlf-memory.yaml").toAbsolutePath()))
+        assertThat(heapOption(
+                        "--config=" + INPUTS.resolve("04-crlf-memory.yaml").toAbsolutePath()))
                 .isEqualTo("-Xmx384m");
     }
 

@@ -45,7 +45,7 @@ class MetricsWalListenerTest {
             assertThat(scraped("raftkv_compaction_reclaimed_bytes_total")).doesNotContain(" 0.0");
 
             // The next fsync fails.
-            disk.failForceAfter(0);
+            disk.failFsyncAfter(0);
             assertThatThrownBy(() -> wal.truncatePrefix(15)).isInstanceOf(WalClosedException.class);
             assertThat(scraped("raftkv_compactions_total"))
                     .contains("{result=\"success\"} 1.0", "{result=\"failure\"} 1.0");

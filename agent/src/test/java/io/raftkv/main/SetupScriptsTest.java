@@ -26,6 +26,7 @@ final class SetupScriptsTest {
 
     /** The Maven goals that appear in the output if a script compiles the project. */
     private static final String BUILD = "clean package";
+
     private static final Pattern PART_TAG = Pattern.compile("(release|weekly)-[a-z-]+");
 
     @TempDir

@@ -16,7 +16,9 @@ final class JvmMetricsRegistrationTest {
         JvmMetricsRegistration.register(ours);
         JvmMetrics.builder().register(libraryDefaults);
 
-        assertThat(names(ours)).contains("jvm_threads_current").containsExactlyInAnyOrderElementsOf(names(libraryDefaults));
+        assertThat(names(ours))
+                .contains("jvm_threads_current")
+                .containsExactlyInAnyOrderElementsOf(names(libraryDefaults));
     }
 
     private static List<String> names(PrometheusRegistry registry) {

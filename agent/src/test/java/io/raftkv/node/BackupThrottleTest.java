@@ -15,7 +15,8 @@ final class BackupThrottleTest {
     private long clientBusyNanos;
     private long backupCpuNanos;
     private long now;
-    private final BackupThrottle throttle = new BackupThrottle(2, () -> clientBusyNanos, () -> backupCpuNanos, () -> now);
+    private final BackupThrottle throttle =
+            new BackupThrottle(2, () -> clientBusyNanos, () -> backupCpuNanos, () -> now);
 
     /** Runs the backup for some seconds under a constant load, and returns the fraction of one CPU that it got. */
     private double runBackup(double load, int seconds) {

@@ -23,7 +23,8 @@ final class ReadIndexBatcherTest {
     private final AtomicLong startedRounds = new AtomicLong();
 
     private ReadIndexBatcher rounds(Duration minInterval) {
-        return new ReadIndexBatcher(() -> CompletableFuture.completedFuture(startedRounds.incrementAndGet()), minInterval.toNanos());
+        return new ReadIndexBatcher(
+                () -> CompletableFuture.completedFuture(startedRounds.incrementAndGet()), minInterval.toNanos());
     }
 
     @Test

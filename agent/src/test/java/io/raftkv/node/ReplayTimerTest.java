@@ -51,7 +51,8 @@ final class ReplayTimerTest {
 
     @Test
     void shouldFinishImmediatelyWithNothingToReplay() {
-        ReplayTimer timer = new ReplayTimer(new StoppedEngine(3, LAST_LOG_INDEX), LAST_LOG_INDEX, NodeListener.NONE, clock::get);
+        ReplayTimer timer =
+                new ReplayTimer(new StoppedEngine(3, LAST_LOG_INDEX), LAST_LOG_INDEX, NodeListener.NONE, clock::get);
 
         assertThat(timer.checkFinished()).isTrue();
     }

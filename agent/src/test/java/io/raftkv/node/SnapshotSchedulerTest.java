@@ -75,7 +75,9 @@ final class SnapshotSchedulerTest {
 
         freeBytes = RESERVE;
         assertThat(checkStartsSnapshot()).isFalse();
-        assertThat(logCompacted).as("low disk space compacts the log without a new snapshot").isTrue();
+        assertThat(logCompacted)
+                .as("low disk space compacts the log without a new snapshot")
+                .isTrue();
     }
 
     @Test
@@ -203,7 +205,8 @@ final class SnapshotSchedulerTest {
             @Override
             public Map<PeerAddress, PeerProgress> progress() {
                 return Map.of(
-                        PeerAddress.parse("node2:7000"), new PeerProgress(memberMatchIndex, memberSilenceMillis, sendingSnapshot));
+                        PeerAddress.parse("node2:7000"),
+                        new PeerProgress(memberMatchIndex, memberSilenceMillis, sendingSnapshot));
             }
 
             @Override

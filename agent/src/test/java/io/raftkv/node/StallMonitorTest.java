@@ -49,7 +49,8 @@ final class StallMonitorTest {
 
     @Test
     void shouldReportEntriesThatAreNotCommittedButNotAnIdleLeader() {
-        assertThat(problemsAfterChecks(StallMonitor.CHECKS_WITHOUT_PROGRESS_MAX - 1)).isEmpty();
+        assertThat(problemsAfterChecks(StallMonitor.CHECKS_WITHOUT_PROGRESS_MAX - 1))
+                .isEmpty();
         assertThat(problemsAfterChecks(1)).containsExactly(HealthProblem.NO_PROGRESS);
 
         engine.committed = 11;

@@ -279,7 +279,7 @@ public final class SteppedNode {
         return keyValues;
     }
 
-    public boolean isSilenced() {
+    public boolean isFenced() {
         return fence.isFenced();
     }
 

@@ -57,10 +57,14 @@ class IntegrityCheckerTest {
                         AgentExitCode.DAMAGED,
                         List.of("DAMAGE", ".wal at byte ", "remedy: "),
                         data -> flipBit(segments(data).get(0), 200)),
-                new Damage("records of two segments", AgentExitCode.DAMAGED, List.of("0000000001-", "0000000002-", "at byte"), data -> {
-                    flipBit(segments(data).get(0), 200);
-                    flipBit(segments(data).get(1), 200);
-                }),
+                new Damage(
+                        "records of two segments",
+                        AgentExitCode.DAMAGED,
+                        List.of("0000000001-", "0000000002-", "at byte"),
+                        data -> {
+                            flipBit(segments(data).get(0), 200);
+                            flipBit(segments(data).get(1), 200);
+                        }),
                 new Damage(
                         "the header of a segment",
                         AgentExitCode.DAMAGED,
@@ -81,15 +85,20 @@ class IntegrityCheckerTest {
                         AgentExitCode.DAMAGED,
                         List.of("its name was 0000000001-"),
                         data -> Files.move(segments(data).get(0), data.resolve("0000000001-0000000000000000002.wal"))),
-                new Damage("a torn tail", AgentExitCode.OK, List.of("NOTE", "torn tail", "everything is intact"), data -> {
-                    Path last = segments(data).get(segments(data).size() - 1);
-                    flipBit(last, Files.size(last) - 8);
-                }),
-                new Damage("the log is gone", AgentExitCode.DAMAGED, List.of("this member's log (*.wal) is missing"), data -> {
-                    for (Path segment : segments(data)) {
-                        Files.delete(segment);
-                    }
-                }),
+                new Damage(
+                        "a torn tail", AgentExitCode.OK, List.of("NOTE", "torn tail", "everything is intact"), data -> {
+                            Path last = segments(data).get(segments(data).size() - 1);
+                            flipBit(last, Files.size(last) - 8);
+                        }),
+                new Damage(
+                        "the log is gone",
+                        AgentExitCode.DAMAGED,
+                        List.of("this member's log (*.wal) is missing"),
+                        data -> {
+                            for (Path segment : segments(data)) {
+                                Files.delete(segment);
+                            }
+                        }),
                 new Damage("the identity was edited", AgentExitCode.DAMAGED, List.of("raft: ", "checksum"), data -> {
                     Path identity = data.resolve("raft/identity");
                     Files.writeString(identity, Files.readString(identity).replace("node1:7000", "node9:7000"));
@@ -120,12 +129,13 @@ class IntegrityCheckerTest {
                         AgentExitCode.DEGRADED,
                         List.of("WARNING", "manifest"),
                         data -> Files.writeString(manifest(data, node.firstSnapshotIndex), "{}")),
-                new Damage("an edited manifest", AgentExitCode.DEGRADED, List.of("WARNING", "its checksum is"), data -> {
-                    Path manifest = manifest(data, node.firstSnapshotIndex);
-                    Files.writeString(
-                            manifest,
-                            Files.readString(manifest).replaceAll("\"key_count\" : 20", "\"key_count\" : 21"));
-                }),
+                new Damage(
+                        "an edited manifest", AgentExitCode.DEGRADED, List.of("WARNING", "its checksum is"), data -> {
+                            Path manifest = manifest(data, node.firstSnapshotIndex);
+                            Files.writeString(
+                                    manifest,
+                                    Files.readString(manifest).replaceAll("\"key_count\" : 20", "\"key_count\" : 21"));
+                        }),
                 new Damage(
                         "a manifest with a wrong key count and no checksum",
                         AgentExitCode.DEGRADED,
@@ -166,6 +176,8 @@ class IntegrityCheckerTest {
         CommandOutput result = StoppedNodeFixture.run("check", copy);
 
         assertThat(result.out()).contains(damage.expectedOutput());
-        assertThat(result.exitCode()).as(result.out()).isEqualTo(damage.exitCode().value());
+        assertThat(result.exitCode())
+                .as(result.out())
+                .isEqualTo(damage.exitCode().value());
     }
 }

@@ -52,7 +52,8 @@ final class OfflineMetricsCommandTest {
     }
 
     /** Writes a history with one event, whose version identifies this history in the command's output. */
-    private static void writeStartEvent(Path historyDirectory, Path dataDirectory, String version, int secondsAgo) throws IOException {
+    private static void writeStartEvent(Path historyDirectory, Path dataDirectory, String version, int secondsAgo)
+            throws IOException {
         Instant then = Instant.now().minusSeconds(secondsAgo);
         try (HistoryFile historyFile = HistoryFile.openForWriting(historyDirectory)) {
             historyFile.add(HistoryEvent.of(

@@ -175,7 +175,8 @@ class OfflineReadingTest {
         assertThat(temporary.resolve("nowhere")).doesNotExist();
 
         Path locked = node.copyTo(temporary.resolve("used"));
-        try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(locked).startInTerm(StoppedNodeFixture.TERM + 1)) {
+        try (NodeIncarnation nodeIncarnation =
+                StoppedNodeFixture.node(locked).startInTerm(StoppedNodeFixture.TERM + 1)) {
             assertThat(nodeIncarnation.appliedIndex()).isPositive();
             for (String command : new String[] {"inspect", "check", "hash", "recover"}) {
                 CommandOutput result = run(command, locked);

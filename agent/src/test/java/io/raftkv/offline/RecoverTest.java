@@ -172,7 +172,8 @@ class RecoverTest {
 
         CommandOutput refused = run("recover", accept, data);
         assertThat(refused.exitCode()).isEqualTo(AgentExitCode.REFUSED.value());
-        assertThat(refused.err()).contains("continued without node1 in epoch " + laterEpoch, "--abandon-epoch " + laterEpoch);
+        assertThat(refused.err())
+                .contains("continued without node1 in epoch " + laterEpoch, "--abandon-epoch " + laterEpoch);
         assertThat(run("recover", accept, "--abandon-epoch=" + (laterEpoch - 1), data)
                         .exitCode())
                 .isEqualTo(AgentExitCode.REFUSED.value());
@@ -194,7 +195,8 @@ class RecoverTest {
         for (FenceReason reason : List.of(FenceReason.OLD_COPY, FenceReason.OTHER_INSTANCE, FenceReason.REMOVED)) {
             storeFenceEvidence(evidence(reason, 1), evidence(FenceReason.SUPERSEDED, 99));
 
-            CommandOutput result = run("recover", "--accept-data-loss=" + before.clusterId(), "--abandon-epoch=99", data);
+            CommandOutput result =
+                    run("recover", "--accept-data-loss=" + before.clusterId(), "--abandon-epoch=99", data);
 
             assertThat(result.exitCode()).as("%s", reason).isEqualTo(AgentExitCode.REFUSED.value());
         }

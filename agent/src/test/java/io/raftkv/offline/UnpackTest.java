@@ -128,14 +128,17 @@ class UnpackTest {
                 .isEqualTo(chain.stateAt(chain.lastIndex).stateHash());
         json(unpack(chain.archives));
         assertRestoredState(chain.lastIndex, planned.path("cluster_id").asText());
-        assertThat(Files.getPosixFilePermissions(target())).as("rwx for the owner only").hasSize(3);
+        assertThat(Files.getPosixFilePermissions(target()))
+                .as("rwx for the owner only")
+                .hasSize(3);
     }
 
     @Test
     void shouldRejectOutOfRangeTargetAndReportNearestPoint() throws Exception {
         assertOutOfRange("--to-index", chain.snapshotIndex - 1, chain.snapshotIndex);
         assertOutOfRange("--to-index", chain.lastIndex + 1, chain.lastIndex);
-        assertOutOfRange("--to-time", Instant.ofEpochMilli(chain.stampAt(chain.snapshotIndex) - 1), chain.snapshotIndex);
+        assertOutOfRange(
+                "--to-time", Instant.ofEpochMilli(chain.stampAt(chain.snapshotIndex) - 1), chain.snapshotIndex);
         assertOutOfRange("--to-time", Instant.ofEpochMilli(chain.stampAt(chain.lastIndex) + 1), chain.lastIndex);
     }
 

@@ -118,7 +118,9 @@ final class ProposerTest {
             assertThat(parts[4]).isPositive();
             assertThat(parts[0] + parts[1] + parts[3] + parts[4]).isBetween(1L, all);
         });
-        assertThat(times.subList(0, 10)).as("the first ten fit into the next batch, so they do not queue").allMatch(parts -> parts[0] == 0);
+        assertThat(times.subList(0, 10))
+                .as("the first ten fit into the next batch, so they do not queue")
+                .allMatch(parts -> parts[0] == 0);
     }
 
     @Test
@@ -377,7 +379,9 @@ final class ProposerTest {
             List<CommandResult> results = groups().get(index).commands().stream()
                     .map(command -> (CommandResult) new CommandResult.Written(index, List.of()))
                     .toList();
-            future(index).complete(new ProposalResult(new LogPosition(1, index + 1), results, System.nanoTime(), FSYNC_NANOS));
+            future(index)
+                    .complete(
+                            new ProposalResult(new LogPosition(1, index + 1), results, System.nanoTime(), FSYNC_NANOS));
         }
 
         void fail(int index, RuntimeException cause) {

@@ -204,7 +204,7 @@ final class World implements SteppedStart.World {
 
     private static void check(Machine machine) {
         boolean serves = machine.node().gate().rejection().isEmpty();
-        if (serves && machine.node().isSilenced()) {
+        if (serves && machine.node().isFenced()) {
             throw new Violation(machine.id() + " serves although it is fenced");
         }
         if (machine.isKnownStale()) {

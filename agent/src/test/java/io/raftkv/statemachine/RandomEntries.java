@@ -229,7 +229,8 @@ public final class RandomEntries {
             mutations.add(
                     random.nextInt(3) == 0
                             ? new Mutation.Delete(key())
-                            : new Mutation.Put(key(), value(), keyNamespace == KeyNamespace.DATA ? expiryPolicy() : null));
+                            : new Mutation.Put(
+                                    key(), value(), keyNamespace == KeyNamespace.DATA ? expiryPolicy() : null));
         }
         return new Command.Write(keyNamespace, conditions, mutations);
     }

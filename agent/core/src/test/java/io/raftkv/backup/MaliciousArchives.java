@@ -48,7 +48,7 @@ public final class MaliciousArchives {
         }
 
         /** Returns whether an error message describes this defect. */
-        public boolean isToldBy(String message) {
+        public boolean matchesMessage(String message) {
             return reason.matcher(message).find();
         }
     }

@@ -64,8 +64,8 @@ class AtomicFileTest {
     @Test
     void shouldKeepOldContentWhenFsyncFails() throws IOException {
         SimulatedDisk disk = diskWithOldContent();
-        disk.failForceAfter(0);
-        assertThatThrownBy(() -> new AtomicFile(disk, FILE).write(NEW)).isInstanceOf(SimulatedDisk.ForceFailed.class);
+        disk.failFsyncAfter(0);
+        assertThatThrownBy(() -> new AtomicFile(disk, FILE).write(NEW)).isInstanceOf(SimulatedDisk.FsyncFailed.class);
         assertThat(new AtomicFile(disk, FILE).read()).hasValue(OLD);
         disk.crash(Survival.EVERYTHING);
         assertThat(new AtomicFile(disk, FILE).read()).hasValue(OLD);

@@ -54,7 +54,7 @@ public final class SimulatedDisk implements Disk {
      * Makes one fsync fail after the given number of successful fsyncs. The data that the failed fsync covered stays
      * readable, but a later fsync does not persist it.
      */
-    public synchronized void failForceAfter(int successes) {
+    public synchronized void failFsyncAfter(int successes) {
         fsyncsBeforeFailure = successes;
     }
 
@@ -187,7 +187,7 @@ public final class SimulatedDisk implements Disk {
         tree.directory(directory);
         try {
             beforeFsync();
-        } catch (ForceFailed e) {
+        } catch (FsyncFailed e) {
             tree.forgetUnsynced(directory);
             throw e;
         }
@@ -221,7 +221,7 @@ public final class SimulatedDisk implements Disk {
         requireOpen(file);
         try {
             beforeFsync();
-        } catch (ForceFailed e) {
+        } catch (FsyncFailed e) {
             file.inode().forgetUnsynced();
             throw e;
         }
@@ -255,7 +255,7 @@ public final class SimulatedDisk implements Disk {
     private void beforeFsync() throws IOException {
         countOperationOrCutPower(() -> {});
         if (fsyncsBeforeFailure >= 0 && fsyncsBeforeFailure-- == 0) {
-            throw new ForceFailed();
+            throw new FsyncFailed();
         }
     }
 
@@ -285,10 +285,10 @@ public final class SimulatedDisk implements Disk {
     }
 
     /** An injected fsync failure. */
-    public static final class ForceFailed extends IOException {
+    public static final class FsyncFailed extends IOException {
         private static final long serialVersionUID = 1L;
 
-        ForceFailed() {
+        FsyncFailed() {
             super("Input/output error");
         }
     }

@@ -39,7 +39,7 @@ class WalCrashTest {
         WalFixture fixture = new WalFixture(disk, DIRECTORY);
         Wal wal = fixture.open().wal();
         wal.append(WalFixture.entries(1, 1, 2, 700));
-        disk.failForceAfter(0);
+        disk.failFsyncAfter(0);
         assertThatThrownBy(() -> wal.append(WalFixture.entries(1, 3, 5, 700))).isInstanceOf(WalClosedException.class);
         disk.kill();
 
@@ -70,7 +70,7 @@ class WalCrashTest {
             Wal wal = WalRecovery.open(disk, DIRECTORY, WalFixture.options(), listener, task -> {})
                     .wal();
             wal.append(WalFixture.entries(1, 1, 1, 1500));
-            disk.failForceAfter(successes);
+            disk.failFsyncAfter(successes);
             long acknowledged = 1;
             try {
                 for (long index = 2; index <= 20; index++) {
@@ -79,7 +79,7 @@ class WalCrashTest {
                 }
                 fail("no fsync failed");
             } catch (WalClosedException e) {
-                assertThat(e).hasRootCauseInstanceOf(SimulatedDisk.ForceFailed.class);
+                assertThat(e).hasRootCauseInstanceOf(SimulatedDisk.FsyncFailed.class);
             }
             long next = acknowledged + 1;
             assertThat(failures).containsExactly("append");

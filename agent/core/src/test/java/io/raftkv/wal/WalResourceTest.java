@@ -116,7 +116,7 @@ final class WalResourceTest {
         try (Wal wal = filledLog(storage)) {
             LogHold hold = wal.hold(1);
             wal.truncatePrefix(ENTRIES);
-            storage.failForceAfter(0);
+            storage.failFsyncAfter(0);
 
             hold.close();
 

@@ -73,7 +73,7 @@ final class LockWorkload implements AutoCloseable {
     }
 
     /** Stops the clients, checks fencing tokens, mutual exclusion and eventual expiry, and returns a summary. */
-    String judge() {
+    String verify() {
         Await.that(
                 "the lock has had several holders, and keys have ended",
                 FINISHED_WITHIN,

@@ -97,7 +97,7 @@ public final class VerifiedClients implements AutoCloseable {
         holders = Optional.of(new LockWorkload(servers, seed, consulApi));
     }
 
-    /** Waits until that many operations are recorded, or until a client fails, which {@link #judge} then reports. */
+    /** Waits until that many operations are recorded, or until a client fails, which {@link #verify} then reports. */
     public void await(int operations) {
         Await.that(
                 operations + " operations",
@@ -111,9 +111,9 @@ public final class VerifiedClients implements AutoCloseable {
      * @param directory the directory for {@code history.txt}
      * @return a summary for the test report
      */
-    public String judge(Path directory) throws IOException {
+    public String verify(Path directory) throws IOException {
         workload.close();
-        holders.ifPresent(holding -> System.out.println("locks: " + holding.judge()));
+        holders.ifPresent(holding -> System.out.println("locks: " + holding.verify()));
         workload.readEverything();
         List<Operation> operations = history.operations();
         Path file = directory.resolve("history.txt");

@@ -110,7 +110,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
     }
 
     /** Adds a configuration step for every node that is created after this call. */
-    public void equip(Consumer<TestNode> with) {
+    public void configureNewNodes(Consumer<TestNode> with) {
         equipment = equipment.andThen(with);
     }
 

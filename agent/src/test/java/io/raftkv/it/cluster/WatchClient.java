@@ -128,7 +128,7 @@ public final class WatchClient implements AutoCloseable {
     }
 
     /** The next line that is more than a bookmark. */
-    public WatchLine news() throws IOException {
+    public WatchLine nextNonBookmark() throws IOException {
         while (true) {
             WatchLine line = next();
             if (line.changes() != null || line.reset() != null || line.end() != null) {

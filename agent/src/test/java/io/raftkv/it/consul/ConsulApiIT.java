@@ -54,7 +54,7 @@ final class ConsulApiIT {
     @BeforeAll
     static void startAndEnable() throws IOException {
         CLUSTER.open("consul-")
-                .equip(node -> node.set("auth.enabled", "true")
+                .configureNewNodes(node -> node.set("auth.enabled", "true")
                         .set("log.access", "true")
                         .set("log.level", "debug")
                         .set("raft.election_timeout", "1s")

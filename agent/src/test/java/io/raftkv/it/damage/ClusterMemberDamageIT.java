@@ -39,7 +39,7 @@ class ClusterMemberDamageIT {
 
     @Test
     void shouldKeepAcknowledgedStateOnEveryServingNode() throws IOException {
-        cluster.equip(node -> node.set("wal.segment_size", "64KiB"));
+        cluster.configureNewNodes(node -> node.set("wal.segment_size", "64KiB"));
         List<TestNode> nodes = cluster.voters(3);
         write(nodes.get(0), 60);
         for (TestNode node : nodes) {

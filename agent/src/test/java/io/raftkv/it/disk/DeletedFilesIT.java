@@ -89,7 +89,7 @@ final class DeletedFilesIT {
     @Test
     @Tag("weekly-processes")
     void shouldKeepServingReadsWhenHoldingTheLastCopy() throws IOException {
-        cluster.equip(each -> each.set("wal.segment_size", "64KiB"));
+        cluster.configureNewNodes(each -> each.set("wal.segment_size", "64KiB"));
         TestNode node = cluster.single();
         for (int i = 0; i < 100; i++) {
             assertThat(node.put("key-" + i, "value-" + i).status()).isEqualTo(201);

@@ -45,7 +45,7 @@ class FsyncBeforeAckIT {
     }
 
     private void assertFsyncBeforeAck(int nodes) throws IOException {
-        cluster.equip(node -> probes.put(node, DiskProbe.on(node)));
+        cluster.configureNewNodes(node -> probes.put(node, DiskProbe.on(node)));
         if (nodes == 1) {
             cluster.single();
         } else {

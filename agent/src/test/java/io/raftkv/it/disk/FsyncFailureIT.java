@@ -100,7 +100,7 @@ class FsyncFailureIT {
 
     @Test
     void shouldContinueWithRemainingTwoNodes() throws IOException {
-        cluster.equip(node -> probes.put(node, DiskProbe.on(node)));
+        cluster.configureNewNodes(node -> probes.put(node, DiskProbe.on(node)));
         cluster.voters(3);
 
         TestNode first = cluster.awaitLeader();
@@ -134,7 +134,7 @@ class FsyncFailureIT {
     @Test
     @Tag("weekly-processes")
     void shouldExitVoterThatCannotPersistVoteAndElectWithoutIt() throws IOException {
-        cluster.equip(node -> probes.put(node, DiskProbe.on(node)));
+        cluster.configureNewNodes(node -> probes.put(node, DiskProbe.on(node)));
         cluster.voters(3);
         TestNode leader = cluster.awaitLeader();
         TestNode failing = cluster.awaitFollower();
@@ -154,7 +154,7 @@ class FsyncFailureIT {
     }
 
     private TestNode startSingleNode() {
-        cluster.equip(node -> {
+        cluster.configureNewNodes(node -> {
             probes.put(node, DiskProbe.on(node));
             node.set("wal.segment_size", "64KiB");
         });
@@ -184,7 +184,7 @@ class FsyncFailureIT {
                         .filter(fsync -> fsync.pid() == failed.pid()
                                 && fsync.path().equals(failed.path())
                                 && fsync.startNanos() > failed.endNanos()))
-                .as("forces after the failed one")
+                .as("fsyncs after the failed one")
                 .isEmpty();
     }
 

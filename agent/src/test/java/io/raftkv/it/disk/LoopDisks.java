@@ -21,7 +21,7 @@ public final class LoopDisks implements AfterEachCallback {
 
     /** Gives each node that the cluster creates after this call its own disk of this size. */
     public void ofMebibytes(int size) {
-        cluster.equip(node -> under(node, size));
+        cluster.configureNewNodes(node -> under(node, size));
     }
 
     public void under(TestNode node, int sizeMebibytes) {

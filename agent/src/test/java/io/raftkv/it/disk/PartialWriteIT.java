@@ -25,7 +25,7 @@ class PartialWriteIT {
 
     @BeforeEach
     void startSingleNode() {
-        cluster.equip(made -> {
+        cluster.configureNewNodes(made -> {
             probe = DiskProbe.on(made);
             made.set("wal.segment_size", "64KiB");
         });

@@ -20,7 +20,7 @@ final class StalledDiskIT {
 
     @Test
     void shouldReplaceAStalledLeaderAndOutlastAStallOfAllDisks() throws IOException {
-        cluster.equip(node -> DiskProbe.on(node.set("limits.request_timeout", "3s")));
+        cluster.configureNewNodes(node -> DiskProbe.on(node.set("limits.request_timeout", "3s")));
         cluster.voters(3);
         TestNode stalled = cluster.awaitLeader();
         TestNode other = cluster.awaitFollower();

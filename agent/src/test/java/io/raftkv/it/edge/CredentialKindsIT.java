@@ -151,7 +151,7 @@ final class CredentialKindsIT {
                 new String(((ECPrivateKey) member.key()).getS().toByteArray(), ISO_8859_1).substring(1));
         Http.trust(ca);
         tls = Http.trusting(ca).getSocketFactory();
-        cluster.equip(node -> {
+        cluster.configureNewNodes(node -> {
             withTokens(node)
                     .setEnvironment("RAFTKV_AUTH__CLUSTER_TOKEN", CLUSTER_TOKEN)
                     .set("raft.tls.peer_name", TestAuthority.MEMBER)

@@ -56,7 +56,7 @@ final class OutcomesIT {
 
     @Test
     void shouldReportWriteOutcomesAccuratelyUnderKillsAndPauses() throws Exception {
-        cluster.equip(node -> node.set("limits.request_timeout", "4s"));
+        cluster.configureNewNodes(node -> node.set("limits.request_timeout", "4s"));
         cluster.voters(3);
         long seed = Campaign.of("outcomes", 1, 1).firstSeed();
         int faults = Campaign.scaled(FAULTS, TORTURE_FAULTS);

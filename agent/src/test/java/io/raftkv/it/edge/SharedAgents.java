@@ -31,7 +31,7 @@ final class SharedAgents implements BeforeAllCallback, AfterTestExecutionCallbac
             }
             CLUSTER.open("edge-");
             // The leader's periodic records would otherwise advance the revision, which the tests compare.
-            CLUSTER.equip(node -> node.setEnvironment(
+            CLUSTER.configureNewNodes(node -> node.setEnvironment(
                     "JAVA_OPTS",
                     TestNode.JAVA_OPTS + " -Draftkv.reachMillis=86400000 -Draftkv.eventLogMillis=86400000"));
             Runtime.getRuntime().addShutdownHook(new Thread(SharedAgents::stop));

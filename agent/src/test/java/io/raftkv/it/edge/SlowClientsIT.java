@@ -58,7 +58,7 @@ final class SlowClientsIT {
 
     @Test
     void shouldDisconnectSlowClientsWhileServingOthers() throws Exception {
-        cluster.equip(node -> node.set("server.idle_timeout", "20s"));
+        cluster.configureNewNodes(node -> node.set("server.idle_timeout", "20s"));
         TestNode node = cluster.single();
         assertThat(node.put("meanwhile", "served").status()).isEqualTo(201);
         int before = connections(node);

@@ -191,7 +191,8 @@ final class AccessMatrixIT {
     @Test
     void shouldProtectEveryPortOfAnUnsecuredNodeFromWebPages() throws Exception {
         int etcdPort = FreePorts.next();
-        unsecured.equip(node -> node.set("etcd.addr", "127.0.0.1:" + etcdPort).set("server.names", "auto"));
+        unsecured.configureNewNodes(
+                node -> node.set("etcd.addr", "127.0.0.1:" + etcdPort).set("server.names", "auto"));
         TestNode node = unsecured.single();
         enableApis(node);
         try (EtcdClient etcd = EtcdClient.connect("127.0.0.1:" + etcdPort)) {

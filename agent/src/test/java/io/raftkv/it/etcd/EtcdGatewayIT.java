@@ -47,7 +47,7 @@ final class EtcdGatewayIT {
 
     @BeforeAll
     static void start() throws IOException {
-        CLUSTER.open("gateway-").equip(each -> each.set("etcd.addr", "127.0.0.1:" + PORT));
+        CLUSTER.open("gateway-").configureNewNodes(each -> each.set("etcd.addr", "127.0.0.1:" + PORT));
         node = CLUSTER.single();
         EtcdClient.enableApi(node);
         awaitReady();

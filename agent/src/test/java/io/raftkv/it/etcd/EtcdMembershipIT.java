@@ -29,7 +29,7 @@ final class EtcdMembershipIT {
 
     @BeforeEach
     void start() {
-        cluster.equip(node -> {
+        cluster.configureNewNodes(node -> {
             addresses.put(node.id(), "127.0.0.1:" + FreePorts.next());
             // An election on a busy machine would fail writes.
             node.set("etcd.addr", addresses.get(node.id())).set("raft.election_timeout", "3s");

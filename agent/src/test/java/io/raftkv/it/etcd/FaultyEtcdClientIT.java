@@ -75,7 +75,7 @@ final class FaultyEtcdClientIT {
 
     @BeforeAll
     static void startNode() throws IOException {
-        CLUSTER.open("faulty-etcd-client-").equip(each -> each.set("etcd.addr", "127.0.0.1:" + PORT));
+        CLUSTER.open("faulty-etcd-client-").configureNewNodes(each -> each.set("etcd.addr", "127.0.0.1:" + PORT));
         node = CLUSTER.single();
         EtcdClient.enableApi(node);
     }

@@ -62,7 +62,7 @@ final class LockExclusionIT {
 
     @Test
     void shouldNeverGrantALockToTwoClients() throws Exception {
-        cluster.equip(node ->
+        cluster.configureNewNodes(node ->
                 node.set("etcd.addr", etcdAddresses.computeIfAbsent(node.id(), id -> "127.0.0.1:" + FreePorts.next())));
         cluster.voters(3);
         EtcdClient.enableApi(cluster.awaitLeader());

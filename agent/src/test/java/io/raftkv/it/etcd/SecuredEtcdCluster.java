@@ -61,7 +61,7 @@ final class SecuredEtcdCluster {
                 Files.writeString(home.resolve("etcd-ca.pem"), clientCa.pem()).toString();
         Http.trust(ca);
         trust = Http.trusting(ca);
-        nodes.equip(node -> node.set("auth.enabled", "true")
+        nodes.configureNewNodes(node -> node.set("auth.enabled", "true")
                 .set("tls.enabled", "true")
                 .set("tls.client_auth", "false")
                 .set("tls.ca", ca.toString())

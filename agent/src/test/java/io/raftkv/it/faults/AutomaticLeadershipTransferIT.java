@@ -37,10 +37,10 @@ class AutomaticLeadershipTransferIT {
                             leadWithLowDiskSpace(full);
                             full.set("storage.reserve", "0");
                             operator.replace(full);
-                            operator.awaitAnswers(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
+                            operator.awaitServing(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
 
                             operator.replace(deleteFiles(cluster.awaitLeader(), seed % 2 == 0));
-                            operator.awaitAnswers(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
+                            operator.awaitServing(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
                             return "one leader with low disk space, one with deleted files";
                         }));
     }

@@ -24,7 +24,7 @@ final class FaultCluster {
     /** Starts one voter for each host of the network. */
     static void start(TestCluster cluster, NodeNetwork network) {
         cluster.on(network);
-        cluster.equip(FaultCluster::configure);
+        cluster.configureNewNodes(FaultCluster::configure);
         cluster.voters(network.ids().size());
         String everybody = cluster.nodes().stream().map(node -> node.url("")).collect(Collectors.joining(","));
         cluster.nodes().forEach(node -> node.set("raft.bootstrap", null).set("raft.join_addr", everybody));

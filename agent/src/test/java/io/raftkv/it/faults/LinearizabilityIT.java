@@ -27,7 +27,8 @@ class LinearizabilityIT {
 
     @Test
     void shouldStayLinearizableWithThreeNodes() {
-        cluster.equip(node -> node.set("etcd.addr", URI.create(node.url("")).getHost() + ":" + ETCD_PORT));
+        cluster.configureNewNodes(
+                node -> node.set("etcd.addr", URI.create(node.url("")).getHost() + ":" + ETCD_PORT));
         Campaign.of("faults on three nodes", 1, 10)
                 .forEachSeed(seed -> VerifiedClusterRun.run(
                         cluster,

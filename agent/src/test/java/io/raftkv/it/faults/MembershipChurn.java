@@ -120,7 +120,7 @@ final class MembershipChurn {
         restart.join();
         if (!safe) {
             heal(faulty);
-            operator.awaitAnswers(List.of(faulty), Operator.STARTED_AND_ANSWERS_WITHIN);
+            operator.awaitServing(List.of(faulty), Operator.STARTED_AND_ANSWERS_WITHIN);
             assertThat(remove(node, others, others))
                     .as("removal of " + node.id() + " with all other nodes healthy")
                     .isTrue();
@@ -249,6 +249,6 @@ final class MembershipChurn {
                 return voters(node).equals(members) && listed.size() == members.size();
             });
         }
-        operator.awaitAnswers(nodes, Operator.STARTED_AND_ANSWERS_WITHIN);
+        operator.awaitServing(nodes, Operator.STARTED_AND_ANSWERS_WITHIN);
     }
 }

@@ -58,7 +58,7 @@ class MixedVersionLinearizabilityIT {
     private void assertLinearizableWhicheverVersionLeads(ReleasedAgent release) {
         Path released = release.program();
         Campaign.of("faults on mixed versions", 1, 5).forEachSeed(seed -> {
-            cluster.equip(node -> {
+            cluster.configureNewNodes(node -> {
                 if (node.id().equals("node1")) {
                     node.running(released);
                 }
@@ -79,9 +79,9 @@ class MixedVersionLinearizabilityIT {
         // A leader of version 1.1.0 does not step down when its disk stalls.
         Nemesis nemesis = new Nemesis(cluster, network, seed, 0).without(Fault.STALL_LEADER_DISK);
         Operator operator = new Operator(cluster, new Random(seed));
-        operator.letLead(cluster.node("node1"));
+        operator.transferLeadershipTo(cluster.node("node1"));
         nemesis.run(FAULTS_PER_LEADER);
-        operator.letLead(cluster.node("node2"));
+        operator.transferLeadershipTo(cluster.node("node2"));
 
         Await.that(
                 "the new version serves a batch",

@@ -118,7 +118,7 @@ final class Nemesis {
                 kill(List.of(leader));
             }
             case ISOLATE_LEADER -> {
-                operator.letLead(cluster.node(longTimeoutNode));
+                operator.transferLeadershipTo(cluster.node(longTimeoutNode));
                 isolate(longTimeoutNode);
                 operator.work();
                 wait(SUCCESSOR_LEADS_MILLIS + random.nextInt(HOLD_MILLIS_MAX - SUCCESSOR_LEADS_MILLIS + 1));
@@ -202,7 +202,7 @@ final class Nemesis {
     private Duration heal(Duration limit) {
         network.heal();
         long healed = System.nanoTime();
-        operator.awaitAnswers(cluster.nodes(), limit);
+        operator.awaitServing(cluster.nodes(), limit);
         return Duration.ofNanos(System.nanoTime() - healed);
     }
 

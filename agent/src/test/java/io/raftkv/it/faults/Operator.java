@@ -71,7 +71,7 @@ final class Operator {
     }
 
     /** Transfers leadership to the member, unless it is already the leader. */
-    void letLead(TestNode member) {
+    void transferLeadershipTo(TestNode member) {
         byte[] json = ("{\"node_id\":\"" + member.id() + "\"}").getBytes(StandardCharsets.UTF_8);
         Await.that(member.id() + " leads", PROCEDURE_TIMEOUT, () -> {
             TestNode leader = cluster.awaitLeader();
@@ -87,7 +87,7 @@ final class Operator {
     }
 
     /** Waits until every node has served a write and a linearizable read. The limit applies to all nodes together. */
-    void awaitAnswers(List<TestNode> nodes, Duration limit) {
+    void awaitServing(List<TestNode> nodes, Duration limit) {
         long deadline = System.nanoTime() + limit.toNanos();
         for (TestNode node : nodes) {
             Duration remaining = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));

@@ -92,7 +92,7 @@ record SwapInterrupter(TestCluster cluster, NodeNetwork network, Random random) 
             TestNode successor =
                     cluster.node(leader.json("/cluster/leader").path("leader").asText());
             interrupt(successor, STEPS_OF_RETURN.get(step), silent, "Voter", network::heal);
-            new Operator(cluster, random).awaitAnswers(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
+            new Operator(cluster, random).awaitServing(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
             awaitSettledPlacement();
         }
         return 2 * steps.length + " interrupted swaps";

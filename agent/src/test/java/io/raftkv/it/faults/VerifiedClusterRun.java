@@ -54,7 +54,7 @@ final class VerifiedClusterRun {
             throws IOException {
         try (NodeNetwork network = FaultCluster.network(nodes)) {
             String longTimeoutNode = "node" + nodes;
-            cluster.equip(node -> {
+            cluster.configureNewNodes(node -> {
                 DiskProbe.on(node);
                 node.set(
                         "raft.election_timeout",
@@ -67,7 +67,7 @@ final class VerifiedClusterRun {
                 String summary = faults.run(network);
                 clients.await(operations);
                 System.out.printf("seed %d, %d nodes: %s%n", seed, nodes, summary);
-                System.out.println(clients.judge(cluster.home()));
+                System.out.println(clients.verify(cluster.home()));
             }
             assertThat(FaultCluster.stateHashes(cluster)).hasSize(1);
             cluster.startOver();

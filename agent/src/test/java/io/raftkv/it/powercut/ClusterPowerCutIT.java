@@ -30,7 +30,7 @@ class ClusterPowerCutIT {
 
     @Test
     void shouldKeepEveryAcknowledgedWriteWhenAllNodesOrOneLosePower() throws IOException {
-        power.equip();
+        power.configureNewNodes();
         cluster.voters(3);
         Campaign.of("power cuts of a whole cluster", 2, 120)
                 .forEachSeed(seed -> power.cut(new Random(seed), cluster.nodes(), 1));

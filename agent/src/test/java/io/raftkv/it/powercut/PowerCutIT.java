@@ -29,7 +29,7 @@ class PowerCutIT {
 
     @Test
     void shouldKeepEveryAcknowledgedWriteOnSingleNode() throws IOException {
-        power.equip();
+        power.configureNewNodes();
         cluster.single();
         Campaign.of("power cuts of a lone node", 3, 200)
                 .forEachSeed(seed -> power.cut(new Random(seed), cluster.nodes(), 1));

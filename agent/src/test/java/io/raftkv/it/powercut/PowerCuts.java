@@ -28,9 +28,9 @@ final class PowerCuts {
     }
 
     /** Configures the disks and the nodes. Must be called before the first node is created. */
-    void equip() {
+    void configureNewNodes() {
         disks.ofMebibytes(SIZE_MEBIBYTES);
-        cluster.equip(node -> node.set("wal.segment_size", "128KiB")
+        cluster.configureNewNodes(node -> node.set("wal.segment_size", "128KiB")
                 .set("storage.snapshot_every", "500")
                 .set("storage.snapshot_min_interval", "1s"));
     }

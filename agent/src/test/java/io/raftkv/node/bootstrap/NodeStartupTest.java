@@ -75,7 +75,8 @@ class NodeStartupTest {
     @Test
     void shouldJoinInsteadOfBootstrappingWhenLiveClusterDoesNotKnowThisNode() throws Exception {
         String cluster = "7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11";
-        node.with("raft.join_addr", "node2:8080").addPeer("http://node2:8080", "node2", cluster, DOES_NOT_LIST_THIS_NODE);
+        node.with("raft.join_addr", "node2:8080")
+                .addPeer("http://node2:8080", "node2", cluster, DOES_NOT_LIST_THIS_NODE);
         node.acceptJoins(cluster, 3);
         try (PreparedNode prepared = node.start()) {
             assertThat(prepared.identity().clusterId()).hasToString(cluster);
@@ -98,7 +99,8 @@ class NodeStartupTest {
     @Test
     void shouldNotBootstrapAfterInterruptedJoin() throws Exception {
         String cluster = "7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11";
-        node.with("raft.join_addr", "node2:8080").addPeer("http://node2:8080", "node2", cluster, DOES_NOT_LIST_THIS_NODE);
+        node.with("raft.join_addr", "node2:8080")
+                .addPeer("http://node2:8080", "node2", cluster, DOES_NOT_LIST_THIS_NODE);
         assertRefused(node::start, "rejected the join request from node1");
 
         node.hellos.clear();
@@ -122,7 +124,8 @@ class NodeStartupTest {
         assertRefused(node::start, "holds data of this node");
 
         String cluster = "7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11";
-        node.with("raft.join_addr", "node2:8080").addPeer("http://node2:8080", "node2", cluster, DOES_NOT_LIST_THIS_NODE);
+        node.with("raft.join_addr", "node2:8080")
+                .addPeer("http://node2:8080", "node2", cluster, DOES_NOT_LIST_THIS_NODE);
         node.acceptJoins(cluster, 3);
         try (PreparedNode prepared = node.start()) {
             assertThat(prepared.identity().clusterId()).hasToString(cluster);

@@ -125,7 +125,9 @@ class RunbookRestoreTest {
 
         Files.move(oldData, directory.resolve("node1.old"));
         try (PreparedNode prepared = node.start()) {
-            assertThat(prepared.snapshot()).as("starts empty once the old data has another name").isEmpty();
+            assertThat(prepared.snapshot())
+                    .as("starts empty once the old data has another name")
+                    .isEmpty();
         }
     }
 

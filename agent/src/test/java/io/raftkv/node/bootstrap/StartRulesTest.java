@@ -122,10 +122,14 @@ class StartRulesTest {
                     "1: a member that others know by another address must be replaced",
                     c -> c.member() && c.identityChange == IdentityChangeKind.CHANGED_AMONG_OTHERS,
                     Set.of(REFUSE)),
-            new Rule("2: a node that has lost its term or vote must not vote", c -> c.raft == RaftDirStatus.DAMAGED, Set.of(REFUSE)),
+            new Rule(
+                    "2: a node that has lost its term or vote must not vote",
+                    c -> c.raft == RaftDirStatus.DAMAGED,
+                    Set.of(REFUSE)),
             new Rule(
                     "3: a node does not bootstrap if a cluster still has it as a member",
-                    c -> c.wantsToBootstrap() && (c.peerFinding == Finding.MEMBER || c.peerFinding == Finding.ADDRESSED),
+                    c -> c.wantsToBootstrap()
+                            && (c.peerFinding == Finding.MEMBER || c.peerFinding == Finding.ADDRESSED),
                     Set.of(REFUSE)),
             new Rule(
                     "3: a standalone node does not start if a cluster may have it as a member",
@@ -248,7 +252,14 @@ class StartRulesTest {
     @Test
     void shouldNeverStartOnPartiallyMovedDataDirectory() {
         for (Combination c : combinations()) {
-            DataDirectoryFindings files = files(c.raft, c.wal, c.snapshots, c.identityChange, c.movedAway, /* halfMoved= */ true, /* halfJoined= */ false);
+            DataDirectoryFindings files = files(
+                    c.raft,
+                    c.wal,
+                    c.snapshots,
+                    c.identityChange,
+                    c.movedAway,
+                    /* halfMoved= */ true,
+                    /* halfJoined= */ false);
             StartDecision decision = StartRules.decide(
                     files,
                     new StartSettings(c.raftEnabled, c.bootstrap, c.joinAddr),
@@ -266,7 +277,14 @@ class StartRulesTest {
             if (!c.newcomer()) {
                 continue;
             }
-            DataDirectoryFindings files = files(c.raft, c.wal, c.snapshots, c.identityChange, c.movedAway, /* halfMoved= */ false, /* halfJoined= */ true);
+            DataDirectoryFindings files = files(
+                    c.raft,
+                    c.wal,
+                    c.snapshots,
+                    c.identityChange,
+                    c.movedAway,
+                    /* halfMoved= */ false,
+                    /* halfJoined= */ true);
             StartDecision decision = StartRules.decide(
                     files,
                     new StartSettings(c.raftEnabled, c.bootstrap, c.joinAddr),

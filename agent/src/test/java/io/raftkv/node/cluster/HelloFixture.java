@@ -71,10 +71,12 @@ public final class HelloFixture {
     public final MemberRecordCache directory = new MemberRecordCache();
     /** The errors with which the process would have exited. */
     public final List<Throwable> exits = new ArrayList<>();
+
     public final AtomicBoolean engineStopped = new AtomicBoolean();
     public final Map<String, PeerHello> responsesByUrl = new HashMap<>();
     /** The URLs to which {@link #client} has sent hellos. */
     public final List<String> asked = new ArrayList<>();
+
     public final List<PeerHello> requests = new ArrayList<>();
     public final PeerHelloCache peers = new PeerHelloCache(() -> 0);
     public final AtomicLong clockNanos = new AtomicLong();

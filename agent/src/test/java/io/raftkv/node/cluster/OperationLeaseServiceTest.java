@@ -87,7 +87,8 @@ class OperationLeaseServiceTest {
 
         assertThat(alice.lease()).isEqualTo(1);
         assertThat(leases.current()).isEqualTo(alice.expiringIn(60_000));
-        assertRefused(() -> acquire("bob", null), ErrorCode.LEASE_HELD, "alice holds lease 1 for 'upgrade' since 2023-11-14");
+        assertRefused(
+                () -> acquire("bob", null), ErrorCode.LEASE_HELD, "alice holds lease 1 for 'upgrade' since 2023-11-14");
     }
 
     @Test

@@ -19,6 +19,7 @@ final class DivergenceDetectorTest {
 
     /** Receives true when node1 differs from a peer without being in a majority, and false when that ends. */
     private final List<Boolean> ownDivergenceReports = new ArrayList<>();
+
     private final List<HealthProblem> outvoted = new ArrayList<>();
     private DivergenceDetector detector = withVoters("node1", "node2", "node3");
 
@@ -119,7 +120,9 @@ final class DivergenceDetectorTest {
         detector.onHello(from("node2").hash(2 * INDEX, "cc").hello());
         assertThat(detector.alarm()).as("node3 has not reported yet").isPresent();
         detector.onHello(from("node2").hash(INDEX, "bb").hello());
-        assertThat(ownDivergenceReports).as("a delayed hello with the old mismatch").containsExactly(true, false);
+        assertThat(ownDivergenceReports)
+                .as("a delayed hello with the old mismatch")
+                .containsExactly(true, false);
 
         detector.onHello(from("node3").hash(2 * INDEX, "cc").hello());
 

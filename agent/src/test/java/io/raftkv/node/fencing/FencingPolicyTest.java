@@ -28,8 +28,14 @@ final class FencingPolicyTest {
 
     @Test
     void shouldDetectStaleDataDirectoryFromAnyPeer() {
-        assertFenceReason(LED_BY_NODE2, from("node2").applied(0).recorded("i1", BootIdCodec.of(6, 1), false), FenceReason.OLD_COPY);
-        assertFenceReason(LED_BY_NODE2, from("node2").applied(0).recorded("i1", BootIdCodec.of(5, 2), false), FenceReason.OLD_COPY);
+        assertFenceReason(
+                LED_BY_NODE2,
+                from("node2").applied(0).recorded("i1", BootIdCodec.of(6, 1), false),
+                FenceReason.OLD_COPY);
+        assertFenceReason(
+                LED_BY_NODE2,
+                from("node2").applied(0).recorded("i1", BootIdCodec.of(5, 2), false),
+                FenceReason.OLD_COPY);
         assertFenceReason(LED_BY_NODE2, from("node2").recorded("i1", BootIdCodec.of(5, 1), false), null);
         assertFenceReason(LED_BY_NODE2, from("node2").recorded("i1", BootIdCodec.of(4, 7), false), null);
         assertFenceReason(LED_BY_NODE2, from("node2").recorded("i1", null, false), null);
@@ -53,7 +59,8 @@ final class FencingPolicyTest {
         assertFenceReason(LED_BY_NODE2, from("node2").applied(99).recorded("i9", null, true), null);
         assertFenceReason(LEADERLESS, from("node2").applied(9).recorded("i9", null, true), null);
         assertFenceReason(LEADERLESS, from("node2").applied(10).recorded("i1", null, true), FenceReason.REMOVED);
-        assertFenceReason(LEADERLESS, from("node2").applied(10).recorded("i9", null, false), FenceReason.OTHER_INSTANCE);
+        assertFenceReason(
+                LEADERLESS, from("node2").applied(10).recorded("i9", null, false), FenceReason.OTHER_INSTANCE);
     }
 
     @Test

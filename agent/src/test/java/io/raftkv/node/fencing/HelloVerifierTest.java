@@ -139,7 +139,8 @@ final class HelloVerifierTest {
         HelloFixture acceptingPlaintext = new HelloFixture(true);
         for (String id : List.of("node2", "node3")) {
             acceptingPlaintext.record(id, "https://" + id + ":8080", MemberIntent.VOTER);
-            acceptingPlaintext.service.hello(from(id).http("http://" + id + ":8080").hello(), id.equals("node2"));
+            acceptingPlaintext.service.hello(
+                    from(id).http("http://" + id + ":8080").hello(), id.equals("node2"));
         }
 
         assertThat(acceptingPlaintext.asked).containsExactly("http://node2:8080", "https://node3:8080");

@@ -54,12 +54,14 @@ class StaleRecordsTest {
     @ParameterizedTest
     @CsvSource({"54,", "59,", "60, OTHER_INSTANCE"})
     void shouldNotTrustRecordsThatMayPredateLocalLog(long peerAppliedIndex, FenceReason expected) {
-        assertThat(RESTARTED.evaluate(responseWithOldInstance(peerAppliedIndex))).isEqualTo(Optional.ofNullable(expected));
+        assertThat(RESTARTED.evaluate(responseWithOldInstance(peerAppliedIndex)))
+                .isEqualTo(Optional.ofNullable(expected));
     }
 
     @ParameterizedTest
     @CsvSource({"LEADER, false, false", "LEADER, true, true", "FOLLOWER, false, true"})
-    void shouldShareRecordsAsLeaderOnlyAfterApplyingEarlierTerms(EngineRole role, boolean caughtUpAsLeader, boolean sharesRecord) {
+    void shouldShareRecordsAsLeaderOnlyAfterApplyingEarlierTerms(
+            EngineRole role, boolean caughtUpAsLeader, boolean sharesRecord) {
         MemberRecordCache directory = directoryOf(member("node2", "old"), member("node1", SELF.instanceId()));
 
         PeerHello response = handlerInRole(role, caughtUpAsLeader, directory).reply(hello("node2", 0, "null"));
@@ -76,7 +78,8 @@ class StaleRecordsTest {
     void shouldNotReportMembershipBeforeOwnJoinIsApplied(String instanceId) {
         MemberRecordCache directory = directoryOf(member("node2", "old"), member("node1", instanceId));
 
-        PeerHello response = handlerInRole(EngineRole.FOLLOWER, false, directory).reply(hello("node2", 0, "null"));
+        PeerHello response =
+                handlerInRole(EngineRole.FOLLOWER, false, directory).reply(hello("node2", 0, "null"));
 
         assertThat(response.knowsYou()).isEqualTo(instanceId.equals(SELF.instanceId()) ? true : null);
     }
@@ -163,7 +166,10 @@ class StaleRecordsTest {
     }
 
     private static HelloHandler handler(
-            RaftEngine engine, MemberRecordCache directory, LongSupplier appliedIndex, BooleanSupplier caughtUpAsLeader) {
+            RaftEngine engine,
+            MemberRecordCache directory,
+            LongSupplier appliedIndex,
+            BooleanSupplier caughtUpAsLeader) {
         ServingGate gate = new ServingGate();
         return new HelloHandler(
                 SELF,

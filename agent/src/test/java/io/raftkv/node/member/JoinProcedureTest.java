@@ -36,7 +36,14 @@ class JoinProcedureTest {
     private static final String CLUSTER_ID = "c";
     private static final String LEADER_INSTANCE_ID = "i";
     private static final NodeIdentity NODE1 = new NodeIdentity(
-            "node1", PeerAddress.parse("node1:7000"), "http://node1:8080", UUID.randomUUID(), 1, LEADER_INSTANCE_ID, 1, "1.0.0");
+            "node1",
+            PeerAddress.parse("node1:7000"),
+            "http://node1:8080",
+            UUID.randomUUID(),
+            1,
+            LEADER_INSTANCE_ID,
+            1,
+            "1.0.0");
 
     @Test
     void shouldRejectJoinOnStandaloneNode() {
@@ -107,7 +114,8 @@ class JoinProcedureTest {
                 MemberIntent.VOTER);
         MemberRecords memberRecords = new MemberRecords(Map.of("node1", new VersionedRecord<>(member, 1)), Map.of());
         PeerHello memberHello = PeerHello.probe(member.node(), CLUSTER_ID, 1, 1);
-        JoinRequest duplicate = new JoinRequest("node1", "node1:7000", null, true, OTHER_INSTANCE_ID, null, null, null, null);
+        JoinRequest duplicate =
+                new JoinRequest("node1", "node1:7000", null, true, OTHER_INSTANCE_ID, null, null, null, null);
 
         assertThatThrownBy(() -> new JoinProcedure(
                                 NODE1, true, null, null, new FakeAgents(Optional.of(memberHello), true), null, null)

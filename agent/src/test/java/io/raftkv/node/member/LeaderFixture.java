@@ -79,6 +79,7 @@ import java.util.stream.Stream;
 final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
     /** The time that the leader waits before it replaces a failed voter or moves leadership. */
     static final Duration PERIOD = PlacementRecords.SWAP_AFTER_DEFAULT;
+
     static final long LAST_INDEX = 1_000;
     static final Duration WINDOW = Duration.ofMillis(1);
 

@@ -208,8 +208,10 @@ final class LeadershipTransferProcedureTest {
 
     private LeadershipTransferProcedure transfer(RaftEngine engine, Duration timeout) {
         MemberRecordCache directory = new MemberRecordCache();
-        ClusterView view = new ClusterView(HelloFixture.SELF, engine, directory, peers, new MatchIndexCache(), CONTACT_WINDOW);
-        return new LeadershipTransferProcedure(engine, view, new LeaderTracker(engine, directory), CONTACT_WINDOW, timeout);
+        ClusterView view =
+                new ClusterView(HelloFixture.SELF, engine, directory, peers, new MatchIndexCache(), CONTACT_WINDOW);
+        return new LeadershipTransferProcedure(
+                engine, view, new LeaderTracker(engine, directory), CONTACT_WINDOW, timeout);
     }
 
     /** Completes a leadership transfer immediately. */

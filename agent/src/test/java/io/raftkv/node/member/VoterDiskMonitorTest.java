@@ -135,7 +135,9 @@ final class VoterDiskMonitorTest {
         assertThat(leaderAfterCheck()).as("a majority has no disk space").isEqualTo("node1");
 
         receiveHello("node3", null);
-        assertThat(leaderAfterCheck()).as("an older version reports no storage status").isEqualTo("node1");
+        assertThat(leaderAfterCheck())
+                .as("an older version reports no storage status")
+                .isEqualTo("node1");
     }
 
     @Test

@@ -91,13 +91,13 @@ final class TokenAuthenticationTest {
         apply(ReplicatedTokenStore.put(new JwtRevocation("ann", 10_000)));
 
         for (String issued : List.of("", ",\"iat\":9", ",\"iat\":10")) {
-            assertThat(rejection(Tokens.ofOwner("ann", issued, 60))
+            assertThat(rejection(Tokens.ofWriter("ann", issued, 60))
                             .rejectedCaller()
                             .name())
                     .isEqualTo("ann");
-            assertThat(authenticate(Tokens.ofOwner("bob", issued, 60)).name()).isEqualTo("bob");
+            assertThat(authenticate(Tokens.ofWriter("bob", issued, 60)).name()).isEqualTo("bob");
         }
-        assertThat(authenticate(Tokens.ofOwner("ann", ",\"iat\":11", 60)).name())
+        assertThat(authenticate(Tokens.ofWriter("ann", ",\"iat\":11", 60)).name())
                 .isEqualTo("ann");
     }
 

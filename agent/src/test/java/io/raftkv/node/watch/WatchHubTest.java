@@ -68,7 +68,8 @@ final class WatchHubTest {
             all.forEach(this::verify);
             assertThat(all).anyMatch(watched -> watched.client().watchTermination != null);
             assertThat(all.stream()
-                            .flatMap(watched -> watched.client().responses.stream().skip(1)))
+                            .flatMap(watched ->
+                                    watched.client().responses.stream().skip(1)))
                     .anyMatch(WatchResponse::reset);
         }
 

@@ -82,9 +82,13 @@ final class AsyncConnectRpcClientTest {
         assertThat(other.get(Await.DEADLINE.toMillis(), TimeUnit.MILLISECONDS)).isFalse();
         assertThatThrownBy(() -> client.invokeSync(host, AsyncConnectRpcClient.pingRequest(), SILENCE_MILLIS))
                 .isInstanceOf(RemotingException.class);
-        assertThat(failure).as("the other calls did not wait for the first request").isNotDone();
+        assertThat(failure)
+                .as("the other calls did not wait for the first request")
+                .isNotDone();
 
-        assertThat(Await.result(failure)).as("the request fails long before its timeout of one day").isNotNull();
+        assertThat(Await.result(failure))
+                .as("the request fails long before its timeout of one day")
+                .isNotNull();
     }
 
     @Test

@@ -52,7 +52,9 @@ final class ElectionTimerTest {
         voting.join(WITHIN.toMillis());
         assertThat(voting.isAlive()).as("the vote request is deadlocked").isFalse();
         campaigning.join(WITHIN.toMillis());
-        assertThat(campaigning.isAlive()).as("this member's election is deadlocked").isFalse();
+        assertThat(campaigning.isAlive())
+                .as("this member's election is deadlocked")
+                .isFalse();
         cluster.close(); // Not in a finally block, because closing a deadlocked member would hang.
     }
 

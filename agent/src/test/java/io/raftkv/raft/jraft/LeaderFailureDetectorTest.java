@@ -37,8 +37,9 @@ class LeaderFailureDetectorTest {
             assertThat(rankByDueMillis.headMap(100L))
                     .as("the first member tries again soon")
                     .hasSizeGreaterThan(1);
-            rankByDueMillis.forEach((millis, rank) ->
-                    assertThat(rankByDueMillis.subMap(millis, millis + 200).values()).containsOnly(rank));
+            rankByDueMillis.forEach((millis, rank) -> assertThat(
+                            rankByDueMillis.subMap(millis, millis + 200).values())
+                    .containsOnly(rank));
         }
     }
 

@@ -54,8 +54,8 @@ final class ProtocolDetectorTest {
     @Test
     void shouldForwardPlaintextRequestsSplitAtAnyOffset() {
         for (int cut = 1; cut < REQUEST.length; cut++) {
-            for (EmbeddedChannel accepted :
-                    List.of(newConnection(NO_TLS), newConnection(PlaintextMode.ACCEPTED), newConnection(PlaintextMode.USED))) {
+            for (EmbeddedChannel accepted : List.of(
+                    newConnection(NO_TLS), newConnection(PlaintextMode.ACCEPTED), newConnection(PlaintextMode.USED))) {
                 accepted.writeInbound(Unpooled.copiedBuffer(REQUEST, 0, cut));
                 accepted.writeInbound(Unpooled.copiedBuffer(REQUEST, cut, REQUEST.length - cut));
 

@@ -31,8 +31,10 @@ class RaftTrafficClassifierTest {
                 byte[] buffer = new byte[RaftTrafficClassifier.PREFIX_BYTES];
                 int length = connection.getInputStream().read(buffer);
                 byte[] beginning = Arrays.copyOf(buffer, length);
-                assertThat(RaftTrafficClassifier.isRequest(beginning, EXPECT_PLAINTEXT)).isTrue();
-                assertThat(RaftTrafficClassifier.isRequest(beginning, EXPECT_TLS)).isFalse();
+                assertThat(RaftTrafficClassifier.isRequest(beginning, EXPECT_PLAINTEXT))
+                        .isTrue();
+                assertThat(RaftTrafficClassifier.isRequest(beginning, EXPECT_TLS))
+                        .isFalse();
             }
             connecting.join();
         } finally {

@@ -42,7 +42,9 @@ final class WatchdogTest {
             Watchdog watchdog = new Watchdog(List.of(), () -> 0, () -> false, fatal::add);
 
             watchdog.check();
-            assertThat(fatal).as("a deadlock with a timed wait may still resolve itself").isEmpty();
+            assertThat(fatal)
+                    .as("a deadlock with a timed wait may still resolve itself")
+                    .isEmpty();
             watchdog.check();
 
             assertThat(fatal).singleElement().isInstanceOf(EngineHangsException.class);

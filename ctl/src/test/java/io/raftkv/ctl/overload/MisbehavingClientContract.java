@@ -92,7 +92,7 @@ abstract class MisbehavingClientContract {
     @BeforeAll
     void startCluster() throws IOException {
         cluster.open("misbehaving-client-")
-                .equip(each -> each.running(
+                .configureNewNodes(each -> each.running(
                                 Path.of("../agent/target/dist/bin/raftkv-agent").toAbsolutePath())
                         .set("limits.memory", "512MiB")
                         // The offender completes a burst's writes one at a time, so the last write takes long.

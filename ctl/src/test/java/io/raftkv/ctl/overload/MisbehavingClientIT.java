@@ -7,7 +7,7 @@ import io.raftkv.it.cluster.TestNode;
 final class MisbehavingClientIT extends MisbehavingClientContract {
     @Override
     TestNode start(TestCluster nodes) {
-        nodes.equip(node -> node.set("watch.max_streams", "100").set("limits.max_connections", "100"));
+        nodes.configureNewNodes(node -> node.set("watch.max_streams", "100").set("limits.max_connections", "100"));
         return nodes.single();
     }
 

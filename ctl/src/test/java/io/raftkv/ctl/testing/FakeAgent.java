@@ -189,7 +189,7 @@ public final class FakeAgent {
     }
 
     /** Makes {@code /stats} reject requests as if the client's token had expired. */
-    public void denyFigures() {
+    public void rejectStatsRequests() {
         statsDenied = true;
     }
 

@@ -12,7 +12,7 @@ public final class FakeVote {
     }
 
     /** Simulates a version 1.0.0 agent, which does not report whether it votes. */
-    public void leaveUntold() {
+    public void omitFromHealth() {
         reported = false;
     }
 

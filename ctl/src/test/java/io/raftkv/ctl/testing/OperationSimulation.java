@@ -38,7 +38,7 @@ public final class OperationSimulation {
     }
 
     /** Interrupts the operation at random, resumes it to completion, and asserts that no safety rule was violated. */
-    public void endAfterInterruptions() throws IOException {
+    public void completeDespiteInterruptions() throws IOException {
         interruptSometimes(false);
         run(false);
         assertThat(journal.ending()).contains(OperationOutcome.DONE);
@@ -84,7 +84,7 @@ public final class OperationSimulation {
             } catch (SimulatedCluster.Killed | IOException | CtlException interrupted) {
                 // The process was interrupted, or a node stopped during a request. The next process retries.
             }
-            cluster.letLive();
+            cluster.cancelKill();
             if (losesPower) {
                 journal.losePower(Survival.values()[random.nextInt(Survival.values().length)]);
             } else {

@@ -83,7 +83,7 @@ public final class SimulatedCluster implements Cluster {
     }
 
     /** Cancels the kill that {@link #killAtCall} scheduled. */
-    public void letLive() {
+    public void cancelKill() {
         callsUntilKill = Integer.MAX_VALUE;
     }
 
@@ -186,7 +186,7 @@ public final class SimulatedCluster implements Cluster {
         return timeouts;
     }
 
-    public SimulatedCluster withPatience(Timeouts other) {
+    public SimulatedCluster withTimeouts(Timeouts other) {
         timeouts = other;
         return this;
     }

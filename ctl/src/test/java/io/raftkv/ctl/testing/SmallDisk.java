@@ -23,7 +23,7 @@ public final class SmallDisk implements Closeable {
     }
 
     /** Limits the number of inodes so that only the given number of additional files and directories can be created. */
-    public void roomFor(int files) {
+    public void limitFreeInodes(int files) {
         long used = Long.parseLong(Mount.run("stat", "-f", "-c", "%c", mountPoint.toString()))
                 - Long.parseLong(Mount.run("stat", "-f", "-c", "%d", mountPoint.toString()));
         remount("nr_inodes=" + (used + files));

@@ -43,7 +43,7 @@ final class SourceNodeTest {
 
     @Test
     void shouldReportRejectedToken() {
-        cluster.node(1).denyFigures(); // Rejects /stats as if the token had expired.
+        cluster.node(1).rejectStatsRequests(); // Rejects /stats as if the token had expired.
 
         CtlRun run = CtlRun.with(home).endpoints(cluster.endpoints()).run("snapshot", "create");
 

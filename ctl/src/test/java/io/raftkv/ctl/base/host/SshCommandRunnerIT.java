@@ -43,7 +43,7 @@ final class SshCommandRunnerIT {
     @BeforeAll
     static void startServer() throws Exception {
         server = SshServer.start(home);
-        knownHosts = server.knownBy("host");
+        knownHosts = server.writeKnownHosts("host");
         runtimeDirectory = Files.createDirectory(
                 Path.of(String.format("/tmp/%09d", ProcessHandle.current().pid())));
     }
@@ -214,7 +214,7 @@ final class SshCommandRunnerIT {
 
     @Test
     void shouldRejectChangedHostKey() throws Exception {
-        String other = server.knownBy("unknown");
+        String other = server.writeKnownHosts("unknown");
         try (HostConnector hosts = hosts(server.clientConfiguration("user", other, server.port()))) {
             assertProblem(
                     HostProblem.HOST_KEY_CHANGED,

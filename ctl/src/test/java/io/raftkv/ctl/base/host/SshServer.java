@@ -110,7 +110,7 @@ public final class SshServer implements AutoCloseable {
     }
 
     /** Writes a known_hosts file with the named key, and returns its name. The server's real key is {@code "host"}. */
-    public String knownBy(String key) throws IOException {
+    public String writeKnownHosts(String key) throws IOException {
         String publicKey = Files.readString(directory.resolve(key + ".pub"));
         Files.writeString(directory.resolve("known_by_" + key), "node1 " + publicKey);
         return "known_by_" + key;

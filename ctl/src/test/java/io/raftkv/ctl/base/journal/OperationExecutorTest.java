@@ -239,7 +239,7 @@ final class OperationExecutorTest {
     @Test
     void shouldStopWhenJournalCannotBeWritten() throws IOException {
         LockedOperation open = begin(target.step("a", List.of("a")), target.step("b", List.of("b")));
-        disk.failForceAfter(1); // The second fsync from now fails.
+        disk.failFsyncAfter(1); // The second fsync from now fails.
 
         assertThatThrownBy(() -> execute(open, () -> false)).isInstanceOf(JournalWriteException.class);
         assertThatThrownBy(() -> execute(open, () -> false)).isInstanceOf(IllegalStateException.class);

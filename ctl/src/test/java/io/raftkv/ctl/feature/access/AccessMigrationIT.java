@@ -134,7 +134,7 @@ final class AccessMigrationIT {
 
             token = Optional.empty();
             whileWriting(Context.of("after", plain), () -> runWithKillsAndResume(2, "access", "disable"));
-            System.out.println("killed " + kills + " times; " + clients.judge(secrets));
+            System.out.println("killed " + kills + " times; " + clients.verify(secrets));
         }
         assertThat(cli.succeed("access", "show", "-o", "name").out()).isEqualTo("open\n");
         assertThat(cli.agents()).isEqualTo(agents);

@@ -157,7 +157,7 @@ final class BackupFailuresIT {
         int kept = 0;
         CtlRun create;
         do {
-            disk.roomFor(freeInodes);
+            disk.limitFreeInodes(freeInodes);
             List<String> before = files();
             create = run("backup", "create", "--repo", "main", "--quiet");
             if (create.code() == ExitCode.PARTIAL) {

@@ -45,7 +45,7 @@ final class ContinuousBackupRecoveryIT {
         ctl.succeed("context", "use", "playground");
         try (SshServer ssh =
                 SshServer.start(Files.createDirectory(home.resolve("sshd")), List.of("Subsystem sftp internal-sftp"))) {
-            Path configuration = ssh.clientConfiguration("user", ssh.knownBy("host"), ssh.port());
+            Path configuration = ssh.clientConfiguration("user", ssh.writeKnownHosts("host"), ssh.port());
             ctl.succeed(
                     "repo", "init", "sftp://node1" + home + "/remote?ssh_config=" + configuration, "--name", "main");
 

@@ -69,7 +69,7 @@ final class ContinuousBackupTotalLossIT {
     private static List<FollowProcess> startFollowers(FollowedPlayground cluster, SshServer ssh, Path directory)
             throws Exception {
         String sftp = "sftp://node1" + directory + "/remote?ssh_config="
-                + ssh.clientConfiguration("user", ssh.knownBy("host"), ssh.port());
+                + ssh.clientConfiguration("user", ssh.writeKnownHosts("host"), ssh.port());
         String s3 = S3Server.shared().address(S3Server.shared().newBucket(), directory);
         cluster.run("repo", "init", directory + "/local", "--name", "local");
         cluster.run("repo", "init", sftp, "--name", "sftp");

@@ -32,7 +32,7 @@ final class WrongClockIT {
 
     @Test
     void shouldRestoreTheRightValueOrNameTheWrongClock() throws Exception {
-        cluster.equip(each -> each.running(KillableCtl.AGENT.resolve("bin/raftkv-agent")));
+        cluster.configureNewNodes(each -> each.running(KillableCtl.AGENT.resolve("bin/raftkv-agent")));
         node = cluster.single();
         succeed("repo init " + home.resolve("repo") + " --name main");
         succeed("backup create --incremental");

@@ -22,7 +22,7 @@ final class RejectedJoinIT {
 
     @Test
     void shouldAdviseARebuildForAMemberThatWaitsWithAnEmptyDirectory(@TempDir Path home) {
-        cluster.equip(node -> node.running(KillableCtl.AGENT.resolve("bin/raftkv-agent")));
+        cluster.configureNewNodes(node -> node.running(KillableCtl.AGENT.resolve("bin/raftkv-agent")));
         List<TestNode> nodes = cluster.voters(3);
         String urls = nodes.stream().map(node -> node.url("")).collect(Collectors.joining(","));
 

@@ -119,7 +119,7 @@ final class InterruptedMembershipTest {
         Campaign.of("joins resumed", 300, 30_000).forEachSeed(seed -> {
             OperationSimulation simulation = simulate(seed, List.of(newNode()), List.of());
             simulation.cluster.keepTolerance();
-            simulation.endAfterInterruptions();
+            simulation.completeDespiteInterruptions();
             requireVoter(simulation, "new");
             assertThat(configured).containsExactly("new");
         });
@@ -129,7 +129,7 @@ final class InterruptedMembershipTest {
     void shouldRebuildNodeDespiteRepeatedInterruptions() {
         Campaign.of("nodes that begin anew", 300, 30_000).forEachSeed(seed -> {
             OperationSimulation simulation = simulate(seed, List.of(rebuiltNode2()), List.of());
-            simulation.endAfterInterruptions();
+            simulation.completeDespiteInterruptions();
             requireVoter(simulation, "node2");
             assertThat(simulation.cluster.node("node2").data.isAside())
                     .as("old data is kept")
@@ -142,7 +142,7 @@ final class InterruptedMembershipTest {
     void shouldWipeRemovedNodeDespiteRepeatedInterruptions(boolean deletes) {
         Campaign.of("removals resumed", 300, 30_000).forEachSeed(seed -> {
             OperationSimulation simulation = simulate(seed, List.of(), List.of(leavingNode2(deletes)));
-            simulation.endAfterInterruptions();
+            simulation.completeDespiteInterruptions();
             SimulatedNode node = simulation.cluster.node("node2");
             assertThat(node.isMember() || node.isUp() || node.startsAtBoot()).isFalse();
             assertThat(node.data.content()).isEqualTo(Content.NONE);
@@ -156,7 +156,7 @@ final class InterruptedMembershipTest {
         Campaign.of("replacements", 300, 30_000).forEachSeed(seed -> {
             OperationSimulation simulation = simulate(seed, List.of(newNode()), List.of(leavingNode2(false)));
             simulation.cluster.keepTolerance();
-            simulation.endAfterInterruptions();
+            simulation.completeDespiteInterruptions();
             requireVoter(simulation, "new");
             assertThat(simulation.cluster.node("node2").isMember()).isFalse();
         });

@@ -116,7 +116,7 @@ final class MembershipCommandTest {
     /** A fenced 1.0.0 agent still responds and does not report that it is fenced, so the leader's view counts. */
     @Test
     void shouldCountOnlyVotersReachableFromLeader() {
-        cluster.node(2).vote().leaveUntold();
+        cluster.node(2).vote().omitFromHealth();
         cluster.node(2).vote().loseLeader();
 
         CtlRun run = setup().run("remove", "node3", "--dry-run");

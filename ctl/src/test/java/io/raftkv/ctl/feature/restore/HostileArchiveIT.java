@@ -126,7 +126,7 @@ final class HostileArchiveIT {
 
     private static void assertRejected(Harm harm, int code, String output) {
         assertThat(code).as(output).isEqualTo(ExitCode.DAMAGED.value());
-        assertThat(output).matches(text -> harm.isToldBy(text), harm + " is reported");
+        assertThat(output).matches(text -> harm.matchesMessage(text), harm + " is reported");
         // On a busy machine, progress lines can precede the error.
         assertThat(output.lines().dropWhile(line -> !line.startsWith("error: ")).filter(line -> !line.isBlank()))
                 .as("one error, without a stack trace: %s", output)

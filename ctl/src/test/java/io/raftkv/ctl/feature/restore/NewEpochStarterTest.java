@@ -140,7 +140,7 @@ final class NewEpochStarterTest {
         Timeouts timeouts = new Timeouts(
                 LONG_TIMEOUT, LONG_TIMEOUT, STALL_TIMEOUT, LONG_TIMEOUT, STALL_TIMEOUT.dividedBy(3), false);
         return new NewEpochStarter(
-                new NodeGroup(SimulatedCluster.calm(1, 3).withPatience(timeouts), nodes),
+                new NodeGroup(SimulatedCluster.calm(1, 3).withTimeouts(timeouts), nodes),
                 locations,
                 StartGuard.Purpose.RESTORE,
                 index -> {});

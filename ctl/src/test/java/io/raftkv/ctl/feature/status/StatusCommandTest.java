@@ -202,7 +202,7 @@ final class StatusCommandTest {
     void shouldUseLeaderViewWhenAgentOmitsVotingStatus() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             for (int node = 1; node <= 3; node++) {
-                cluster.node(node).vote().leaveUntold();
+                cluster.node(node).vote().omitFromHealth();
             }
             CtlRun.Setup setup = CtlRun.with(home).endpoints(cluster.endpoints());
 

@@ -98,7 +98,7 @@ final class RollingUpgradeIT {
                     + writer.acknowledged().size() + " writes, longest gap " + writer.longestGapMillis() + " ms");
             assertThat(writer.failures()).as("errors at the client").isZero();
             assertThat(writer.longestGapMillis()).isLessThan(GAP_MILLIS_MAX);
-            System.out.println(clients.judge(home));
+            System.out.println(clients.verify(home));
         }
     }
 
@@ -140,7 +140,7 @@ final class RollingUpgradeIT {
             assertThat(writer.failures())
                     .as("writes that the dead node had not answered yet")
                     .isLessThanOrEqualTo(1);
-            System.out.println(clients.judge(home));
+            System.out.println(clients.verify(home));
         }
     }
 

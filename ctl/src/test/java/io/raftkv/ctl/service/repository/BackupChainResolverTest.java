@@ -147,8 +147,9 @@ final class BackupChainResolverTest {
 
     private void assertMatchesExhaustiveSearch(
             List<CatalogEntry> candidates, RestoreTarget target, java.util.function.Supplier<ChainSelection> resolve) {
-        List<CatalogEntry> covering =
-                candidates.stream().filter(each -> restoredIndex(each, target).isPresent()).toList();
+        List<CatalogEntry> covering = candidates.stream()
+                .filter(each -> restoredIndex(each, target).isPresent())
+                .toList();
         if (covering.isEmpty()) {
             assertThatThrownBy(resolve::get).isInstanceOfSatisfying(PointNotCoveredException.class, refused -> {
                 assertThat(refused.exitCode()).isEqualTo(ExitCode.NOT_COVERED);
@@ -183,7 +184,8 @@ final class BackupChainResolverTest {
                                 : 1);
     }
 
-    private void assertReportsNearestPoints(List<CatalogEntry> candidates, RestoreTarget target, PointNotCoveredException refused) {
+    private void assertReportsNearestPoints(
+            List<CatalogEntry> candidates, RestoreTarget target, PointNotCoveredException refused) {
         boolean time = target instanceof RestoreTarget.AtTime;
         long wanted = time
                 ? ((RestoreTarget.AtTime) target).wanted().toEpochMilli()
@@ -246,7 +248,8 @@ final class BackupChainResolverTest {
                             .filter(each -> ancestry(each).contains(named)
                                     || ancestry(named).contains(each))
                             .toList();
-                    assertMatchesExhaustiveSearch(related, target, () -> chains.chooseWith(named.id(), target, LOCATION));
+                    assertMatchesExhaustiveSearch(
+                            related, target, () -> chains.chooseWith(named.id(), target, LOCATION));
                 }
             }
         });

@@ -70,7 +70,7 @@ final class DirectoryStorageTest extends RepositoryContract {
     }
 
     @Override
-    protected void killWhileBringing(String archive) throws IOException {
+    protected void leavePartialUpload(String archive) throws IOException {
         Files.writeString(user().stage(archive), "half");
         Path partial = user().stage("." + archive + ".unverified.partial");
         Files.writeString(partial, "half");

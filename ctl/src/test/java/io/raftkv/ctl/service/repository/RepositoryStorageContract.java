@@ -35,7 +35,7 @@ public abstract class RepositoryStorageContract {
     protected abstract RepositoryStorage user() throws Exception;
 
     /** Creates the leftovers of a process that was killed while it uploaded this archive. */
-    protected abstract void killWhileBringing(String archive) throws Exception;
+    protected abstract void leavePartialUpload(String archive) throws Exception;
 
     /** Stages, uploads and publishes an archive with the given content. */
     static void add(RepositoryStorage storage, String archive, byte[] bytes) throws IOException {
@@ -217,7 +217,7 @@ public abstract class RepositoryStorageContract {
 
     @Test
     void shouldHideAndDiscardPartialUpload() throws Exception {
-        killWhileBringing(ARCHIVE);
+        leavePartialUpload(ARCHIVE);
         RepositoryStorage next = user();
         assertThat(names(next, "")).doesNotContain(ARCHIVE);
 

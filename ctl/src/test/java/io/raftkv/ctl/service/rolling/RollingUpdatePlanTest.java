@@ -125,7 +125,7 @@ final class RollingUpdatePlanTest {
     void shouldRestartEveryNodeOnceWhenItIsResumed() {
         Campaign.of("restarts interrupted and resumed", 400, 40_000).forEachSeed(seed -> {
             OperationSimulation simulation = newSimulation(seed, cluster -> RESTART);
-            simulation.endAfterInterruptions();
+            simulation.completeDespiteInterruptions();
             assertAllRestartedOnce(simulation);
         });
     }
@@ -171,7 +171,7 @@ final class RollingUpdatePlanTest {
     void shouldResumeOperationStartedByEarlierVersion() {
         Campaign.of("restarts of earlier versions", 200, 20_000).forEachSeed(seed -> {
             OperationSimulation simulation = newSimulation(seed, RollingUpdatePlanTest::legacySteps);
-            simulation.endAfterInterruptions();
+            simulation.completeDespiteInterruptions();
             assertAllRestartedOnce(simulation);
         });
     }
@@ -180,7 +180,7 @@ final class RollingUpdatePlanTest {
     void shouldUpgradeEveryNodeWhenResumed() {
         Campaign.of("upgrades interrupted and resumed", 400, 40_000).forEachSeed(seed -> {
             OperationSimulation simulation = newSimulation(seed, Upgrade::new);
-            simulation.endAfterInterruptions();
+            simulation.completeDespiteInterruptions();
             assertAllServing(simulation);
             assertThat(simulation.cluster.nodes())
                     .extracting(SimulatedNode::program)
@@ -241,7 +241,7 @@ final class RollingUpdatePlanTest {
         SimulatedCluster cluster = SimulatedCluster.calm(1, 3);
         List<Step> steps = planForAllNodes(cluster).steps(cluster, new Upgrade(cluster));
         steps.get(0).execute(ProgressListener.NONE);
-        cluster.withPatience(Timeouts.of(Optional.of(Duration.ofSeconds(3))));
+        cluster.withTimeouts(Timeouts.of(Optional.of(Duration.ofSeconds(3))));
         cluster.node("node1").vanish();
 
         assertThatThrownBy(steps.get(1)::requireReady).hasMessageContaining("node1's host is unreachable");

@@ -23,7 +23,7 @@ final class SlowTransferTest {
     private static final long CHUNK_BYTES = SimulatedNode.SNAPSHOT_BYTES / 6;
 
     private final SimulatedCluster cluster = SimulatedCluster.calm(1, 3)
-            .withPatience(new Timeouts(TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT, Duration.ofMillis(1), false));
+            .withTimeouts(new Timeouts(TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT, Duration.ofMillis(1), false));
     private final AwaitVotersStep awaitVoters = new AwaitVotersStep("wait", cluster, List.of("node2", "node3"));
 
     @Test

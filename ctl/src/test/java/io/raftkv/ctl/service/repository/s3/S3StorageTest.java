@@ -49,7 +49,7 @@ final class S3StorageTest extends RepositoryContract {
     }
 
     @Override
-    protected void killWhileBringing(String archive) throws Exception {
+    protected void leavePartialUpload(String archive) throws Exception {
         S3Storage killed = user();
         Files.writeString(killed.stage(archive), "half");
         killed.uploadStaged(archive);

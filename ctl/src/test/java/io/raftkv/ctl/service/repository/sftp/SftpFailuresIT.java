@@ -32,7 +32,7 @@ final class SftpFailuresIT {
     @BeforeAll
     static void startServer() throws Exception {
         server = SshServer.start(home, List.of("Subsystem sftp sh " + home.resolve("service")));
-        knownHostsFile = server.knownBy("host");
+        knownHostsFile = server.writeKnownHosts("host");
     }
 
     @AfterAll

@@ -62,7 +62,7 @@ final class SftpRepositoryIT {
                 SshServer.start(Files.createDirectory(home.resolve("server")), List.of("Subsystem sftp internal-sftp"));
         remoteDirectory = home.resolve("srv/raftkv");
         repo = "sftp://node1" + remoteDirectory + "?ssh_config="
-                + server.clientConfiguration("user", server.knownBy("host"), server.port());
+                + server.clientConfiguration("user", server.writeKnownHosts("host"), server.port());
         cluster = FakeCluster.of(1);
         cluster.node(1).applied(100);
         byte[] state = new byte[STATE_BYTES];

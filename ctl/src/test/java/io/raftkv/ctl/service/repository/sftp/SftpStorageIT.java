@@ -43,7 +43,7 @@ final class SftpStorageIT extends RepositoryContract {
     static void startServer() throws Exception {
         server = SshServer.start(
                 home, List.of("Subsystem sftp internal-sftp", "ForceCommand internal-sftp", "MaxSessions 1000"));
-        configuration = server.clientConfiguration("user", server.knownBy("host"), server.port());
+        configuration = server.clientConfiguration("user", server.writeKnownHosts("host"), server.port());
     }
 
     @AfterAll
@@ -73,7 +73,7 @@ final class SftpStorageIT extends RepositoryContract {
     }
 
     @Override
-    protected void killWhileBringing(String archive) throws IOException {
+    protected void leavePartialUpload(String archive) throws IOException {
         Path incoming = Files.createDirectories(directory.resolve("srv/repo/incoming"));
         Files.writeString(incoming.resolve(archive), "half");
     }
