@@ -119,7 +119,7 @@ public final class RunningNode implements AutoCloseable {
         maintenanceTasks.start();
         replica.backupLogRetention.start();
         storage.stallMonitor.start(replica.onFatalError);
-        // A drill's throwaway copy must keep exactly the restored data, so it runs no task that changes the state.
+        // A throwaway copy for a test restore must keep its data unchanged, so it runs no task that changes the state.
         if (!replica.resources.throwaway()) {
             clients.expiryScheduler.start();
             storage.reclaimer.start();
@@ -216,7 +216,7 @@ public final class RunningNode implements AutoCloseable {
         return records.eventLog;
     }
 
-    /** Returns the description of the operation that holds the lease, as far as this node knows. */
+    /** Returns the description of the operation that holds the operation lease, as far as this node knows. */
     public Optional<String> runningOperation() {
         // A fenced node never receives the release of the lease.
         return records.leaseService

@@ -15,8 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests which history file {@code offline metrics}, called by its alias {@code past}, reads for a data directory. A
- * systemd service keeps the file in its cache directory, and any other agent keeps it in its data directory.
+ * Each agent records its metrics and events in a history file, which {@code offline metrics} prints. A systemd service
+ * keeps the file in its cache directory, and any other agent in its data directory. These tests check which of the two
+ * files the command reads.
  */
 final class OfflineMetricsCommandTest {
     @TempDir
@@ -26,29 +27,37 @@ final class OfflineMetricsCommandTest {
     private Path data;
 
     @Test
-    void shouldPreferServiceHistoryOverEarlierManualRun(@TempDir Path links) throws IOException {
+    void shouldPreferTheServicesNewerFileEvenThroughASymbolicLink(@TempDir Path links) throws IOException {
         writeStartEvent(data, data, "by-hand", 100);
         writeStartEvent(cache, data, "service", 10);
         Path link = Files.createSymbolicLink(links.resolve("data"), data);
 
-        assertThat(run("past", "--cache-dir", cache, link).out()).contains("version=service");
+        assertThat(run("metrics", "--cache-dir", cache, link).out()).contains("version=service");
     }
 
     @Test
     void shouldReadHistoryWhenDataDirectoryIsMissing() throws IOException {
         writeStartEvent(cache, data.resolve("gone"), "service", 10);
 
-        assertThat(run("past", "--cache-dir", cache, data.resolve("gone") + "/").out())
+        assertThat(run("metrics", "--cache-dir", cache, data.resolve("gone") + "/")
+                        .out())
                 .contains("version=service");
     }
 
     @Test
-    void shouldNotUseServiceHistoryForPlayground() throws IOException {
+    void shouldIgnoreTheFileOfAServiceWithAnotherDataDirectory() throws IOException {
         writeStartEvent(cache, Path.of("/var/lib/raftkv"), "service", 10);
-        assertThat(run("past", "--cache-dir", cache, data).exitCode()).isEqualTo(AgentExitCode.NOT_FOUND.value());
+        assertThat(run("metrics", "--cache-dir", cache, data).exitCode()).isEqualTo(AgentExitCode.NOT_FOUND.value());
 
-        writeStartEvent(data, data, "playground", 100);
-        assertThat(run("past", "--cache-dir", cache, data).out()).contains("version=playground");
+        writeStartEvent(data, data, "manual", 100);
+        assertThat(run("metrics", "--cache-dir", cache, data).out()).contains("version=manual");
+    }
+
+    @Test
+    void shouldAcceptTheCommandsFormerName() throws IOException {
+        writeStartEvent(data, data, "manual", 100);
+
+        assertThat(run("past", "--cache-dir", cache, data).out()).contains("version=manual");
     }
 
     /** Writes a history with one event, whose version identifies this history in the command's output. */

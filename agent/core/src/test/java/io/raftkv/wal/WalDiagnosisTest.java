@@ -116,8 +116,15 @@ final class WalDiagnosisTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"type 0, 36, 0", "type 4, 36, 4", "reserved, 39, 1", "timestamp, 24, -1", "batch position, 35, 17"})
-    void shouldNotAcceptAnInvalidFieldWithACorrectChecksum(String field, int position, byte value) throws IOException {
+    void shouldEndTheScanAtAnInvalidFieldWithACorrectChecksum(String field, int position, byte value)
+            throws IOException {
         ByteBuffer segment = thirdSegmentWith(WalFixture.entry(2, 17, 0));
+        files.put(third, segment.array());
+        assertThat(new WalScanner(disk(), DIRECTORY).run().lastIndex()).isEqualTo(17);
+        int checksum = segment.getInt(80);
+        assertThat(RecordHeader.checksum(THIRD.seed(), 80, segment.slice(80, 40)))
+                .isEqualTo(checksum);
+
         segment.put(80 + position, value);
         segment.putInt(80, RecordHeader.checksum(THIRD.seed(), 80, segment.slice(80, 40)));
         files.put(third, segment.array());

@@ -12,6 +12,11 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/**
+ * The leader records how much of the log each member has fsynced, so that a member that later has less can be fenced as
+ * a stale copy. A starting node scans its WAL for the latest such record, and for the URLs of the members that it can
+ * ask about its own data. In the fixture, the data directory of {@code nodeN} has the instance ID {@code i-nodeN}.
+ */
 final class MatchIndexCacheTest {
     private final HelloFixture node = new HelloFixture();
 
@@ -35,7 +40,8 @@ final class MatchIndexCacheTest {
         node.log(removal("node3"));
         node.log(KeyNamespace.DATA, member("client", "http://client:8080", MemberIntent.VOTER));
 
-        node.matchIndexes.scanWal(node.wal, 1);
+        long appliedIndex = 1;
+        node.matchIndexes.scanWal(node.wal, appliedIndex);
 
         assertThat(node.matchIndexes.urls()).containsExactly("http://node4:8080");
     }

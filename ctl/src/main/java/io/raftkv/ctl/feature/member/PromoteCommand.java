@@ -30,7 +30,7 @@ public final class PromoteCommand extends SetupCommand {
             names = "--instead-of",
             paramLabel = "VOTER",
             description =
-                    "Swap the spare with this voter now, whether the voter works or not. The voter becomes a spare.")
+                    "Swap the spare with this voter now, even if the voter is healthy. The voter becomes a spare.")
     private String insteadOf;
 
     @Mixin

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests how other commands behave while a backup holds the repository lock. */
+/** Tests how other commands behave while a backup holds the repository lock, or after one died with it. */
 final class RunningBackupTest {
     @TempDir
     private Path home;
@@ -80,9 +80,13 @@ final class RunningBackupTest {
         assertThat(run("backup", "status").out()).doesNotContain("running");
     }
 
-    /** Cron emails all output, so neither the removal of a stale lock nor the remedy may add a second line. */
+    /**
+     * Cron emails all output, so a failed job prints exactly one line, including its advice, even if it also removes a
+     * stale lock. The backup and the pruning fail because of the running backup, and the test restore because the
+     * repository is empty.
+     */
     @Test
-    void shouldReportScheduledRunFailureInOneLine() throws Exception {
+    void shouldReportAnyFailureOfAScheduledJobInOneLine() throws Exception {
         List<List<String>> runs = List.of(
                 List.of("backup", "create", "--no-overlap"),
                 List.of("backup", "prune", "--keep-last", "1", "--yes"),
