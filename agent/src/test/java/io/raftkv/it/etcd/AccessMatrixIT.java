@@ -179,7 +179,7 @@ final class AccessMatrixIT {
 
     @Test
     void shouldAcceptACertificateOnlyOnTheEtcdPortAndNotFromAForeignPage() throws Exception {
-        checkCertificate("stranger", CLUSTER.connect(CERT_AUTH_NODE, CLUSTER.clientCa.client("stranger")), Access.NONE);
+        checkCertificate("no-token", CLUSTER.connect(CERT_AUTH_NODE, CLUSTER.clientCa.client("no-token")), Access.NONE);
         checkCertificate("neighbor", CLUSTER.connectAs("neighbor", new Grant(Role.WRITE, "apple/")), Access.NONE);
         checkCertificate("reader", CLUSTER.connectAs("reader", Grant.of(Role.READ)), Access.READ);
         checkCertificate("writer", CLUSTER.connectAs("writer", Grant.of(Role.WRITE)), Access.WRITE);
