@@ -100,7 +100,8 @@ record SwapInterrupter(TestCluster cluster, NodeNetwork network, Random random) 
 
     /**
      * Causes a swap that gives the member the suffrage, kills the leader at a step, and waits for the swap's result. The
-     * latest swap may then be another one, because a killed leader that is slow to restart is swapped out in turn.
+     * swap record says nothing about that result: if the killed leader is slow to restart, a further swap replaces the
+     * record, and that swap deletes it if the node returns in time.
      */
     private void interrupt(TestNode leader, String step, String member, String suffrage, Runnable cause)
             throws IOException {
@@ -111,23 +112,35 @@ record SwapInterrupter(TestCluster cluster, NodeNetwork network, Random random) 
         }
         leader.kill9().launch();
         leader.await(
-                "lists three voters, and %s as a %s".formatted(member, suffrage),
-                TestCluster.LEADER_WITHIN,
-                () -> members(leader, suffrage).contains(member)
-                        && placement(leader).path("swap").has("finished_ms")
-                        && members(leader, "Voter").size() == 3);
+                "lists three voters, and %s as a %s".formatted(member, suffrage), TestCluster.LEADER_WITHIN, () -> {
+                    JsonNode listing = leader.json("/cluster/nodes");
+                    return require(
+                            members(listing, suffrage).contains(member)
+                                    && members(listing, "Voter").size() == 3
+                                    && !isSwapping(listing),
+                            listing);
+                });
     }
 
     /** A former leader that was swapped out gets its vote back if the spread requires it. */
     private void awaitSettledPlacement() {
         Await.that("the leader plans no further swap", TestCluster.LEADER_WITHIN, () -> {
-            JsonNode placement = placement(cluster.awaitLeader());
-            return !placement.has("next") && placement.path("swap").has("finished_ms");
+            JsonNode listing = cluster.awaitLeader().json("/cluster/nodes");
+            return require(!listing.path("placement").has("next") && !isSwapping(listing), listing);
         });
     }
 
-    private static JsonNode placement(TestNode node) throws IOException {
-        return node.json("/cluster/nodes").path("placement");
+    private static boolean isSwapping(JsonNode listing) {
+        JsonNode swap = listing.at("/placement/swap");
+        return swap.isObject() && !swap.has("finished_ms");
+    }
+
+    /** Throws instead of returning false, so that a timeout reports the last listing as its cause. */
+    private static boolean require(boolean condition, JsonNode listing) {
+        if (!condition) {
+            throw new IllegalStateException("the members are " + listing);
+        }
+        return true;
     }
 
     private void setZone(String id, String zone) {
@@ -149,8 +162,11 @@ record SwapInterrupter(TestCluster cluster, NodeNetwork network, Random random) 
     }
 
     private static List<String> members(TestNode node, String suffrage) throws IOException {
-        return node.json("/cluster/nodes")
-                .path("nodes")
+        return members(node.json("/cluster/nodes"), suffrage);
+    }
+
+    private static List<String> members(JsonNode listing, String suffrage) {
+        return listing.path("nodes")
                 .valueStream()
                 .filter(member -> member.path("suffrage").asText().equals(suffrage))
                 .map(member -> member.path("id").asText())
