@@ -139,8 +139,8 @@ public final class PlacementTask implements Runnable {
                     PromoteProcedure.lag(progress.get(peer), status.lastLogIndex()) <= Quorum.LAG_MAX,
                     view.recentHello(peer).map(PeerHello::unreachable).orElse(List.of()),
                     failures.containsKey(id) ? failures.get(id).count() : 0,
-                    // A node that has not asked to join yet is checked when it does.
-                    member.instanceId() == null
+                    // A node that an operator has added is checked when its agent asks to join.
+                    member.node().version() == null
                             ? Integer.MAX_VALUE
                             : member.node().reads().newest(PlacementRecords.FORMAT)));
         });

@@ -170,6 +170,13 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
                 new MemberRecord(new NodeDescription(id, id + ":7000", null, id, 1, "test", reads), intent)));
     }
 
+    /** Adds a member as {@code raftkvctl join} does before the node's agent has started. */
+    void addUnstartedMember(String id) {
+        apply(MemberRecordCache.put(
+                new MemberRecord(new NodeDescription(id, id + ":7000", null, id, 0, null, null), MemberIntent.VOTER)));
+        down.add(id);
+    }
+
     void setZone(String id, String zone) {
         apply(PlacementStore.put(PlacementRecords.ZONE + id, new PlacementRecords.Zone(zone, id + ":7000")));
     }

@@ -100,6 +100,17 @@ final class PlacementTaskTest {
     }
 
     @Test
+    void shouldSwapAlthoughTheAgentOfANewMemberHasNeverStarted() {
+        cluster.addUnstartedMember("node5");
+        cluster.down.add("node3");
+
+        cluster.pass(PERIOD);
+        cluster.pass(FIRST_CONTACT);
+
+        assertThat(cluster.placement().spares()).containsExactly("node3");
+    }
+
+    @Test
     void shouldReportEachReasonToWait() {
         cluster.down.addAll(List.of("node3", "node4"));
         cluster.setMember("node2", MemberIntent.VOTER, SupportedFormats.NOT_ANNOUNCED);
