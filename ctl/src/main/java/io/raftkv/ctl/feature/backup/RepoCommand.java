@@ -90,7 +90,8 @@ public final class RepoCommand extends GroupCommand {
 
         @Option(
                 names = "--if-not-exists",
-                description = "Keep an existing repository if it has the same key and lock period.")
+                description =
+                        "Keep an existing repository if it has the same key and lock period. Refuse to create a named one again.")
         private boolean ifNotExists;
 
         private record Initialized(String path, String repositoryId, String name, String keyId, Long lockForMillis) {}
@@ -107,6 +108,7 @@ public final class RepoCommand extends GroupCommand {
             if (exists) {
                 requireSameSettings(Repository.open(storage).marker(), lock);
             } else {
+                checkNotMissing(invocation, address, storage);
                 address.directory()
                         .ifPresent(directory -> requireWritable(
                                 directory,
@@ -153,6 +155,25 @@ public final class RepoCommand extends GroupCommand {
                         + " it (raftkvctl repo key show prints the key)");
             }
             return ExitCode.OK;
+        }
+
+        /** A new repository on an empty mount point would hide that the real one is missing. */
+        private void checkNotMissing(Invocation invocation, RepositoryAddress address, RepositoryStorage storage)
+                throws IOException {
+            for (NamedRepository known : invocation.contextStore().repositories()) {
+                if (known.address().key().equals(address.key()) && !Repository.existsIn(storage)) {
+                    String missing = "the repository " + known.name() + " is missing from " + address.key()
+                            + ", so its disk may not be mounted";
+                    if (ifNotExists) {
+                        throw new CtlException(
+                                ExitCode.REFUSED,
+                                missing,
+                                "mount the repository's disk\n"
+                                        + "if its backups are lost, run raftkvctl repo init without --if-not-exists");
+                    }
+                    invocation.warn(missing + "; a new repository would have none of its backups");
+                }
+            }
         }
 
         private void requireSameSettings(RepositoryMarker marker, Optional<Duration> lock) throws IOException {

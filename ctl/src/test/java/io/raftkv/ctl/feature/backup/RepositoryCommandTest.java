@@ -69,6 +69,24 @@ final class RepositoryCommandTest {
         cluster.close();
     }
 
+    @Test
+    void shouldReplaceAMissingRepositoryOnlyOnRequest() throws IOException {
+        String[] init = {"repo", "init", repo.toString(), "--name", "main", "--if-not-exists"};
+        assertThat(run(init).code()).isEqualTo(ExitCode.OK);
+        Files.move(repo, home.resolve("unmounted"));
+
+        CtlRun repeated = run(init);
+
+        assertThat(repeated.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(repeated.err()).contains("mount the repository's disk");
+        assertThat(repo).doesNotExist();
+
+        CtlRun requested = run("repo", "init", repo.toString(), "--name", "main");
+
+        assertThat(requested.code()).isEqualTo(ExitCode.OK);
+        assertThat(requested.err()).contains("the repository main is missing");
+    }
+
     private CtlRun run(String... arguments) {
         return CtlRun.with(home).environment("RAFTKV_AGENT", "/none").run(arguments);
     }
