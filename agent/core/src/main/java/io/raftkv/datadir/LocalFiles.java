@@ -204,13 +204,15 @@ public class LocalFiles implements FileView {
         private static final String SERVICE_ACCOUNT = "raftkv";
 
         /**
-         * Returns an existing directory's ownership. For a new directory, returns the service account if it exists,
-         * otherwise the parent's ownership. An unprivileged user keeps the tree in a directory of root's, such as a
-         * container's new volume.
+         * Returns an existing directory's ownership. A new directory belongs to an unprivileged user who has created the
+         * tree. If root has created it, it belongs to the service account if that exists, or else to the parent's owner.
          */
         static Ownership forDirectory(Path directory, Path tree) throws IOException {
             if (Files.exists(directory)) {
                 return of(directory);
+            }
+            if (!isOwnedByRoot(tree)) {
+                return of(tree);
             }
             UserPrincipalLookupService accounts = directory.getFileSystem().getUserPrincipalLookupService();
             try {
@@ -218,7 +220,7 @@ public class LocalFiles implements FileView {
                         accounts.lookupPrincipalByName(SERVICE_ACCOUNT),
                         accounts.lookupPrincipalByGroupName(SERVICE_ACCOUNT));
             } catch (UserPrincipalNotFoundException e) {
-                return of(isOwnedByRoot(directory.getParent()) && !isOwnedByRoot(tree) ? tree : directory.getParent());
+                return of(directory.getParent());
             }
         }
 
