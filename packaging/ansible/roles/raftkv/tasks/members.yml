@@ -46,6 +46,14 @@
       {{ argv }}
   when: raftkv_settings | length > 0
 
+- name: Refuse to add a node again that an administrator has removed
+  ansible.builtin.fail:
+    msg: "{{ node_id }} was removed from the cluster. Delete {{ item }} from the inventory, or add it with: raftkvctl join"
+  vars:
+    node_id: "{{ hostvars[item].raftkv_node_id | default(item.split('.')[0]) }}"
+  loop: "{{ raftkv_hosts | reject('in', raftkv_member_of) | list }}"
+  when: node_id in raftkv_members.result.removed | default([], true) | map(attribute='id')
+
 - name: Add the new nodes
   raftkvctl:
     argv: >-

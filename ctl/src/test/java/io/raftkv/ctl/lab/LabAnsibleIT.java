@@ -147,7 +147,9 @@ final class LabAnsibleIT {
         playbook.onAdminHost("raftkvctl remove node5 --yes");
 
         assertThat(playbook.fail(NEW_SETTINGS, playbook.inventory(NEW_HOST)))
-                .contains("node5 is not a member, but its host has data");
+                .contains("node5 was removed from the cluster");
+        String renamed = playbook.inventory("raftkv_nodes: {hosts: {node5: {raftkv_node_id: node9}}}");
+        assertThat(playbook.fail(NEW_SETTINGS, renamed)).contains("is not a member, but its host has data");
 
         assertThat(placement()).hasSize(4);
         assertThat(lab.require("exec", "node5", "ls -d /var/lib/raftkv*")).doesNotContain("removed");
