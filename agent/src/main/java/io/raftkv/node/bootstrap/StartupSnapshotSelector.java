@@ -137,7 +137,7 @@ final class StartupSnapshotSelector {
     private static String describe(SnapshotCandidate other) {
         return other.directory().getFileName() + ": "
                 + (other.isUsable()
-                        ? "ends at entry " + other.index() + ", and this node's log does not continue from there"
+                        ? "ends at entry " + other.index() + ", and no intact log on this node continues from there"
                         : other.problem());
     }
 }

@@ -2,6 +2,7 @@ package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
@@ -139,7 +140,9 @@ public final class ConfirmationPrompt {
             throw new CtlException(
                     ExitCode.CONFIRMATION_NEEDED,
                     plan.title() + ": confirmation is required, but input is not interactive" + addressing(),
-                    requiredName == null ? "--yes, or --dry-run to see the plan" : "--confirm " + requiredName);
+                    requiredName == null
+                            ? "--yes, or --dry-run to see the plan"
+                            : "--confirm " + PosixQuoting.argument(requiredName));
         }
         show(plan, output);
         prompt(requiredName, output);

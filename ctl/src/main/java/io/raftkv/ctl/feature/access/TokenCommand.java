@@ -238,7 +238,12 @@ public final class TokenCommand extends GroupCommand {
             if (file != null
                     && !(Files.isRegularFile(file)
                             && hash.equals(TokenSecretFormat.hash(GlobalOptions.readToken(file))))) {
-                throw new CtlException(ExitCode.REFUSED, exists + ", but its secret is not in " + file, rotate);
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        exists + ", but its secret is not in " + file,
+                        "copy the secret that its clients use into that file\n"
+                                + "if the secret is lost, replace it, and update the clients within seven days: "
+                                + rotate);
             }
             invocation.info(exists); // scripts read a secret from standard output
             Object result = new SecretIssuer.Issued(name, null, file, token.expiresMs(), List.of(), List.of());

@@ -178,10 +178,10 @@ final class BackupStatusCommand extends CtlCommand {
         Optional<Duration> lagLimit = limit("--max-lag", maxLag);
         NamedRepository location = repository.location(invocation);
         Repository opened = RepositoryOption.open(invocation, location);
-        Instant now = Instant.now();
         Optional<String> pinned = invocation.pinnedCluster();
         List<CatalogEntry> available = opened.availableEntries();
-        List<CatalogEntry> allVerified = opened.verifiedEntries();
+        List<CatalogEntry> allVerified = Repository.verifiedAmong(available);
+        Instant now = Instant.now();
         BranchStatus branches = BranchStatus.of(opened, pinned, LiveHistory.find(invocation));
         List<CatalogEntry> entries = branches.newestOfEachCluster(available);
         List<CatalogEntry> verifiedEntries = branches.newestOfEachCluster(allVerified);

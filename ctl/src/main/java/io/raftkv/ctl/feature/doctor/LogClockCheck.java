@@ -32,7 +32,13 @@ final class LogClockCheck {
         List<DoctorFinding> findings = new ArrayList<>();
         long backedUpStampMillis = 0;
         for (NamedRepository location : invocation.contextStore().repositories()) {
-            List<CatalogEntry> entries = backups(invocation, location, clusterId);
+            List<CatalogEntry> entries;
+            try {
+                entries = backups(invocation, location, clusterId);
+            } catch (IOException | CtlException unavailable) {
+                backedUpStampMillis = Long.MAX_VALUE; // its backups may cover any entry
+                continue;
+            }
             Optional<BackupChain> newest = BackupChainResolver.of(entries).newest();
             if (newest.isPresent()) {
                 backedUpStampMillis =
@@ -61,16 +67,13 @@ final class LogClockCheck {
                         .then(COMMAND.run("raftkvctl backup create" + repositoryOption)));
     }
 
-    private static List<CatalogEntry> backups(Invocation invocation, NamedRepository location, String clusterId) {
-        try {
-            Repository repository = RepositoryOption.open(invocation, location);
-            List<BackupBranch> branches = BranchTree.read(repository)
-                    .protecting(clusterId, LiveHistory.find(invocation))
-                    .branches();
-            return branches.isEmpty() ? List.of() : branches.get(0).entries();
-        } catch (IOException | CtlException unavailable) {
-            return List.of();
-        }
+    private static List<CatalogEntry> backups(Invocation invocation, NamedRepository location, String clusterId)
+            throws IOException {
+        Repository repository = RepositoryOption.open(invocation, location);
+        List<BackupBranch> branches = BranchTree.read(repository)
+                .protecting(clusterId, LiveHistory.find(invocation))
+                .branches();
+        return branches.isEmpty() ? List.of() : branches.get(0).entries();
     }
 
     private static long lastStampMillis(Invocation invocation) {

@@ -159,7 +159,8 @@ final class KeyUpdate {
         (lines.isEmpty() ? List.of("nothing was written") : lines).forEach(report::line);
         skippedLines().forEach(report::line);
         undo.ifPresent(command -> report.line("to undo all changes to the prefix during this import, as an admin:")
-                .line("  " + command));
+                .line("  " + command)
+                .line(KvUndoCommand.REVERTS_OTHER_WRITES));
         invocation.print(report);
         return complete ? ExitCode.OK : result.count() == 0 ? ExitCode.REFUSED : ExitCode.PARTIAL;
     }

@@ -47,6 +47,11 @@ import picocli.CommandLine.Mixin;
             "raftkvctl kv undo --prefix config/ --since-index 4811 --until-index 4865"
         })
 final class KvUndoCommand extends CtlCommand {
+    /** Follows each printed undo command. */
+    static final String REVERTS_OTHER_WRITES =
+            "  this also reverts any other client's writes to the selected keys between these indexes;"
+                    + " preview it with --dry-run";
+
     private static final Predicate<KeyDiffKind> ALL_KINDS = kind -> true;
 
     @Mixin
@@ -254,10 +259,8 @@ final class KvUndoCommand extends CtlCommand {
                     + data.created().count() + " deleted");
         }
         skipped.forEach(line -> report.line("  " + line));
-        undoCommand.ifPresent(command -> report.line("to undo this undo:")
-                .line("  " + command)
-                .line("  this also reverts any other client's writes to the selected keys between these indexes;"
-                        + " preview it with --dry-run"));
+        undoCommand.ifPresent(command ->
+                report.line("to undo this undo:").line("  " + command).line(REVERTS_OTHER_WRITES));
         invocation.print(report);
         return undo.conflicts().count() + result.leftAlone().count() == 0 ? ExitCode.OK : ExitCode.PARTIAL;
     }

@@ -258,7 +258,11 @@ public final class Repository {
 
     /** Returns the entries whose whole chain is verified, oldest first. */
     public List<CatalogEntry> verifiedEntries() throws IOException {
-        List<CatalogEntry> availableEntries = availableEntries();
+        return verifiedAmong(availableEntries());
+    }
+
+    /** Selects the verified backups from one result of {@link #availableEntries}. */
+    public static List<CatalogEntry> verifiedAmong(List<CatalogEntry> availableEntries) {
         BackupChainResolver chains = BackupChainResolver.of(availableEntries);
         return availableEntries.stream()
                 .filter(entry -> chains.chain(entry.id())

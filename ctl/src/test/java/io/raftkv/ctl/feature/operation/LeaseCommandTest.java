@@ -58,7 +58,7 @@ final class LeaseCommandTest {
 
         CtlRun unconfirmed = run("lease", "break", "--yes");
         assertThat(unconfirmed.code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
-        assertThat(unconfirmed.err()).contains("--confirm " + ALICE);
+        assertThat(unconfirmed.err()).contains("--confirm '" + ALICE + "'");
         assertThat(run("lease", "break", "--confirm", "bob@ops1 pid 4711").code())
                 .isEqualTo(ExitCode.CONFIRMATION_NEEDED);
         assertThat(run("lease", "break", "--dry-run").out()).contains("revoke lease 1 for 'upgrade run'");
