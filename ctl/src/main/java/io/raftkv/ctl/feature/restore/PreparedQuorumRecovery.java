@@ -172,13 +172,27 @@ final class PreparedQuorumRecovery {
     }
 
     private void restart(Set<String> stopped, Exception cause) {
-        invocation.info("restarting " + String.join(", ", stopped));
+        Set<String> usable = new TreeSet<>(worthRestarting(stopped));
+        stopped.stream()
+                .filter(node -> !usable.contains(node))
+                .forEach(node -> invocation.info(node + " stays stopped, because its data is unusable"));
+        if (usable.isEmpty()) {
+            return;
+        }
+        invocation.info("restarting " + String.join(", ", usable));
         try {
-            NodeGroup.of(invocation, stopped).start(stopped, NodeStarter::start);
+            NodeGroup.of(invocation, usable).start(usable, NodeStarter::start);
         } catch (RuntimeException e) {
             cause.addSuppressed(e);
             invocation.warn("some nodes failed to start: " + e.getMessage());
         }
+    }
+
+    /** An unusable node cannot vote, and its start would block if it has lost its files, because it could not join. */
+    private List<String> worthRestarting(Set<String> stopped) {
+        return stopped.stream()
+                .filter(node -> !observed.unusable().contains(node))
+                .toList();
     }
 
     private static String resumeHint(Set<String> stopped) {
@@ -210,7 +224,7 @@ final class PreparedQuorumRecovery {
         }
         planner.requireQuorumLost(read);
         PreparedQuorumRecovery exact = new PreparedQuorumRecovery(
-                invocation, planner, consent, read, planner.parameters(read, List.copyOf(stopped)));
+                invocation, planner, consent, read, planner.parameters(read, worthRestarting(stopped)));
         exact.requireConsent();
         boolean asExpected = exact.parameters.nodes().equals(parameters.nodes())
                 && Set.copyOf(exact.parameters.lost()).equals(Set.copyOf(parameters.lost()))
@@ -230,7 +244,7 @@ final class PreparedQuorumRecovery {
             progress.done(0, stop);
             String verifyLabel = "verify the survivors' data";
             progress.started(0, verifyLabel);
-            SurvivorProbeResult read = probe.probe();
+            SurvivorProbeResult read = probe.probe().withEmptiedSince(observed);
             progress.done(0, verifyLabel);
             return read;
         }

@@ -49,8 +49,11 @@ record Survivor(
                         List.of());
     }
 
+    /** If this member's term is unknown, the index decides. */
     boolean hasNewerDataThan(Survivor other) {
-        return BY_LOG_POSITION.compare(this, other) > 0;
+        return extent.term() == 0 && epoch == other.epoch
+                ? extent.index() > other.extent.index()
+                : BY_LOG_POSITION.compare(this, other) > 0;
     }
 
     /**

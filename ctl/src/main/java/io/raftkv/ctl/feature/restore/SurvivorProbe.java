@@ -17,6 +17,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.host.HostService;
+import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.output.CtlException;
@@ -261,6 +262,9 @@ final class SurvivorProbe {
                 throw e;
             }
         }
+        if (starting && responding.isEmpty() && isWaitingToJoin(node)) {
+            return ProbeResult.gone("it has no data, and its agent is waiting to join");
+        }
         if (starting && responding.isEmpty() && canRetry) {
             throw new NotSettledException(
                     ExitCode.TIMEOUT, node.id() + " is starting", "raftkvctl node logs " + node.id());
@@ -269,6 +273,16 @@ final class SurvivorProbe {
             return ProbeResult.gone("its agent is running, but belongs to no cluster");
         }
         return ProbeResult.of(reported(node, clusterStatus), true);
+    }
+
+    /** Such an agent locks its directory, and neither responds nor exits until there is a leader. */
+    private boolean isWaitingToJoin(NodeEntry node) {
+        return HostState.read(invocation.hosts(), node).epoch() == 0
+                && new RemoteFile(
+                                invocation.hosts().host(node),
+                                node.dataDirectory().resolve("joining").toString())
+                        .bytesIfExists()
+                        .isPresent();
     }
 
     /**

@@ -1,9 +1,11 @@
 package io.raftkv.ctl.feature.restore;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The observed state of a cluster that has lost quorum.
@@ -31,6 +33,33 @@ record SurvivorProbeResult(
                 .max()
                 .orElse(0);
         return keptEpoch.filter(kept -> kept < highest).map(kept -> highest);
+    }
+
+    /** Returns the survivors that cannot help to elect a leader. */
+    List<String> unusable() {
+        return survivors.stream()
+                .filter(each -> !each.isUsable())
+                .map(Survivor::node)
+                .toList();
+    }
+
+    /**
+     * Keeps the unusable survivors of an earlier probe that have no data now, so that they rejoin as planned. A node whose
+     * files were deleted has its data only until it stops.
+     */
+    SurvivorProbeResult withEmptiedSince(SurvivorProbeResult earlier) {
+        List<Survivor> emptied = earlier.survivors.stream()
+                .filter(each -> !each.isUsable() && gone.containsKey(each.node()) && !unreachable.contains(each.node()))
+                .toList();
+        Map<String, String> stillGone = new LinkedHashMap<>(gone);
+        emptied.forEach(each -> stillGone.remove(each.node()));
+        return new SurvivorProbeResult(
+                Stream.concat(survivors.stream(), emptied.stream()).toList(),
+                running,
+                stillGone,
+                unreachable,
+                members,
+                keptEpoch);
     }
 
     QuorumLossCheck loss() {

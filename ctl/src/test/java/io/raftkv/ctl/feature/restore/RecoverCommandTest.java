@@ -393,6 +393,39 @@ final class RecoverCommandTest {
         assertThat(run.err()).contains("quorum is not permanently lost: node1, node2 have their data");
     }
 
+    @Test
+    void shouldTreatANodeThatIsWaitingToJoinAsLost() throws Exception {
+        addSurvivor(1, 4, 120, "");
+        cluster.node(2).stop();
+        hosts.start(2, "activating");
+        hosts.program("bin/systemctl", """
+                #!/bin/sh
+                echo LoadState=loaded; echo "ActiveState=$(cat %1$s/$HOST/state)"; echo SubState=start; echo MainPID=42
+                """);
+        Files.writeString(data(2).resolve("joining"), "");
+        lose(3);
+
+        CtlRun run = run("recover", "quorum", "--dry-run");
+
+        assertThat(run.out()).as(run.err()).contains("--lost node2,node3", "its agent is waiting to join");
+    }
+
+    /** Its start would block, because an agent without data cannot join a cluster that has no leader. */
+    @Test
+    void shouldNotRestartANodeWhoseFilesWereDeletedIfTheRecoveryFails() throws Exception {
+        addSurvivor(1, 4, 120, "");
+        hosts.start(2, "active");
+        cluster.node(2).vote().refuse();
+        cluster.node(2).degrade("its files were deleted");
+        lose(3);
+
+        // The recovery fails early, because the fakes cannot open a new epoch.
+        CtlRun run = run("recover", "quorum", "--yes", "--lost", "node3", "--accept-data-loss=" + CLUSTER);
+
+        assertThat(run.err()).contains("node2 is not used", "✗ node1: ").doesNotContain("you have not confirmed");
+        assertThat(hosts.calls()).contains("host2 stop").doesNotContain("host2 start");
+    }
+
     /** These members respond, but will never elect a leader. */
     @Test
     void shouldNotCountRunningFencedNodesTowardQuorum() throws Exception {
