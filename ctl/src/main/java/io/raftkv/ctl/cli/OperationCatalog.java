@@ -27,7 +27,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -81,21 +80,22 @@ public record OperationCatalog(Invocation invocation) {
     public Optional<SharedOperations> readCluster() {
         try {
             ClusterStatus status = invocation.latestStatus();
-            return status.members().stream()
-                    .filter(NodeStatus::isUp)
-                    .max(Comparator.comparing((NodeStatus node) -> node.id().equals(status.leader()))
-                            .thenComparing(node -> Objects.requireNonNullElse(node.appliedIndex(), 0L)))
-                    .map(node -> invocation.agentOf(node).withTimeout(READ_TIMEOUT))
-                    .filter(OperationCatalog::isAdministrator)
-                    .map(agent -> new SharedOperations(
-                            new ClusterOperationRecords(agent).list(),
-                            OperationClaim.of(agent.lease(), OperationRunner.store(invocation.environment())::owner)
-                                    .stream()
-                                    .toList()));
+            return status.freshestMember()
+                    .flatMap(member -> readMember(member).map(records -> records.asReportedBy(member, status)));
         } catch (CtlException e) {
             invocation.output().verbose("the cluster's operation records were not read: " + e.getMessage());
             return Optional.empty();
         }
+    }
+
+    private Optional<SharedOperations> readMember(NodeStatus member) {
+        return Optional.of(invocation.agentOf(member).withTimeout(READ_TIMEOUT))
+                .filter(OperationCatalog::isAdministrator)
+                .map(agent -> new SharedOperations(
+                        new ClusterOperationRecords(agent).list(),
+                        OperationClaim.of(agent.lease(), OperationRunner.store(invocation.environment())::owner)
+                                .stream()
+                                .toList()));
     }
 
     /** Checks the role first, so that monitoring does not fill the audit log with denied requests. */

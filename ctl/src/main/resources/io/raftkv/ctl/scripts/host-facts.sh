@@ -20,6 +20,7 @@ done | head -n 1 | while read -r port pid name; do
 done
 ! has_default_config "$unit" || echo default_config=yes
 [ -e "$data/raft" ] || { [ -e "$data" ] && [ ! -x "$data" ]; } || [ ! -x "${data%/*}" ] || echo "no_member_data=$data"
+[ ! -e "$data/joining" ] || echo joining=yes
 ! grep -Eqs '"raft_enabled" *: *false' "$data/raft/identity" || echo standalone_data=yes
 [ -e "$data" ] || exit 0
 df --output=ipcent,target "$data" | sed -n 's/^ *\([0-9]*\)% */inodes=\1\nmount=/p'

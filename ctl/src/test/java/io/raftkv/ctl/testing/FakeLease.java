@@ -13,6 +13,7 @@ public final class FakeLease {
     private LeaseRequest holder;
     private boolean unknown;
     private int staleReads;
+    private Long remainingMillis = 21_000L;
     private Runnable beforeGrant = () -> {};
 
     /** Runs an action between a command's plan and its lease. */
@@ -34,6 +35,11 @@ public final class FakeLease {
     /** Makes the given number of lease queries report a free lease, as a lagging agent would. */
     public synchronized void lagFor(int reads) {
         staleReads = reads;
+    }
+
+    /** Sets the remaining TTL that agents report: 0 after the lease has expired, or {@code null} without a leader. */
+    public synchronized void reportRemaining(Long millis) {
+        remainingMillis = millis;
     }
 
     public synchronized void expire() {
@@ -93,7 +99,7 @@ public final class FakeLease {
                         holder.operation(),
                         "2026-01-02T03:04:05Z",
                         holder.ttlMs(),
-                        21_000L);
+                        remainingMillis);
     }
 
     private FakeFailure held() {

@@ -226,10 +226,19 @@ final class ClusterHealthEvaluator {
                     node.id(),
                     "free disk space is below storage.reserve: "
                             + (isLeader ? "writes are rejected" : "the node cannot accept writes"),
-                    isLeader ? freeSpace.or("if another node has enough space: raftkvctl leader transfer") : freeSpace);
+                    isLeader && hasQuorumWithSpace()
+                            ? freeSpace.or("or move the leader: raftkvctl leader transfer")
+                            : freeSpace);
         } else if (node.diskUsedPercent() != null && node.diskUsedPercent() >= NodeStatus.DISK_WARNING_PERCENT) {
             warn(FindingCode.DISK, node.id(), "disk is " + node.diskUsedPercent() + "% full", null);
         }
+    }
+
+    private boolean hasQuorumWithSpace() {
+        return new Quorum(status.voters())
+                .isReachedBy(status.nodes().stream()
+                        .filter(node -> node.isAble() && !node.isBelowDiskReserve())
+                        .count());
     }
 
     /** A nonvoter that cannot reach the leader reports that there is none, and no election would help it. */

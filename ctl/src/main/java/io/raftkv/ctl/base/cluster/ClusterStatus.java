@@ -215,6 +215,22 @@ public record ClusterStatus(
                 .allMatch(node -> node.reports(HealthProblem.SUPERSEDED) || node.reports(HealthProblem.REMOVED));
     }
 
+    /** Returns the responding member that has the most recent cluster records. */
+    public Optional<NodeStatus> freshestMember() {
+        return members().stream()
+                .filter(NodeStatus::isUp)
+                .max(Comparator.comparing((NodeStatus node) -> node.id().equals(leader))
+                        .thenComparing(node -> Objects.requireNonNullElse(node.appliedIndex(), 0L)));
+    }
+
+    /** Returns whether the node has restarted, and cannot apply the log after its snapshot until there is a leader. */
+    boolean hasOnlyItsSnapshot(NodeStatus node) {
+        return !hasLeader()
+                && node.appliedIndex() != null
+                && node.snapshotIndex() != null
+                && node.appliedIndex() <= node.snapshotIndex();
+    }
+
     /** Counts the other nodes that match the predicate. */
     public long others(String id, Predicate<NodeStatus> filter) {
         return nodes.stream()

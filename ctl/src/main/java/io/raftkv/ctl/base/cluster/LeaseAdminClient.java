@@ -6,6 +6,7 @@ import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.output.CtlException;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Reads and revokes the current operation lease, regardless of its holder. */
 public final class LeaseAdminClient {
@@ -24,6 +25,16 @@ public final class LeaseAdminClient {
             // Every other agent has the record as well.
         }
         return client.lease();
+    }
+
+    /** Returns the lease if the leader confirms that it is held and has not expired. */
+    public static Optional<LeaseResponse> readActive(AgentClient client) {
+        return Optional.of(read(client)).filter(LeaseAdminClient::isActive);
+    }
+
+    /** An expired lease remains on record, and a restarted node may report a lease that was released after its snapshot. */
+    static boolean isActive(LeaseResponse lease) {
+        return lease.held() && lease.expiresInMs() != null && lease.expiresInMs() > 0;
     }
 
     /** Describes the lease's expiry in human-readable form. */

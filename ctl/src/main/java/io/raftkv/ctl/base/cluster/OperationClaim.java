@@ -25,7 +25,7 @@ public record OperationClaim(String operation, boolean own) {
      * @param owner identifies this state directory
      */
     public static Optional<OperationClaim> of(LeaseResponse lease, Supplier<String> owner) {
-        if (!lease.held() || lease.expiresInMs() == null || lease.expiresInMs() == 0) {
+        if (!LeaseAdminClient.isActive(lease)) {
             return Optional.empty();
         }
         return idIn(lease.operation())

@@ -24,6 +24,20 @@ public record SharedOperations(List<Operation> operations, List<OperationClaim> 
                 Stream.concat(claims.stream(), other.claims.stream()).toList());
     }
 
+    /**
+     * Omits the unfinished operations if the member that reported them has only its snapshot. An agent takes a snapshot
+     * when it stops, so after any rolling restart, each snapshot shows that restart as unfinished.
+     */
+    public SharedOperations asReportedBy(NodeStatus member, ClusterStatus status) {
+        return status.hasOnlyItsSnapshot(member)
+                ? new SharedOperations(
+                        operations.stream()
+                                .filter(each -> each.ended().isPresent())
+                                .toList(),
+                        claims)
+                : this;
+    }
+
     public Optional<Operation> copyOf(Operation operation) {
         return operations.stream().filter(operation::isSameAs).findFirst();
     }

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.doctor;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.ctl.base.cluster.FindingCode;
+import io.raftkv.ctl.base.cluster.LeaseAdminClient;
 import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CtlException;
@@ -89,13 +90,14 @@ record AutomaticRepair(Invocation invocation, List<DoctorFinding> findings) {
      * @return false if the token may not read the lease, and therefore cannot read operation records either
      */
     private boolean requireLeaseFree() {
-        LeaseResponse lease;
+        Optional<LeaseResponse> active;
         try {
-            lease = invocation.client().lease();
+            active = LeaseAdminClient.readActive(invocation.client());
         } catch (CtlException leaseUnknown) {
             return leaseUnknown.exitCode() != ExitCode.ACCESS_DENIED;
         }
-        if (lease.held()) {
+        if (active.isPresent()) {
+            LeaseResponse lease = active.get();
             throw new CtlException(
                     ExitCode.LOCKED,
                     lease.holder() + " is changing the cluster: " + lease.operation() + "; nothing was changed",

@@ -76,11 +76,15 @@ record AvailabilityChecks(ClusterFacts facts) {
                 .filter(warning -> node.status().isVoter())
                 .orElse(null);
         if (node.isStarting()) {
+            // Without the host's facts, the agent may have no data and be waiting for a leader in vain.
+            Remedy remedy = node.host().isEmpty()
+                    ? LOGS.on(id).comment("shows what the node is waiting for")
+                    : WAIT.run("raftkvctl wait --for=healthy --timeout 15m")
+                            .or("to see what the node is waiting for: "
+                                    + LOGS.on(id).text());
             return DoctorFinding.of(
                     finding.withEvidence("not responding yet: the service is starting")
-                            .withRemedy(WAIT.run("raftkvctl wait --for=healthy --timeout 15m")
-                                    .or("to see what the node is waiting for: "
-                                            + LOGS.on(id).text())),
+                            .withRemedy(remedy),
                     meaning);
         }
         return DoctorFinding.of(

@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.client.MetricsSample;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.LeaseAdminClient;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.SharedOperations;
 import io.raftkv.ctl.base.journal.KnownOperation;
@@ -59,7 +60,8 @@ record FactCollector(Invocation invocation, TimedCollector collector, Optional<S
         Supplier<Optional<LeaseResponse>> lease = collector.start(
                 "the operation lease",
                 Optional.empty(),
-                () -> tryGet(invocation.client()::lease).filter(LeaseResponse::held));
+                () -> tryGet(() -> LeaseAdminClient.readActive(invocation.client()))
+                        .flatMap(active -> active));
         SharedOperations shared = collector
                 .start("the cluster's operation records", Optional.<SharedOperations>empty(), catalog::readCluster)
                 .get()

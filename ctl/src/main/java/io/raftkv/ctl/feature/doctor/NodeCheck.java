@@ -122,7 +122,7 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
 
     private Optional<DoctorFinding> checkService(ServiceStatus service) {
         if (node.isStarting()) {
-            return Optional.empty();
+            return checkJoin();
         }
         // Without an exit in its log, the agent was running normally until it was killed or its host went down.
         ExitReason exit = node.exitMessage()
@@ -140,6 +140,20 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
                         .orElse(rebuilds ? "restarting will not help: the node's data must be replaced" : null),
                 remedy);
         return Optional.of(rebuilds ? finding.withPage("replace") : finding);
+    }
+
+    /** An agent without data keeps asking to join until there is a leader, so it counts as lost while there is none. */
+    private Optional<DoctorFinding> checkJoin() {
+        if (!node.has("joining") || !lacksData() || facts.status().hasLeader() || isSingleNode()) {
+            return Optional.empty();
+        }
+        return Optional.of(DoctorFinding.failure(
+                        FindingCode.SERVICE_DOWN,
+                        node.id(),
+                        "the agent has no data, and cannot join without a leader",
+                        node.missingDataWarning().orElse(null),
+                        REBUILD.on(node.id()))
+                .withPage("replace"));
     }
 
     private Remedy remedy(ExitReason exit) {

@@ -55,6 +55,7 @@ final class AdviceModelTest {
         "SSH,NONE",
         "SSH,RUNNING",
         "SSH,RESTART",
+        "SSH,ENDED_RESTART",
         "SSH,REBUILD",
         "LOGIN_DENIED,NONE",
         "CONTAINERS,NONE",

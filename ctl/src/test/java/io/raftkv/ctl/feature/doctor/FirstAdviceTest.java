@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -192,6 +193,16 @@ final class FirstAdviceTest {
     }
 
     @Test
+    void shouldOfferALeadershipTransferOnlyIfAQuorumHasDiskSpace() throws IOException {
+        createCluster(3);
+        cluster.node(1).diskFreeBytes(0);
+        assertThat(run("status").out()).contains("raftkvctl leader transfer");
+
+        cluster.node(2).diskFreeBytes(0);
+        assertThat(run("status").out()).contains("free disk space").doesNotContain("leader transfer");
+    }
+
+    @Test
     void shouldWaitForRunningOperation() throws IOException {
         createCluster(4);
         cluster.lease().heldBy("bob", "restart");
@@ -200,6 +211,19 @@ final class FirstAdviceTest {
 
         assertThat(remedies("doctor")).allMatch(remedy -> remedy.startsWith("wait "));
         assertThat(run("doctor --fix --yes").code()).isEqualTo(ExitCode.LOCKED);
+    }
+
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(longs = 0)
+    void shouldNotWaitForALeaseThatHasExpiredOrThatNoLeaderConfirms(Long remainingMillis) throws IOException {
+        createCluster(3);
+        cluster.lease().heldBy("bob", "restart");
+        cluster.lease().reportRemaining(remainingMillis);
+        stop(2);
+
+        assertThat(remedies("doctor")).containsOnly("raftkvctl node start node2");
+        assertThat(run("doctor --fix --dry-run").out()).contains("start", "node2");
     }
 
     @Test

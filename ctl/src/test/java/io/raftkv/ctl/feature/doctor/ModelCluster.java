@@ -23,11 +23,14 @@ final class ModelCluster {
         RESTART,
         /** A rebuild of the last node was interrupted after its data had been set aside. */
         REBUILD,
+        /** A rolling restart has ended, but the snapshots from which the nodes start show it as unfinished. */
+        ENDED_RESTART,
         /** The leader has made the third node a spare, and has yet to promote the fourth. */
         SWAP
     }
 
     final List<ModelNode> nodes;
+    final boolean snapshotsShowRestart;
     Work work;
 
     /** Whether the last node's data is intact in a directory that the rebuild has set aside. */
@@ -37,7 +40,8 @@ final class ModelCluster {
         this.nodes = IntStream.range(0, conditions.size())
                 .mapToObj(i -> new ModelNode("node" + (i + 1), conditions.get(i)))
                 .toList();
-        this.work = work == Work.SWAP ? Work.NONE : work;
+        this.work = work == Work.SWAP || work == Work.ENDED_RESTART ? Work.NONE : work;
+        this.snapshotsShowRestart = work == Work.ENDED_RESTART;
         nodes.stream().skip(3).forEach(node -> node.role = Role.SPARE);
         if (work == Work.SWAP) {
             last().role = Role.SUCCESSOR;
@@ -141,6 +145,9 @@ final class ModelCluster {
         }
         if (leader().isPresent()) {
             nodes.forEach(node -> node.restarted = false);
+            nodes.stream()
+                    .filter(node -> node.service == Service.JOINING)
+                    .forEach(node -> node.service = Service.RESTARTING);
         }
         return servesEmptyStore;
     }

@@ -38,6 +38,8 @@ final class ModelNode {
     enum Service {
         STOPPED,
         RESTARTING,
+        /** The agent has no data, and keeps asking to join until a leader rejects it. */
+        JOINING,
         RUNNING,
         FROZEN
     }
@@ -71,6 +73,7 @@ final class ModelNode {
         BAD_CONFIG(Fault.BAD_CONFIG, Service.RESTARTING),
         UNKNOWN_EXIT(Fault.UNKNOWN_EXIT, Service.RESTARTING),
         ERASED(Data.NONE, Service.STOPPED),
+        ERASED_AND_STARTED(Data.NONE, Service.JOINING),
         GUARDED(Data.NONE, Service.STOPPED),
         CORRUPT(Data.CORRUPT, Service.RESTARTING),
         FENCED(Data.STALE, Service.RUNNING),
@@ -117,6 +120,9 @@ final class ModelNode {
     boolean guarded;
     boolean member = true;
 
+    /** Whether the agent has begun to join, which prevents a bootstrap. */
+    boolean hasJoiningFile;
+
     Role role = Role.VOTER;
 
     /** Whether the process has had no leader since it started, and so lists only the members of its first snapshot. */
@@ -134,6 +140,7 @@ final class ModelNode {
         service = condition.service;
         fault = condition.fault;
         guarded = condition == Condition.GUARDED;
+        hasJoiningFile = service == Service.JOINING;
         restarted = false;
     }
 
@@ -180,7 +187,11 @@ final class ModelNode {
             case INTACT, STALE -> raftEnabled ? ModeledStart.Files.INTACT : ModeledStart.Files.OTHER_IDENTITY;
             case STANDALONE -> raftEnabled ? ModeledStart.Files.OTHER_IDENTITY_ALONE : ModeledStart.Files.INTACT;
         };
-        return ModeledStart.of(files, raftEnabled, raftEnabled && id.equals("node1"), receivesRaftRequests && member);
+        return ModeledStart.of(
+                files,
+                raftEnabled,
+                raftEnabled && id.equals("node1") && !hasJoiningFile,
+                receivesRaftRequests && member);
     }
 
     String http() {
@@ -195,6 +206,7 @@ final class ModelNode {
     public String toString() {
         return String.join(" ", id, power.name(), config.name(), data.name(), service.name(), fault.name())
                 + (role == Role.VOTER ? "" : " " + role)
+                + (hasJoiningFile ? " joining" : "")
                 + (guarded ? " guarded" : "")
                 + (member ? "" : " removed")
                 + (restarted ? " restarted" : "");

@@ -24,6 +24,7 @@ import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.ProbeResponses;
+import io.raftkv.ctl.base.cluster.SharedOperations;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostException;
@@ -258,11 +259,13 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
                 .with("no_agent", node.config == Config.NOT_INSTALLED)
                 .with("default_config", node.config == Config.PACKAGED)
                 .with("no_member_data", node.data == Data.NONE)
+                .with("joining", node.hasJoiningFile)
                 .with("standalone_data", node.data == Data.STANDALONE)
                 .with("responds_locally", node.runs() && node.fault == Fault.HTTP_BLOCKED);
         ServiceStatus service = switch (node.service) {
             case STOPPED -> new ServiceStatus(ServiceState.STOPPED, Optional.empty(), "inactive");
             case RESTARTING -> new ServiceStatus(ServiceState.STARTING, Optional.empty(), "auto-restart");
+            case JOINING -> new ServiceStatus(ServiceState.STARTING, Optional.of(7L), "start");
             case RUNNING, FROZEN -> new ServiceStatus(ServiceState.RUNNING, Optional.of(7L), "active");
         };
         Optional<ExitReason> exit = node.crash()
@@ -328,8 +331,20 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
                 .toList();
     }
 
+    /** Returns whether the outdated record in a restarted node's snapshot reaches the diagnosis. */
+    private boolean reportsEndedRestart(ClusterStatus status) {
+        SharedOperations inSnapshot = new SharedOperations(List.of(RESTART), List.of());
+        return cluster.snapshotsShowRestart
+                && status.freshestMember()
+                        .filter(member ->
+                                cluster.node(member.id()).restarted && cluster.node(member.id()).data == Data.INTACT)
+                        .flatMap(member ->
+                                inSnapshot.asReportedBy(member, status).copyOf(RESTART))
+                        .isPresent();
+    }
+
     private List<UnfinishedOperation> operations(Situation situation, List<ClusterFinding> findings) {
-        if (cluster.work == Work.NONE) {
+        if (cluster.work == Work.NONE && !reportsEndedRestart(situation.status())) {
             return List.of();
         }
         ModelNode last = cluster.last();
