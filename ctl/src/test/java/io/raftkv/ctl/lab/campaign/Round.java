@@ -2,6 +2,7 @@ package io.raftkv.ctl.lab.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -169,10 +170,11 @@ final class Round {
         // After a total loss, no member has contact with the old nodes, so only doctor can find them.
         boolean fenced = !Collections.disjoint(view.members(), scene.before().members());
         if (fenced) {
-            Await.that(
-                    "the old node advises a command",
-                    DETECTION_TIMEOUT,
-                    () -> workstation.run(request).advisedCommand().isPresent());
+            // A superseded node advises doctor, because it cannot tell whether the higher epoch is a stray copy.
+            Await.that("the old node advises a command", DETECTION_TIMEOUT, () -> {
+                CommandResult rejection = workstation.run(request);
+                return rejection.advisedCommand().isPresent() || rejection.is(ExitCode.REFUSED);
+            });
         }
         boolean reported = view.epoch() == scene.before().epoch()
                 || Finding.of(workstation, Finding.DOCTOR).stream()
