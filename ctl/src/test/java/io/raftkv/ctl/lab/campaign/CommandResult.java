@@ -35,6 +35,7 @@ record CommandResult(String command, int exitCode, String output) {
     /** Returns the first command in an error's advice, as an operator would paste it. Only findings have typed actions. */
     Optional<String> advisedCommand() {
         return find("^ *try: (?!if )[^;,#\\n]*?(raftkvctl (?:[^;,#(\\n]|,(?! ))*)")
+                .or(() -> find("^error: .*Remedy: to add it back, run (raftkvctl replace [\\w-]+)"))
                 .map(String::strip)
                 .filter(command -> !command.matches(
                         "raftkvctl (status|doctor|health|node logs|lease show|config diff|op show)\\b.*"));
