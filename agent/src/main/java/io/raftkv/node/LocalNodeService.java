@@ -36,6 +36,7 @@ final class LocalNodeService implements NodeService {
     private final StorageSubsystem storage;
     private final NodeIdentity self;
     private final RaftEngine engine;
+    private final InitialCatchUp initialCatchUp;
     private final ClusterView view;
     private final ServingGate gate;
     private final StatsCollector statsCollector;
@@ -53,6 +54,7 @@ final class LocalNodeService implements NodeService {
         this.storage = storage;
         this.self = replica.resources.self();
         this.engine = raft.engine;
+        this.initialCatchUp = raft.initialCatchUp;
         this.view = raft.clusterView;
         this.gate = replica.gate;
         this.statsCollector = new StatsCollector(
@@ -101,6 +103,9 @@ final class LocalNodeService implements NodeService {
         storage.problems().stream()
                 .filter(problem -> problem.code().equals(HealthProblem.READS_FAILING))
                 .forEach(problems::add);
+        if (problems.isEmpty() && !initialCatchUp.isFinished()) {
+            problems.add(new HealthProblem(HealthProblem.CATCHING_UP, "catching up with the leader after a start"));
+        }
         if (problems.isEmpty() && view.awaitsPromotion()) {
             problems.add(new HealthProblem(
                     HealthProblem.AWAITING_VOTE,

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,23 +22,26 @@ final class MaintenanceTasks implements AutoCloseable {
 
     private final ServingGate gate;
     private final EpochInitializer epoch;
-    private final ReplayTimer replay;
+    private final List<BooleanSupplier> startupChecks;
     private final SnapshotScrubber scrub;
     private final List<Runnable> tasks;
     private final Consumer<Throwable> onFatalError;
     private final ScheduledExecutorService thread;
 
-    /** @param tasks the tasks to run in order, about once per second */
+    /**
+     * @param startupChecks the checks to repeat frequently, each until it returns true
+     * @param tasks the tasks to run in order, about once per second
+     */
     MaintenanceTasks(
             ServingGate gate,
             EpochInitializer epoch,
-            ReplayTimer replay,
+            List<BooleanSupplier> startupChecks,
             SnapshotScrubber scrub,
             List<Runnable> tasks,
             Consumer<Throwable> onFatalError) {
         this.gate = gate;
         this.epoch = epoch;
-        this.replay = replay;
+        this.startupChecks = List.copyOf(startupChecks);
         this.scrub = scrub;
         this.tasks = List.copyOf(tasks);
         this.onFatalError = onFatalError;
@@ -46,7 +50,7 @@ final class MaintenanceTasks implements AutoCloseable {
 
     void start() {
         openWhenReady();
-        pollReplay();
+        startupChecks.forEach(this::poll);
         thread.scheduleWithFixedDelay(this::runTasks, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -65,9 +69,9 @@ final class MaintenanceTasks implements AutoCloseable {
         }
     }
 
-    private void pollReplay() {
-        if (!replay.checkFinished() && !thread.isShutdown()) {
-            thread.schedule(this::pollReplay, STARTUP_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    private void poll(BooleanSupplier check) {
+        if (!check.getAsBoolean() && !thread.isShutdown()) {
+            thread.schedule(() -> poll(check), STARTUP_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

@@ -27,6 +27,7 @@ final class RaftSubsystem {
     final PeerHelloCache helloCache = new PeerHelloCache(System::nanoTime);
     final RaftEngine engine;
     final ReplayTimer replayTimer;
+    final InitialCatchUp initialCatchUp;
     final LeaderTracker leaderTracker;
     final Proposer proposer;
     final CommandSubmitter submitter;
@@ -61,6 +62,7 @@ final class RaftSubsystem {
 
         this.engine = engine;
         replayTimer = new ReplayTimer(engine, lastIndexAtStart, replica.listener, System::nanoTime);
+        initialCatchUp = new InitialCatchUp(engine);
         leaderTracker = new LeaderTracker(engine, caches.memberCache);
         dispatcher.onNewLeader(leaderTracker::announceNewLeader);
         BatchLimit limit = new HistoryBatchLimit(

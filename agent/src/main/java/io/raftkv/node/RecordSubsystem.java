@@ -1,6 +1,5 @@
 package io.raftkv.node;
 
-import io.raftkv.api.Quorum;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.cluster.NodeIdentity;
@@ -14,7 +13,6 @@ import io.raftkv.node.member.EpochInitializer;
 import io.raftkv.node.token.RaftTokenService;
 import io.raftkv.node.token.TokenService;
 import io.raftkv.raft.EngineRole;
-import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.RaftEngine;
 import java.time.Clock;
 import java.util.stream.Stream;
@@ -28,10 +26,12 @@ final class RecordSubsystem {
     final TokenService tokenService;
     private final LocalReplica replica;
     private final RaftEngine engine;
+    private final InitialCatchUp initialCatchUp;
 
     RecordSubsystem(LocalReplica replica, RaftSubsystem raft, StorageSubsystem storage) {
         this.replica = replica;
         this.engine = raft.engine;
+        this.initialCatchUp = raft.initialCatchUp;
         NodeResources resources = replica.resources;
         AgentConfig config = resources.config();
         NodeIdentity self = resources.self();
@@ -80,13 +80,7 @@ final class RecordSubsystem {
             return;
         }
         replica.preservedTokens.delete();
-        EngineStatus current = engine.status();
-        // The commit index equals the snapshot's index until a leader sends a later one, along with an entry from its
-        // own term.
-        boolean appliedLeaderEntry = current.leader().isPresent()
-                && replica.resources.state().header().applied().term() == current.term();
-        if (appliedLeaderEntry && current.appliedIndex() >= current.commitIndex() - Quorum.LAG_MAX
-                || current.role() == EngineRole.INACTIVE) {
+        if (initialCatchUp.isFinished() || engine.status().role() == EngineRole.INACTIVE) {
             replica.caches.tokenStore.markCaughtUp();
         }
     }

@@ -94,7 +94,7 @@ public final class RunningNode implements AutoCloseable {
         return new MaintenanceTasks(
                 replica.gate,
                 records.epochInitializer,
-                raft.replayTimer,
+                List.of(raft.replayTimer::checkFinished, raft.initialCatchUp::checkFinished),
                 storage.snapshotScrubber,
                 tasks,
                 replica.onFatalError);

@@ -1,15 +1,19 @@
 package io.raftkv.it;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import io.raftkv.it.cluster.Writer;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Kills the nodes of a three-voter cluster under write load, and checks that no acknowledged write is lost. */
+/** Kills the nodes of a three-voter cluster, and checks that every ready node has all acknowledged writes. */
 class ThreeNodesIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
@@ -39,5 +43,28 @@ class ThreeNodesIT {
                 writer.verify(node);
             }
         }
+    }
+
+    /** The log has few entries, but they take long to apply. */
+    @Test
+    void shouldReportReadyOnlyAfterApplyingTheWritesFromBeforeItsStart() throws IOException {
+        cluster.voters(3);
+        TestNode follower = cluster.awaitFollower();
+        TestNode leader = cluster.awaitLeader();
+        for (int batch = 0; batch < 100; batch++) {
+            assertThat(leader.post("/batch", puts(batch)).status()).isEqualTo(200);
+        }
+        follower.kill9();
+        assertThat(leader.put("last", "1").status()).isEqualTo(201);
+
+        cluster.awaitReady(follower.start());
+
+        assertThat(follower.get("/keys/last?consistency=stale").status()).isEqualTo(200);
+    }
+
+    private static String puts(int batch) {
+        return IntStream.range(0, 1000)
+                .mapToObj(key -> "{\"op\":\"put\",\"key\":\"%d/%d\",\"value\":\"1\"}".formatted(batch, key))
+                .collect(Collectors.joining(",", "{\"operations\":[", "]}"));
     }
 }
