@@ -65,12 +65,18 @@ final class CredentialKindsIT {
 
     /** Request bodies that would change the state if they were accepted. Other requests send an empty object. */
     private static final Map<String, String> BODIES = Map.of(
-            "POST /batch", "{\"operations\":[{\"op\":\"delete\",\"key\":\"" + KEY + "\"}]}",
-            "POST /cluster/remove", "{\"node_id\":\"node3\"}",
-            "POST /admin/lease", "{\"holder\":\"stranger\",\"operation\":\"none\"}",
-            "PUT /admin/log-level", "{\"level\":\"error\"}",
+            "POST /batch",
+            "{\"operations\":[{\"op\":\"delete\",\"key\":\"" + KEY + "\"}]}",
+            "POST /batch/get",
+            "{\"keys\":[\"" + KEY + "\"]}",
+            "POST /cluster/remove",
+            "{\"node_id\":\"node3\"}",
+            "POST /admin/lease",
+            "{\"holder\":\"stranger\",\"operation\":\"none\"}",
+            "PUT /admin/log-level",
+            "{\"level\":\"error\"}",
             "POST /admin/tokens",
-                    "{\"name\":\"mine\",\"grants\":[{\"role\":\"admin\"}],\"sha256\":\"" + "0".repeat(64) + "\"}");
+            "{\"name\":\"mine\",\"grants\":[{\"role\":\"admin\"}],\"sha256\":\"" + "0".repeat(64) + "\"}");
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
@@ -208,6 +214,7 @@ final class CredentialKindsIT {
                 "/whoami",
                 "GET /keys/{key}",
                 "HEAD /keys/{key}",
+                "POST /batch/get",
                 "GET /sessions",
                 "HEAD /sessions");
         Await.that(

@@ -148,6 +148,7 @@ final class LabAnsibleIT {
 
         assertThat(playbook.fail(NEW_SETTINGS, playbook.inventory(NEW_HOST)))
                 .contains("node5 was removed from the cluster");
+        lab.require("exec", "node5", "systemctl stop raftkv");
         String renamed = playbook.inventory("raftkv_nodes: {hosts: {node5: {raftkv_node_id: node9}}}");
         assertThat(playbook.fail(NEW_SETTINGS, renamed)).contains("is not a member, but its host has data");
 
