@@ -61,6 +61,11 @@ public enum ReleasedAgent {
         return home("packaging").resolve("raftkv-agent_" + version + "_amd64.deb");
     }
 
+    /** Returns the .deb package of raftkvctl. */
+    public Path ctlDebianPackage() {
+        return home("packaging").resolve("raftkvctl_" + version + "_all.deb");
+    }
+
     private synchronized Path home(String module) {
         Path home = CACHE.resolve(commit).resolve(module);
         try (FileChannel channel = FileChannel.open(

@@ -2,6 +2,7 @@ package io.raftkv.ctl.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.released.ReleasedAgent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -48,11 +49,20 @@ public final class Lab implements AutoCloseable {
 
     /** Starts unconfigured hosts. By default, they have both packages, and their JVMs save CPU time. */
     public static Lab up(int hosts, LabOption... options) throws Exception {
+        return up(built("raftkv-agent_*_amd64.deb"), built("raftkvctl_*_all.deb"), hosts, options);
+    }
+
+    /** Starts unconfigured hosts with the packages of a release. */
+    public static Lab up(ReleasedAgent release, int hosts, LabOption... options) throws Exception {
+        return up(release.debianPackage(), release.ctlDebianPackage(), hosts, options);
+    }
+
+    private static Lab up(Path agentPackage, Path ctlPackage, int hosts, LabOption... options) throws Exception {
         if (!"root".equals(System.getProperty("user.name"))) {
             throw new AssertionError("the lab needs root: namespaces and mounts");
         }
         Map<String, String> settings = new HashMap<>(SETTINGS);
-        settings.put("LAB_PREINSTALL", built("raftkv-agent_*_amd64.deb") + "," + built("raftkvctl_*_all.deb"));
+        settings.put("LAB_PREINSTALL", agentPackage + "," + ctlPackage);
         for (LabOption option : options) {
             settings.put(option.variable(), option.value());
         }

@@ -29,17 +29,23 @@ final class Deployment {
 
     private final Lab lab;
     private final Workstation workstation;
+    private final Path agentPackage;
     private final Set<String> poweredOff = new TreeSet<>();
     private List<String> hosts = HOSTS;
 
-    Deployment(Lab lab, Workstation workstation) {
+    Deployment(Lab lab, Workstation workstation) throws IOException {
+        this(lab, workstation, Lab.built("raftkv-agent_*_amd64.deb"));
+    }
+
+    Deployment(Lab lab, Workstation workstation, Path agentPackage) {
         this.lab = lab;
         this.workstation = workstation;
+        this.agentPackage = agentPackage;
     }
 
     /** Creates the cluster and the application's token, without clients or backups. */
     void createCluster() throws Exception {
-        Files.copy(Lab.built("raftkv-agent_*_amd64.deb"), workstation.file("/root/agent.deb"));
+        Files.copy(agentPackage, workstation.file("/root/agent.deb"));
 
         Files.writeString(workstation.file("/root/passphrase"), "the passphrase of the kit");
         for (String script : SCRIPTS) {
