@@ -85,7 +85,7 @@ final class JdkCompatibilityIT {
         ctl("playground", "start", "--nodes", "1");
         ctl("kv", "put", "key", "value");
         ctl("backup", "create", "backup.tar.gz");
-        ctl("restore", "run", "backup.tar.gz", "--data-dir", "restored", "--yes");
+        ctl("restore", "run", "backup.tar.gz", "--data-dir", "restored", "--new-cluster-id", "--yes");
         ctl("backup", "drill", "backup.tar.gz");
         assertThat(Json.mapper()
                         .readTree(ctl("data", "hash", "restored", "-o", "json"))
