@@ -16,7 +16,7 @@ final class InitialCatchUp {
         this.engine = engine;
     }
 
-    /** Evaluates the current round, and starts another if it has failed. One thread calls this until it returns true. */
+    /** Evaluates the current round, and starts another if it has failed. Calls must not be concurrent. */
     boolean checkFinished() {
         if ((round == null || round.isCompletedExceptionally())
                 && engine.status().leader().isPresent()) {

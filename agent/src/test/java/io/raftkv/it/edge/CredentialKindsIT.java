@@ -63,7 +63,7 @@ final class CredentialKindsIT {
 
     private static final String KEY = PRIVATE + "/ann";
 
-    /** Request bodies that would change the state if they were accepted. Other requests send an empty object. */
+    /** Request bodies that would read or change data if they were accepted. Other requests send an empty object. */
     private static final Map<String, String> BODIES = Map.of(
             "POST /batch",
             "{\"operations\":[{\"op\":\"delete\",\"key\":\"" + KEY + "\"}]}",
@@ -72,7 +72,7 @@ final class CredentialKindsIT {
             "POST /cluster/remove",
             "{\"node_id\":\"node3\"}",
             "POST /admin/lease",
-            "{\"holder\":\"stranger\",\"operation\":\"none\"}",
+            "{\"holder\":\"unauthorized\",\"operation\":\"none\"}",
             "PUT /admin/log-level",
             "{\"level\":\"error\"}",
             "POST /admin/tokens",
