@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.LeasePolicy;
@@ -332,24 +331,20 @@ public final class RebuildOperation implements OperationKind {
             return start.description();
         }
 
-        private HostService service() {
-            return start.epoch().node(start.node()).service();
-        }
-
         @Override
         public boolean isComplete() {
-            return service().startsAtBoot() && start.isComplete();
+            return start.service().startsAtBoot() && start.isComplete();
         }
 
         @Override
         public void execute(ProgressListener listener) throws IOException {
-            service().setStartsAtBoot(true);
+            start.service().setStartsAtBoot(true);
             start.execute(listener);
         }
 
         @Override
         public UndoResult undo(ProgressListener listener) throws IOException {
-            service().setStartsAtBoot(false);
+            start.service().setStartsAtBoot(false);
             return start.undo(listener);
         }
     }

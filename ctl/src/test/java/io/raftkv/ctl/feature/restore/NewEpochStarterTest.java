@@ -170,6 +170,21 @@ final class NewEpochStarterTest {
                 .endsWith("poll node1");
     }
 
+    /** A failure of this step rolls the restore back, which would hide the writes that the node has accepted. */
+    @Test
+    void shouldCompleteTheStepIfAProbeFailsAfterTheBootstrapNodeWasReady() throws IOException {
+        NewEpochStarter starter = newStarter();
+        StartInNewEpochStep step = new StartInNewEpochStep("start", starter, NewEpochStarter.BOOTSTRAP_INDEX);
+
+        step.execute(ProgressListener.NONE);
+        pollsUntilReady = Integer.MAX_VALUE;
+
+        assertThat(step.isComplete()).isTrue();
+        assertThat(new StartInNewEpochStep("start", starter, NewEpochStarter.BOOTSTRAP_INDEX).isComplete())
+                .as("the step of a later process")
+                .isFalse();
+    }
+
     @Test
     void shouldWaitWhileBootstrapNodeReplaysLog() throws IOException {
         List<String> notes = new ArrayList<>();
@@ -221,9 +236,8 @@ final class NewEpochStarterTest {
         receiving = true;
 
         for (int node : List.of(1, 2)) {
-            StartInNewEpochStep step = RestoreSteps.joinStep(starter, node);
-            step.execute(ProgressListener.NONE);
-            assertThat(step.isComplete()).isTrue();
+            RestoreSteps.joinStep(starter, node).execute(ProgressListener.NONE);
+            assertThat(RestoreSteps.joinStep(starter, node).isComplete()).isTrue();
         }
 
         assertThat(events).contains("start node2", "start node3");
