@@ -3,6 +3,7 @@ package io.raftkv.ctl.promise;
 import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,16 @@ final class PromiseIT {
     @Test
     void shouldKeepResponsesCompatibleWithEveryRelease() throws Exception {
         Path program = AGENT.resolve("bin/raftkv-agent");
-        Promised.assertKept("cluster.txt", Tour.through(Promised.DIRECTORY.resolve("tour.txt"), program, home));
+        Set<String> errors = new LinkedHashSet<>();
+        Set<String> today = Tour.through(Promised.DIRECTORY.resolve("tour.txt"), program, home, errors::add);
+        try {
+            Promised.assertKept("cluster.txt", today);
+        } catch (AssertionError e) {
+            throw new AssertionError(
+                    e.getMessage() + "\nThe scenario's errors, most of which are intended:\n"
+                            + String.join("\n", errors),
+                    e);
+        }
     }
 
     /** Lists the agent's options in a separate process, because its libraries are not on raftkvctl's class path. */

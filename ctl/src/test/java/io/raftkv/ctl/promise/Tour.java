@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -49,8 +50,10 @@ final class Tour {
     private final Map<String, String> seen = new HashMap<>();
     private final HttpClient http = HttpClient.newHttpClient();
     private final SortedSet<String> lines = new TreeSet<>();
+    private final Consumer<String> errors;
 
-    private Tour(Path agent, Path home) {
+    private Tour(Path agent, Path home, Consumer<String> errors) {
+        this.errors = errors;
         seen.put("home", home.toString());
         environment = Map.of(
                 "HOME", home.toString(),
@@ -62,13 +65,17 @@ final class Tour {
 
     /** Prints the results for the {@code raftkvctl} on the class path. The arguments are SCENARIO AGENT HOME. */
     public static void main(String[] paths) throws Exception {
-        through(Path.of(paths[0]), Path.of(paths[1]), Path.of(paths[2])).forEach(System.out::println);
+        through(Path.of(paths[0]), Path.of(paths[1]), Path.of(paths[2]), System.err::println)
+                .forEach(System.out::println);
         System.exit(0); // Does not wait for leftover threads.
     }
 
-    /** @param home an empty directory */
-    static SortedSet<String> through(Path scenario, Path agent, Path home) throws Exception {
-        Tour tour = new Tour(agent, home);
+    /**
+     * @param home an empty directory
+     * @param errors receives the message of each command that fails, which the results omit
+     */
+    static SortedSet<String> through(Path scenario, Path agent, Path home, Consumer<String> errors) throws Exception {
+        Tour tour = new Tour(agent, home, errors);
         try {
             for (String step : Files.readAllLines(scenario)) {
                 if (!step.isEmpty() && !step.startsWith("#")) {
@@ -132,6 +139,9 @@ final class Tour {
                 ? code
                 : code.getClass().getMethod("value").invoke(code);
         results.add(step + ": exit " + status);
+        if (results.contains(step + ": kind Error")) {
+            errors.accept(step + ": " + seen.get("error"));
+        }
         return results;
     }
 
