@@ -361,6 +361,11 @@ public final class Invocation implements Closeable {
         planOptions = changeOptions;
     }
 
+    /** Lets the confirmed plan run even if the members change. Only a plan that takes nothing away may do so. */
+    public void skipPlanRecheck() {
+        uncheckedPlan = Optional.empty();
+    }
+
     /**
      * Compares the confirmed plan with the cluster, once, before its first change.
      *

@@ -133,6 +133,8 @@ public class JoinCommand extends SetupCommand {
     private JoinResponse add(Invocation invocation, String address, String url) {
         JoinRequest request =
                 new JoinRequest(id, address, url, null, null, null, null, nonvoter ? Boolean.TRUE : null, null);
+        // New agents also join by themselves, at any time, and this request never changes an existing member's vote.
+        invocation.skipPlanRecheck();
         JoinResponse response = invocation.changeMembers("join " + id, leader -> {
             placement(address).save(invocation.client());
             return leader.join(request);

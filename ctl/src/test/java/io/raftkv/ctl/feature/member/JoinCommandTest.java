@@ -57,6 +57,17 @@ final class JoinCommandTest {
         assertThat(setup().run("cluster", "nodes", "-o", "name").outLines()).contains("node4");
     }
 
+    /** Containers that start together join by themselves while the operator runs one command for each. */
+    @Test
+    void shouldJoinAlthoughTheMembersHaveChangedSinceThePlan() {
+        cluster.lease().beforeGrant(() -> cluster.node(3).nonvoter());
+
+        CtlRun run = setup().run("join", "node4", "node4.example", "--yes");
+
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
+        assertThat(run.out()).isEqualTo("node4 joined, Voter\n");
+    }
+
     @Test
     void shouldNotWaitForPromotionOfNonvoter() {
         CtlRun run = setup().run("join", "node4", "node4.example", "--nonvoter", "--yes");
