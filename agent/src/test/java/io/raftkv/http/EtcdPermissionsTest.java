@@ -58,7 +58,8 @@ final class EtcdPermissionsTest {
             int first = random.nextInt(KEYS.size());
             List<String> keys = KEYS.subList(first, Math.min(KEYS.size(), first + 1 + random.nextInt(4)));
             RangeRequest.Builder range = rangeOver(keys, random);
-            KEYS.forEach(key -> server.transactions.set(key, "v"));
+            // Only a new value takes a revision, and checkReads expects the revisions to be in key order.
+            KEYS.forEach(key -> server.transactions.set(key, "v" + seed));
 
             checkReads(client, range, keys, token.allow(Role.READ, keys));
             checkWrites(client, op(putOf(keys.get(0), "w")), token.allow(Role.WRITE, keys.subList(0, 1)));
