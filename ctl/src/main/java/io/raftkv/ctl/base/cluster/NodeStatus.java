@@ -210,7 +210,7 @@ public record NodeStatus(
     }
 
     /** Returns whether the node reports that it has no contact with a leader, even if one exists. */
-    boolean lacksLeader() {
+    public boolean lacksLeader() {
         return reports(HealthProblem.NO_LEADER);
     }
 

@@ -160,7 +160,7 @@ final class NodeStartCommand extends SetupCommand {
         return clusterStatus.hasLeader()
                 && clusterStatus
                         .node(node.id())
-                        .filter(each -> each.isUp() && (leads || each.isCaughtUp()))
+                        .filter(each -> each.isUp() && !each.lacksLeader() && (leads || each.isCaughtUp()))
                         .isPresent();
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
@@ -202,6 +203,18 @@ final class NodeCommandTest {
 
         assertThat(run.code()).isEqualTo(ExitCode.TIMEOUT);
         assertThat(run.err()).contains("node3 has not caught up within 3.0s").contains("raftkvctl node logs node3");
+    }
+
+    /** A node responds before the leader reaches it, and a short outage leaves it only a few entries behind. */
+    @Test
+    void shouldWaitUntilAStartedNodeKnowsTheLeader() throws Exception {
+        cluster.node(3).stopReplicating(HealthProblem.NO_LEADER);
+        Files.writeString(home.resolve("state"), "inactive\n");
+
+        CtlRun run = run("node", "start", "node3", "--timeout", "1s");
+
+        assertThat(run.code()).isEqualTo(ExitCode.TIMEOUT);
+        assertThat(run.err()).contains("node3 has not caught up");
     }
 
     /** Starting a service that is already running or in a crash loop would have no effect. */
