@@ -88,11 +88,23 @@ final class LabCommandsIT {
         assertThat(operator.succeed("node", "list")).doesNotContain("drained").doesNotContain("down");
     }
 
-    /** systemd keeps restarting the failing agent, so the service is never reported as stopped. */
+    /**
+     * The configuration becomes invalid only after the command has validated it. systemd keeps restarting the failing
+     * agent, so the service is never reported as stopped.
+     */
     @Test
     void shouldReportWhyNodeFailsToRestart() throws Exception {
-        String file = "/etc/raftkv/config.yaml";
-        lab.require("exec", "node3", "cp " + file + " /root/good && echo 'no_such_key: 1' >>" + file);
+        lab.require("exec", "node3", """
+                set -e
+                cp /etc/raftkv/config.yaml /etc/raftkv/good
+                { cat /etc/raftkv/good; echo 'no_such_key: 1'; } >/etc/raftkv/invalid
+                mkdir -p /etc/systemd/system/raftkv.service.d
+                cat >/etc/systemd/system/raftkv.service.d/invalid.conf <<END
+                [Service]
+                ExecStopPost=+cp /etc/raftkv/invalid /etc/raftkv/config.yaml
+                END
+                systemctl daemon-reload
+                """);
         String id;
         try {
             operator.expect(ExitCode.FAILURE, "node", "restart", "node3", "--yes");
@@ -100,7 +112,12 @@ final class LabCommandsIT {
             assertThat(operator.expect(ExitCode.FAILURE, "op", "abort", id, "--yes"))
                     .contains("no_such_key");
         } finally {
-            lab.require("exec", "node3", "cp /root/good " + file);
+            lab.require("exec", "node3", """
+                    set -e
+                    rm /etc/systemd/system/raftkv.service.d/invalid.conf
+                    systemctl daemon-reload
+                    cp /etc/raftkv/good /etc/raftkv/config.yaml
+                    """);
         }
 
         operator.succeed("op", "abort", id, "--yes");

@@ -132,7 +132,7 @@ final class LabIncidentIT {
                 "eva@.*: kv undo --prefix orders/ --since-index \\d+ --until-index \\d+");
         softly.assertThat(operator.keys()).hasSize(200);
 
-        softly.assertThat(ctl("timeline --since " + start))
+        softly.assertThat(ctl("timeline --verbose --since " + start))
                 .containsSubsequence("deleted 200 keys", "kv history (data export)", "kv undo")
                 .doesNotContain(": backup");
     }
