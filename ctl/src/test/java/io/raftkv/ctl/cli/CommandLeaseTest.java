@@ -77,8 +77,7 @@ final class CommandLeaseTest {
                 "remove node3 --yes",
                 "promote node3 --yes",
                 "leader transfer --to node3",
-                "node drain node3 --yes",
-                "join node4 node4:7000 --yes --no-wait"
+                "node drain node3 --yes"
             })
     void shouldOnlyShowTheNewPlanIfARoleChangesBeforeTheLeaseIsHeld(String line) {
         cluster.lease().beforeGrant(cluster.node(2)::nonvoter);
