@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.raftkv</groupId>
   <artifactId>raftkv</artifactId>
-  <version>1.6.0</version>
+  <version>2.0.0</version>
   <packaging>pom</packaging>
   <name>RaftKV</name>
   <licenses>

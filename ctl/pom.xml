@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.raftkv</groupId>
     <artifactId>raftkv</artifactId>
-    <version>1.6.0</version>
+    <version>2.0.0</version>
   </parent>
   <artifactId>raftkv-ctl</artifactId>
   <name>raftkvctl</name>

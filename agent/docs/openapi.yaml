@@ -2,7 +2,7 @@ openapi: 3.1.0
 
 info:
   title: RaftKV HTTP API
-  version: 1.6.0
+  version: 2.0.0
   description: >-
     The API of raftkv-agent for clients and operators. Any node accepts any request, and forwards it to the leader if
     necessary. Every GET route also supports HEAD. Clients must ignore unknown response fields, because later versions

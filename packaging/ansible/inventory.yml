@@ -4,8 +4,8 @@ raftkv_admin:
     ops:
   vars:
     raftkv_cluster: prod
-    raftkv_ctl_package: raftkvctl_1.6.0_all.deb
-    raftkv_agent_package: raftkv-agent_1.6.0_amd64.deb
+    raftkv_ctl_package: raftkvctl_2.0.0_all.deb
+    raftkv_agent_package: raftkv-agent_2.0.0_amd64.deb
     raftkv_settings:
       cache.max_size: 50000
     raftkv_tokens:
