@@ -1,7 +1,7 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.ctl.base.host.HostOutputRedactor;
-import io.raftkv.ctl.base.host.PosixQuoting;
+import io.raftkv.ctl.base.output.ShellCommand;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -51,7 +51,7 @@ final class CommandLineRedactor {
         return "raftkvctl "
                 + words.stream()
                         .map(HostOutputRedactor::of)
-                        .map(PosixQuoting::argument)
+                        .map(ShellCommand::quote)
                         .collect(Collectors.joining(" "));
     }
 

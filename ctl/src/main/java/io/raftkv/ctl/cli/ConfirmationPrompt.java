@@ -2,11 +2,11 @@ package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.Context;
-import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
+import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import java.io.IOException;
 import java.io.InputStream;
@@ -142,7 +142,7 @@ public final class ConfirmationPrompt {
                     plan.title() + ": confirmation is required, but input is not interactive" + addressing(),
                     requiredName == null
                             ? "--yes, or --dry-run to see the plan"
-                            : "--confirm " + PosixQuoting.argument(requiredName));
+                            : "--confirm " + ShellCommand.quote(requiredName));
         }
         show(plan, output);
         prompt(requiredName, output);

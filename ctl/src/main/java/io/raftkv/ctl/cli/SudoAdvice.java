@@ -4,8 +4,8 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.base.host.HostCommand;
-import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.ShellCommand;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -80,7 +80,7 @@ record SudoAdvice(Invocation invocation, CommandSpec command) {
         return new CtlException(
                 failure.exitCode(),
                 failure.getMessage() + "; sudo resets HOME, which hides " + user + "'s context file",
-                "sudo HOME=" + PosixQuoting.argument(home) + " " + CommandLineRedactor.forShell(command),
+                "sudo HOME=" + ShellCommand.quote(home) + " " + CommandLineRedactor.forShell(command),
                 failure) {
             private static final long serialVersionUID = 1L;
 

@@ -2,6 +2,7 @@ package io.raftkv.ctl.base.host;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.util.Check;
 import io.raftkv.util.InvalidUtf8Detector;
 import java.time.Duration;
@@ -51,7 +52,7 @@ public record HostCommand(List<String> arguments, boolean asRoot, CommandInput i
 
     /** Returns a quoted command line that can be pasted into a shell. */
     public String toShellLine() {
-        return PosixQuoting.line(arguments);
+        return ShellCommand.line(arguments);
     }
 
     /** Returns a readable, redacted form of the command for messages. */

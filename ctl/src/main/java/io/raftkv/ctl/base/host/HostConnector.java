@@ -1,6 +1,7 @@
 package io.raftkv.ctl.base.host;
 
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.output.ShellCommand;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -52,7 +53,7 @@ public final class HostConnector implements AutoCloseable {
         if (node.isLocal()) {
             return hostLine;
         }
-        String quoted = hostLine.matches("[A-Za-z0-9_@%+:,./ -]+") ? hostLine : PosixQuoting.argument(hostLine);
+        String quoted = hostLine.matches("[A-Za-z0-9_@%+:,./ -]+") ? hostLine : ShellCommand.quote(hostLine);
         return "ssh " + value(SSH_CONFIG).map(file -> "-F " + file + " ").orElse("")
                 + node.ssh().orElseThrow() + " " + quoted;
     }

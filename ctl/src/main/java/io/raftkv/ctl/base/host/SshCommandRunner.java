@@ -1,6 +1,7 @@
 package io.raftkv.ctl.base.host;
 
 import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.ShellCommand;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -131,7 +132,7 @@ final class SshCommandRunner implements CommandRunner {
     List<String> arguments(HostCommand command) {
         List<String> arguments = argumentsWithOptions();
         arguments.addAll(destination());
-        arguments.add(PosixQuoting.line(ShellWrapper.wrap(command, LoginOutputFilter.PRINT_MARKER)));
+        arguments.add(ShellCommand.line(ShellWrapper.wrap(command, LoginOutputFilter.PRINT_MARKER)));
         return arguments;
     }
 

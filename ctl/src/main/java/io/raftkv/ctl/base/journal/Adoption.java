@@ -3,8 +3,8 @@ package io.raftkv.ctl.base.journal;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPEAT;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.base.output.TerminalEscaper;
 import io.raftkv.ctl.base.remedy.Remedy;
 import java.io.IOException;
@@ -33,7 +33,7 @@ public interface Adoption {
 
     /** Quotes a recorded value for a shell, or returns the placeholder if the value could be an option or hide other text. */
     static String argument(String value, String placeholder) {
-        return value != null && value.matches("(?!-)[ -~]{0,200}") ? PosixQuoting.argument(value) : placeholder;
+        return value != null && value.matches("(?!-)[ -~]{0,200}") ? ShellCommand.quote(value) : placeholder;
     }
 
     /** Returns the advice to repeat a command. */

@@ -6,6 +6,7 @@ import static io.raftkv.ctl.base.remedy.Prerequisite.LEADER;
 import static io.raftkv.ctl.base.remedy.Prerequisite.NO_OPERATION;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.raftkv.ctl.base.output.ShellCommand;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -67,7 +68,7 @@ public enum ActionKind {
 
     /** @param options appended to the command, with a leading space */
     public Remedy on(String target, String options) {
-        return remedy(target, null, "raftkvctl " + command.formatted(target) + options);
+        return remedy(target, null, ShellCommand.command("raftkvctl " + command, target) + options);
     }
 
     /** Returns a remedy that runs the given command line. */

@@ -2,9 +2,9 @@ package io.raftkv.ctl.feature.access;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.TokenApi;
-import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.cli.PassphraseOption;
 import io.raftkv.ctl.cli.RepositoryNameCompletions;
@@ -131,7 +131,7 @@ final class OffboardingOptions {
         Optional.ofNullable(passphrase.file()).ifPresent(file -> words.addAll(List.of("--passphrase-file", file)));
         words.addAll(List.of("--context", context));
         return "raftkvctl access offboard "
-                + words.stream().map(PosixQuoting::argument).collect(Collectors.joining(" "));
+                + words.stream().map(ShellCommand::quote).collect(Collectors.joining(" "));
     }
 
     /** Returns the name that identifies the offboarding across runs. */

@@ -4,11 +4,11 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.context.RepositoryAddress;
-import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -111,8 +111,7 @@ public final class RepoCommand extends GroupCommand {
                 checkNotMissing(invocation, address, storage);
                 address.directory()
                         .ifPresent(directory -> requireWritable(
-                                directory,
-                                "sudo install -d -o \"$USER\" " + PosixQuoting.argument(directory.toString())));
+                                directory, "sudo install -d -o \"$USER\" " + ShellCommand.quote(directory.toString())));
                 if (newKey) {
                     requireWritable(
                             keyPath.get(),

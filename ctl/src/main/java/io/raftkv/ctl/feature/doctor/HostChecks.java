@@ -13,9 +13,9 @@ import io.raftkv.ctl.base.cluster.FindingSeverity;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
-import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.Invocation;
 import java.time.Duration;
@@ -136,7 +136,7 @@ final class HostChecks {
                         FREE_SPACE
                                 .run(host.byHand()
                                                 .apply("raftkv-agent offline backup --whole-log "
-                                                        + PosixQuoting.argument(oldest) + " -")
+                                                        + ShellCommand.quote(oldest) + " -")
                                         + " >set-aside.tar.gz && raftkvctl backup verify set-aside.tar.gz")
                                 .comment(
                                         "the oldest copy may hold writes that are in no backup; delete it only after this has succeeded")));

@@ -12,10 +12,10 @@ import io.raftkv.ctl.base.client.ExitReason;
 import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.host.HostService;
-import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.base.remedy.Remedy;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -114,7 +114,7 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
                                         + ", process " + process.group(2),
                                 "the agent cannot start",
                                 onHost(host.fact("listener_unit")
-                                                .map(unit -> "systemctl stop " + PosixQuoting.argument(unit))
+                                                .map(unit -> "systemctl stop " + ShellCommand.quote(unit))
                                                 .orElse("kill " + process.group(2)))
                                         .labeled("stop that program")
                                         .then(START.on(node.id())))));
@@ -227,8 +227,8 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
                     .then(onHost("chmod -R g+rX " + TLS_DIRECTORY))
                     .then(start);
         }
-        return onHost("chgrp " + group + " " + PosixQuoting.argument(file))
-                .then(onHost("chmod g+r " + PosixQuoting.argument(file)))
+        return onHost("chgrp " + group + " " + ShellCommand.quote(file))
+                .then(onHost("chmod g+r " + ShellCommand.quote(file)))
                 .then(start)
                 .or("the user " + group + " also needs access to the file's directories and the other TLS files");
     }

@@ -1,8 +1,8 @@
 package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.service.keys.KeySelection;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -57,6 +57,6 @@ record SuggestedCommands(KeySelection selection, List<String> options) {
             arguments.addAll(keys);
         }
         return "raftkvctl " + command + " "
-                + arguments.stream().map(PosixQuoting::argument).collect(Collectors.joining(" "));
+                + arguments.stream().map(ShellCommand::quote).collect(Collectors.joining(" "));
     }
 }

@@ -7,9 +7,9 @@ import io.raftkv.command.FormatVersions;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.ConsulAdminClient;
 import io.raftkv.ctl.base.context.Context;
-import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
 import java.nio.file.Path;
@@ -61,12 +61,12 @@ record PlaygroundConsulAccess(String address, String datacenter, String caFile, 
     CommandReport addTo(CommandReport report) {
         report.line()
                 .line("The Consul API is enabled, with datacenter ", datacenter, ". To connect a Consul client:")
-                .line("  export CONSUL_HTTP_ADDR=", PosixQuoting.argument(address));
+                .line("  export CONSUL_HTTP_ADDR=", ShellCommand.quote(address));
         if (caFile != null) {
-            report.line("  export CONSUL_CACERT=", PosixQuoting.argument(caFile));
+            report.line("  export CONSUL_CACERT=", ShellCommand.quote(caFile));
         }
         if (tokenFile != null) {
-            report.line("  export CONSUL_HTTP_TOKEN=\"$(cat ", PosixQuoting.argument(tokenFile), ")\"");
+            report.line("  export CONSUL_HTTP_TOKEN=\"$(cat ", ShellCommand.quote(tokenFile), ")\"");
         }
         return report;
     }

@@ -11,9 +11,9 @@ import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.StagedSecretFile;
 import io.raftkv.ctl.base.host.FreePortFinder;
-import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.config.ConfigEdit;
@@ -124,11 +124,11 @@ record PlaygroundEtcdAccess(List<String> endpoints, String caFile, String certif
                 .line("The etcd API is enabled. To connect etcdctl:")
                 .line("  export ETCDCTL_ENDPOINTS=", String.join(",", endpoints));
         if (caFile != null) {
-            report.line("  export ETCDCTL_CACERT=", PosixQuoting.argument(caFile));
+            report.line("  export ETCDCTL_CACERT=", ShellCommand.quote(caFile));
         }
         if (certificateFile != null) {
-            report.line("  export ETCDCTL_CERT=", PosixQuoting.argument(certificateFile))
-                    .line("  export ETCDCTL_KEY=", PosixQuoting.argument(certificateFile));
+            report.line("  export ETCDCTL_CERT=", ShellCommand.quote(certificateFile))
+                    .line("  export ETCDCTL_KEY=", ShellCommand.quote(certificateFile));
         }
     }
 }

@@ -4,10 +4,10 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.ctl.base.cluster.Parallel;
-import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.StepProgressDisplay;
@@ -138,7 +138,7 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
 
     private String manualBackup(Survivor member) {
         return "run this as root on " + member.node() + ": raftkv-agent offline backup --whole-log "
-                + PosixQuoting.argument(directoryOf(member).toString()) + " before-restore.tar.gz";
+                + ShellCommand.quote(directoryOf(member).toString()) + " before-restore.tar.gz";
     }
 
     private Optional<Survivor> readPosition(RestoreDestination place) {
@@ -196,6 +196,6 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
         if (!excluded.isEmpty()) {
             words.addAll(List.of("--without", String.join(",", excluded)));
         }
-        return words.stream().map(PosixQuoting::argument).collect(Collectors.joining(" "));
+        return words.stream().map(ShellCommand::quote).collect(Collectors.joining(" "));
     }
 }

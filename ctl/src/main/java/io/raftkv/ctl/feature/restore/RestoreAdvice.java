@@ -2,8 +2,8 @@ package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NamedRepository;
-import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
 import java.util.List;
@@ -36,7 +36,7 @@ record RestoreAdvice(Context context, List<String> unreachable, Optional<String>
             return "raftkvctl runbook show total-loss";
         }
         String arguments = backup + " --context " + context.name() + " --repo "
-                + repository.map(PosixQuoting::argument).orElse("REPO")
+                + repository.map(ShellCommand::quote).orElse("REPO")
                 + (unreachable.isEmpty() ? "" : " --without " + String.join(",", unreachable));
         return "raftkvctl restore plan " + arguments + "; then: raftkvctl restore run " + arguments;
     }

@@ -1,8 +1,8 @@
 package io.raftkv.ctl.service.repository;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.output.RemoteStorageException;
+import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -48,14 +48,14 @@ record DirectorySharing(Path directory) {
         }
         String group =
                 (ArchivePermissionCheck.mode(directory) & (SETGID | GROUP_READ_WRITE)) == (SETGID | GROUP_READ_WRITE)
-                        ? PosixQuoting.argument(attributes.group().getName())
+                        ? ShellCommand.quote(attributes.group().getName())
                         : SUGGESTED_GROUP;
-        String path = PosixQuoting.argument(directory + "/");
+        String path = ShellCommand.quote(directory + "/");
         String commands = String.join(
                 " && ",
                 "sudo groupadd -f " + group,
-                "sudo gpasswd -a " + PosixQuoting.argument(owner) + " " + group,
-                "sudo gpasswd -a " + PosixQuoting.argument(user) + " " + group,
+                "sudo gpasswd -a " + ShellCommand.quote(owner) + " " + group,
+                "sudo gpasswd -a " + ShellCommand.quote(user) + " " + group,
                 "sudo chgrp -R " + group + " " + path,
                 "sudo chmod 2770 " + path,
                 "sudo chmod -R g+rwX " + path);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.output.ShellCommandTest;
 import io.raftkv.ctl.testing.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -84,13 +85,13 @@ final class SshCommandRunnerIT {
     @Test
     void shouldPassHostileArgumentsUnchanged() throws Exception {
         List<String> arguments = new ArrayList<>(List.of("printf", "%s\\0"));
-        arguments.addAll(PosixQuotingTest.HOSTILE);
+        arguments.addAll(ShellCommandTest.HOSTILE);
         try (HostConnector hosts = hosts()) {
             CommandOutcome outcome =
                     hosts.host(node("node1")).run(new HostCommand(arguments, false, CommandInput.EMPTY, TIMEOUT));
 
-            assertThat(List.of(outcome.text().split("\0", -1)).subList(0, PosixQuotingTest.HOSTILE.size()))
-                    .isEqualTo(PosixQuotingTest.HOSTILE);
+            assertThat(List.of(outcome.text().split("\0", -1)).subList(0, ShellCommandTest.HOSTILE.size()))
+                    .isEqualTo(ShellCommandTest.HOSTILE);
         }
     }
 

@@ -1,8 +1,9 @@
-package io.raftkv.ctl.base.host;
+package io.raftkv.ctl.base.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.ctl.base.host.HostCommand;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,9 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the quoting of arguments against a real shell. */
-final class PosixQuotingTest {
+public final class ShellCommandTest {
     /** Names that an operator, a script or an attacker could put into an inventory. */
-    static final List<String> HOSTILE = List.of(
+    public static final List<String> HOSTILE = List.of(
             "",
             " ",
             "a b",
@@ -55,7 +56,7 @@ final class PosixQuotingTest {
 
     @Test
     void shouldSurviveARealShellUnchanged() throws Exception {
-        Process shell = new ProcessBuilder("sh", "-c", "printf '%s\\0' " + PosixQuoting.line(HOSTILE))
+        Process shell = new ProcessBuilder("sh", "-c", "printf '%s\\0' " + ShellCommand.line(HOSTILE))
                 .directory(directory.toFile())
                 .start();
 
@@ -67,8 +68,23 @@ final class PosixQuotingTest {
     }
 
     @Test
+    void shouldPrintACommandThatAShellReadsBackFromTheTerminal() throws Exception {
+        String shown = TerminalEscaper.escapeMessage(ShellCommand.command("printf %s %s", "%s\\0", HOSTILE));
+        Process shell = new ProcessBuilder("bash").directory(directory.toFile()).start();
+        try (var input = shell.getOutputStream()) {
+            input.write(shown.getBytes(StandardCharsets.UTF_8));
+        }
+
+        String printed = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(shown).hasLineCount(1);
+        assertThat(List.of(printed.split("\0", -1)).subList(0, HOSTILE.size())).isEqualTo(HOSTILE);
+        assertThat(directory).as("no injected command ran").isEmptyDirectory();
+    }
+
+    @Test
     void shouldNotQuoteSafeArguments() {
-        assertThat(PosixQuoting.line(List.of("systemctl", "start", "--", "raftkv.service")))
+        assertThat(ShellCommand.line(List.of("systemctl", "start", "--", "raftkv.service")))
                 .isEqualTo("systemctl start -- raftkv.service");
     }
 
