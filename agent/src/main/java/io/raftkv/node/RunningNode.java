@@ -7,6 +7,7 @@ import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.bootstrap.StartRefusedException;
 import io.raftkv.node.cluster.LeaderExecutor;
 import io.raftkv.node.cluster.LeaseService;
+import io.raftkv.node.cluster.NotServingReason;
 import io.raftkv.node.cluster.RecordService;
 import io.raftkv.node.event.RaftEventLog;
 import io.raftkv.node.expiry.SessionService;
@@ -109,6 +110,14 @@ public final class RunningNode implements AutoCloseable {
         executor.addPeriodicTask(records.leaseService::observeRenewal);
         executor.addPeriodicTask(membership.matchIndexRecorder::recordIfDue);
         executor.addPeriodicTask(drainController::yieldLeadership);
+        executor.addPeriodicTask(this::yieldLeadershipIfSuspended);
+    }
+
+    private void yieldLeadershipIfSuspended() {
+        if (replica.gate.isClosed(NotServingReason.SUSPENDED)) {
+            raft.transferProcedure.yieldToServingVoter(
+                    () -> membership.helloSender.sendAndWait(RaftSubsystem.PEER_QUERY_TIMEOUT));
+        }
     }
 
     private void startThreads() {

@@ -87,6 +87,7 @@ final class FakeCluster implements ClusterService {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -47,7 +47,9 @@ final class WrongFenceIT {
             assertThat(voter.awaitStarted().getServed("/keys/later").text()).isEqualTo("1");
         }
 
-        nodes.forEach(TestNode::kill9);
+        assertSuspendedVoterDoesNotLead(nodes.get(0), nodes.get(1), nodes.get(2), backup);
+
+        cluster.alive().forEach(TestNode::kill9);
         TestNode copy = replaceWithStandaloneCopy(nodes.get(2), backup);
         TestNode survivor = nodes.get(0).start();
         assertThat(survivor.get("/keys/later").code()).isEqualTo("SUPERSEDED");
@@ -61,6 +63,32 @@ final class WrongFenceIT {
                 "--abandon-epoch=" + abandoned.path("epoch").asText());
         assertThat(recovery.exitCode()).as(recovery.text()).isZero();
         assertThat(survivor.start().getServed("/keys/later").text()).isEqualTo("1");
+    }
+
+    /** The suspended voter has the longer log of the two that remain, so it must win the election. */
+    private void assertSuspendedVoterDoesNotLead(TestNode serving, TestNode suspended, TestNode lost, Path backup)
+            throws IOException {
+        send("PUT", "/admin/records?name=" + PlacementRecords.ZONE + suspended.id(), "{\"zone\": \"b\"}");
+        send("PUT", "/admin/records?name=" + PlacementRecords.SWAP_AFTER, "{\"ms\": 1000}");
+        serving.kill9();
+        Await.that("a write commits", SOON, () -> suspended.put("missed", "1").status() / 100 == 2);
+        replaceWithStandaloneCopy(lost.set("raft.node_id", "stray"), backup);
+        suspended.await(
+                "is suspended", SOON, () -> suspended.get("/health").text().contains("SUSPENDED"));
+        lost.kill9().set("raft.node_id", lost.id());
+
+        serving.start();
+        send("PUT", "/admin/records?name=" + PlacementRecords.LEADER_ZONE, "{\"zone\": \"b\"}");
+
+        Await.that(
+                "the leader stays outside the preferred zone",
+                SOON,
+                () -> serving.json("/cluster/nodes")
+                        .at("/placement/next/reason")
+                        .asText()
+                        .equals("NO_READY_VOTER"));
+        assertThat(serving.put("despite", "1").status()).isEqualTo(201);
+        assertThat(suspended.logText()).containsOnlyOnce("leadership transferred because this node is suspended");
     }
 
     @Test

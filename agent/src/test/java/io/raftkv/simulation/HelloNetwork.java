@@ -57,6 +57,7 @@ final class HelloNetwork {
                         null,
                         null,
                         null,
+                        null,
                         null));
         world.recordEvent("a copy serves as " + nodeId + " at " + host.url() + (leads ? ", and leads" : ""));
     }

@@ -174,9 +174,13 @@ public final class ClusterView {
                         .isEmpty();
     }
 
-    /** Returns whether a node recently reported that it is drained. */
+    /** Returns whether a node recently reported that it is drained or suspended. */
     boolean isDrained(PeerAddress peer) {
         return recentHello(peer).map(PeerHello::drained).orElse(false);
+    }
+
+    boolean isSuspended(PeerAddress peer) {
+        return recentHello(peer).map(PeerHello::suspended).orElse(false);
     }
 
     /** Returns whether a node recently reported too little disk space for client writes. */

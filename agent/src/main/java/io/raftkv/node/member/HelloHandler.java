@@ -141,6 +141,7 @@ public final class HelloHandler {
             Boolean confirmed,
             LoggedMembers members,
             StateHashSample sample) {
+        boolean suspended = gate.isClosed(NotServingReason.SUSPENDED);
         return new PeerHello(
                 self.description(),
                 self.clusterId().toString(),
@@ -151,7 +152,7 @@ public final class HelloHandler {
                 sample == null ? null : (Long) sample.index(),
                 knowsYou,
                 gate.isClosed(NotServingReason.REMOVED),
-                gate.isClosed(NotServingReason.DRAINING),
+                suspended || gate.isClosed(NotServingReason.DRAINING),
                 you,
                 status.leader().map(Object::toString).orElse(null),
                 storage.get(),
@@ -161,6 +162,7 @@ public final class HelloHandler {
                 directory.contents().members().keySet().stream()
                         .filter(id -> !id.equals(self.nodeId())
                                 && peers.recent(id, HelloSender.MAX_HELLO_AGE).isEmpty())
-                        .toList());
+                        .toList(),
+                suspended);
     }
 }

@@ -74,6 +74,11 @@ public final class LeadershipTransferProcedure {
         if (before.leader().filter(target::equals).isPresent()) {
             return new TransferResponse(view.idOf(target), before.term(), 0);
         }
+        if (view.isSuspended(target)) {
+            throw new ApiException(
+                    ErrorCode.CONFLICT,
+                    view.idOf(target) + " is suspended and would reject all writes: run raftkvctl doctor");
+        }
         requireReachable(target);
         beforeStart.run();
         LOG.info("leadership transfer started to={} term={}", view.idOf(target), before.term());
@@ -94,10 +99,35 @@ public final class LeadershipTransferProcedure {
     }
 
     /**
+     * Transfers a suspended node's leadership to a voter that serves clients, if any.
+     *
+     * @param exchangeHellos refreshes the voters' hellos. A stray copy often suspends all voters at once, and outdated
+     *     hellos would make them pass leadership around
+     */
+    public void yieldToServingVoter(Runnable exchangeHellos) {
+        Predicate<PeerAddress> serves = peer -> view.recentHello(peer).isPresent() && !view.isDrained(peer);
+        if (successor(engine.status(), serves).isPresent()) {
+            exchangeHellos.run();
+            if (transferToAny(serves)) {
+                LOG.info("leadership transferred because this node is suspended");
+            }
+        }
+    }
+
+    /** Accepts a suspended successor as a last resort, because the removal may be what lifts the suspension. */
+    void transferBeforeRemoval() {
+        transferToBest(any -> true);
+    }
+
+    /**
      * @return whether an eligible voter became the leader; false if this node was not the leader or no eligible voter
-     *     responds
+     *     responds. A suspended voter is never eligible
      */
     boolean transferToAny(Predicate<PeerAddress> eligible) {
+        return transferToBest(eligible.and(peer -> !view.isSuspended(peer)));
+    }
+
+    private boolean transferToBest(Predicate<PeerAddress> eligible) {
         EngineStatus before = engine.status();
         Optional<PeerAddress> target = successor(before, eligible);
         if (before.role() != EngineRole.LEADER || target.isEmpty()) {
@@ -185,7 +215,8 @@ public final class LeadershipTransferProcedure {
         Map<PeerAddress, PeerProgress> progress = engine.progress();
         return status.membership().voters().stream()
                 .filter(peer -> isReachable(progress.get(peer)) && !view.isStalled(peer) && eligible.test(peer))
-                .max(Comparator.<PeerAddress, Boolean>comparing(peer -> !view.isDrained(peer))
+                .max(Comparator.<PeerAddress, Boolean>comparing(peer -> !view.isSuspended(peer))
+                        .thenComparing(peer -> !view.isDrained(peer))
                         .thenComparing(peer -> view.recentHello(peer).isPresent())
                         .thenComparing(peer -> !view.isLowOnDisk(peer))
                         .thenComparingLong(peer -> catchUpScore(progress.get(peer), status))

@@ -6,7 +6,7 @@ enum MemberHealth {
     FAILED,
     /** The member has Raft contact, but does not respond to hellos. */
     UNKNOWN,
-    /** The member is drained or low on disk space. */
+    /** The member is drained, suspended or low on disk space. */
     RESTRICTED,
     STABLE
 }

@@ -129,7 +129,7 @@ public final class RemoveProcedure {
 
     private void transferLeadership(String nodeId) {
         LOG.info("removing the leader, transferring leadership first node_id={}", nodeId);
-        transfer.transferToBestSuccessor();
+        transfer.transferBeforeRemoval();
         changes.requireLeadership();
         throw new ApiException(
                 ErrorCode.CONFLICT, nodeId + " is the leader and could not transfer leadership: nothing was removed");

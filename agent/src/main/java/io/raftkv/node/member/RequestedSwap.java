@@ -19,7 +19,7 @@ final class RequestedSwap {
         require(
                 spare.isReady(),
                 spareId
-                        + " must be up, caught up and not drained, have disk space, and have responded to the leader over HTTP, which takes a few seconds after its start");
+                        + " must be up, caught up and not drained or suspended, have disk space, and have responded to the leader over HTTP, which takes a few seconds after its start");
         SwapCause cause = voter.hasFailed()
                         && !state.membersBelow(SwapCause.OPERATOR.format()).isEmpty()
                 ? SwapCause.FAILURE

@@ -112,6 +112,7 @@ public final class StartingNode {
                         null,
                         null,
                         null,
+                        null,
                         null));
     }
 

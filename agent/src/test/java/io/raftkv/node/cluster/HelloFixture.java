@@ -342,6 +342,7 @@ public final class HelloFixture {
                     uptimeMillis,
                     confirmed,
                     members,
+                    null,
                     null);
         }
     }

@@ -2,11 +2,13 @@ package io.raftkv.node.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Json;
 import io.raftkv.api.cluster.LoggedMembers;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.node.NodeDescription;
 import io.raftkv.node.cluster.HelloFixture;
+import io.raftkv.node.cluster.NotServingReason;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.fencing.DivergenceDetector;
 import io.raftkv.node.fencing.MatchIndexCache;
@@ -24,12 +26,13 @@ final class HelloHandlerTest {
     private final PeerHelloCache peers = new PeerHelloCache(() -> 0);
     private final DivergenceDetector divergence =
             new DivergenceDetector("node1", () -> cluster.voters, problem -> {}, divergent -> {});
+    private final ServingGate gate = new ServingGate();
     private final HelloHandler handler = new HelloHandler(
             HelloFixture.SELF,
             cluster,
             cluster.store.directory(),
             () -> 9,
-            new ServingGate(),
+            gate,
             divergence,
             new MatchIndexCache(),
             peers,
@@ -100,6 +103,20 @@ final class HelloHandlerTest {
 
         assertThat(response.node()).isEqualTo(HelloFixture.SELF.description());
         assertThat(response.you()).isNull();
+    }
+
+    /** A leader of version 1.6 ignores {@code suspended}, but its placement avoids a drained voter. */
+    @Test
+    void shouldReportASuspensionToLeadersOfBothVersions() {
+        assertThat(handler.localHello())
+                .extracting(PeerHello::suspended, PeerHello::drained)
+                .containsOnly(false);
+
+        gate.close(NotServingReason.SUSPENDED, new HealthProblem(HealthProblem.SUSPENDED, "seen of cluster"));
+
+        assertThat(handler.reply(node2().hello()))
+                .extracting(PeerHello::suspended, PeerHello::drained)
+                .containsOnly(true);
     }
 
     /** A deposed leader's records may be stale, so they must not count as evidence against a fenced node. */

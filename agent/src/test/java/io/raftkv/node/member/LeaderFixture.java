@@ -89,6 +89,7 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
     /** The members that have Raft contact, but do not respond to hellos. */
     final Set<String> silent = new HashSet<>();
 
+    final Set<String> suspended = new HashSet<>();
     final Set<String> stalled = new HashSet<>();
     /** The storage status of the members that report something other than ample disk space. */
     final Map<String, PeerStorageStatus> storage = new HashMap<>();
@@ -248,6 +249,10 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
                 view, gate, tracker, executor, joinProcedure(), removal, promotion, transfer, null, null, leases, task);
     }
 
+    LeadershipTransferProcedure transferProcedure() {
+        return transfer;
+    }
+
     ClusterView view() {
         return view;
     }
@@ -318,14 +323,15 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
                 null,
                 null,
                 false,
-                false,
+                suspended.contains(node.nodeId()),
                 null,
                 null,
                 storage.getOrDefault(node.nodeId(), ample),
                 null,
                 null,
                 null,
-                brokenLinks.get(node.nodeId()));
+                brokenLinks.get(node.nodeId()),
+                suspended.contains(node.nodeId()));
     }
 
     /** Runs the leader's tasks several times, both before and after the time has passed. */

@@ -197,6 +197,7 @@ final class LeadershipTransferProcedureTest {
                 uptimeMillis,
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -73,6 +73,7 @@ final class VoterDiskMonitorTest {
                 null,
                 null,
                 null,
+                null,
                 null));
     }
 

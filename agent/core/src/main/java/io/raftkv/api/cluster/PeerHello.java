@@ -11,7 +11,7 @@ import java.util.List;
  *
  * @param removed whether the sender was removed from the cluster
  * @param leaderAddress the Raft address of the sender's leader, which may be the sender; {@code null} if unknown
- * @param drained whether the sender is drained and should not lead
+ * @param drained whether the sender should not lead, because it is drained or suspended. Version 1.6 reads only this
  * @param you in a response, the responder's record of the requesting node
  * @param hashIndex the applied index that {@code stateHash} belongs to; {@code null} before the first hash
  * @param knowsYou in a response, whether the responder considers the requesting node a member; {@code null} until the
@@ -22,6 +22,7 @@ import java.util.List;
  *     that; in a response, whether {@code you} was read after a successful ReadIndex round
  * @param members in a response to such a request, the responder's members
  * @param unreachable the members that have not responded to the sender's recent hellos; {@code null} before version 1.6
+ * @param suspended whether the sender rejects all writes because of a higher epoch; {@code null} from version 1.6
  */
 public record PeerHello(
         @JsonUnwrapped NodeDescription node,
@@ -40,7 +41,8 @@ public record PeerHello(
         Long uptimeMillis,
         Boolean confirm,
         LoggedMembers members,
-        List<String> unreachable)
+        List<String> unreachable,
+        Boolean suspended)
         implements HasNodeDescription {
     /** The state of a node that is not yet participating. Peers respond to its hello but do not record it. */
     public static final String STARTING = "Starting";
@@ -64,7 +66,8 @@ public record PeerHello(
                 null,
                 null,
                 null,
-                null);
+                null,
+                false);
     }
 
     /** Returns a copy that sets {@code confirm}. Versions before 1.6 ignore the request. */
@@ -86,6 +89,7 @@ public record PeerHello(
                 uptimeMillis,
                 true,
                 members,
-                unreachable);
+                unreachable,
+                suspended);
     }
 }
