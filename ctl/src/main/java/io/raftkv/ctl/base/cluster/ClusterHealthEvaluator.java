@@ -12,6 +12,7 @@ import static io.raftkv.ctl.base.remedy.ActionKind.WAIT;
 
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
+import io.raftkv.ctl.base.client.ClockCheck;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.remedy.Remedy;
@@ -196,6 +197,15 @@ final class ClusterHealthEvaluator {
             case "promoting" -> warn(FindingCode.MEMBERSHIP_CHANGE, node.id(), "is being promoted to voter", null);
             default -> {}
         }
+        node.problems().stream()
+                .filter(problem -> problem.code().equals(ClockCheck.CLOCK_WRONG))
+                .forEach(problem -> fail(
+                        FindingCode.CLOCK_WRONG,
+                        node.id(),
+                        problem.message(),
+                        REPAIR_HOST
+                                .run("timedatectl set-ntp true")
+                                .labeled("on its host, or on this machine if its own clock is wrong")));
         boolean inOtherCluster = isInOtherCluster(node) && !node.isOut(); // already reported as MIXED_CLUSTERS
         if (node.isVoter() && node.reports(HealthProblem.DISK_STALLED)) {
             fail(

@@ -5,6 +5,7 @@ import io.raftkv.api.cluster.NodesResponse;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.api.node.StatsResponse;
 import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.ClockCheck;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.Context;
@@ -246,7 +247,7 @@ public final class ClusterProbe {
     private NodeProbeResult probe(String endpoint) {
         AgentClient agent = client.at(endpoint).withTimeout(perNode);
         try {
-            return withStats(endpoint, agent, agent.health(), agent.nodes());
+            return withStats(endpoint, agent, ClockCheck.health(agent), agent.nodes());
         } catch (CtlException e) {
             return isTimeout(e) ? timedOut(endpoint, e) : NodeProbeResult.failed(endpoint, e.getMessage(), e);
         }

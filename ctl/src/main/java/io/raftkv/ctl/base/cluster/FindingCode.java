@@ -7,6 +7,8 @@ public enum FindingCode {
     FORMER_MEMBER(Rank.SPLIT_BRAIN, "quorum-loss"),
     EPOCH_CONFLICT(Rank.SPLIT_BRAIN, "quorum-loss"),
     CERTIFICATE(Rank.HOST, "CertificateExpiresSoon"),
+    CLOCK_WRONG(Rank.HOST, "health"),
+    VOLUME_NOT_MOUNTED(Rank.HOST, "ServiceDown"),
     DISK_STALLED(Rank.HOST, "DiskStalled"),
     DISK_RESERVE(Rank.HOST, "DataDiskFillsIn4Hours"),
     INODES(Rank.HOST, "DataDiskFillsIn4Hours"),

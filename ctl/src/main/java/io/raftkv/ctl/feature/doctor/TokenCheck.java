@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.client.AgentException;
+import io.raftkv.ctl.base.client.ClockCheck;
 import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.output.CtlException;
@@ -104,12 +105,15 @@ final class TokenCheck {
                         .withPage("secret"));
     }
 
+    /** Returns false if the node's clock explains the rejection, which has its own finding. */
     private static boolean rejectsToken(Invocation invocation, NodeStatus node) {
         try {
             invocation.agentOf(node).config();
             return false;
         } catch (CtlException e) {
-            return e instanceof AgentException response && response.errorCode() == ErrorCode.UNAUTHENTICATED;
+            return !node.reports(ClockCheck.CLOCK_WRONG)
+                    && e instanceof AgentException response
+                    && response.errorCode() == ErrorCode.UNAUTHENTICATED;
         }
     }
 

@@ -75,6 +75,7 @@ final class CauseRules {
                         cause,
                         finding,
                         STANDALONE_NODE,
+                        FindingCode.VOLUME_NOT_MOUNTED,
                         HOST_WAITING,
                         SERVICE_DOWN,
                         PORT_TAKEN,
@@ -102,6 +103,7 @@ final class CauseRules {
             case CLIENT_LIMIT ->
                 "requests".equals(finding.subject())
                         && (cause.kind() == NO_LEADER || isOnSameNode(cause, finding, DISK_STALLED));
+            case CLOCKS -> cause.kind() == FindingCode.CLOCK_WRONG;
             case DISK_FILLS -> isOnSameNode(cause, finding, DISK_RESERVE);
             case BACKUP_LAGGING -> cause.kind() == BACKUP_FAILING && Objects.equals(cause.subject(), finding.subject());
             default -> false;
