@@ -95,7 +95,10 @@ final class LabStartGuardIT {
                     .startsWith("STANDALONE_NODE");
 
             lab.require("exec", "node3", "systemctl disable --now raftkv");
-            operator.expect(ExitCode.UNHEALTHY, "doctor", "--fix", "--yes");
+            assertThat(operator.expect(ExitCode.UNHEALTHY, "doctor", "--fix", "--yes"))
+                    .contains("raftkvctl node start node1 && raftkvctl node start node2");
+            run("node start node1");
+            run("node start node2");
             run("wait --for=leader");
             assertThat(lab.run("exec", "node3", "systemctl is-active raftkv").output())
                     .contains("inactive");

@@ -33,7 +33,7 @@ public final class LeaseAdminClient {
     }
 
     /** An expired lease remains on record, and a restarted node may report a lease that was released after its snapshot. */
-    static boolean isActive(LeaseResponse lease) {
+    public static boolean isActive(LeaseResponse lease) {
         return lease.held() && lease.expiresInMs() != null && lease.expiresInMs() > 0;
     }
 

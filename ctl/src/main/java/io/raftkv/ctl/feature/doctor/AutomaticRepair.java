@@ -5,79 +5,95 @@ import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.LeaseAdminClient;
 import io.raftkv.ctl.base.cluster.NodeStarter;
+import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.remedy.Remedy;
+import io.raftkv.ctl.base.remedy.Action;
+import io.raftkv.ctl.base.remedy.ActionKind;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationCatalog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Applies the diagnosed findings' automatic fixes, for {@code raftkvctl doctor --fix}. */
-record AutomaticRepair(Invocation invocation, List<DoctorFinding> findings) {
+record AutomaticRepair(Invocation invocation, ClusterFacts facts, List<DoctorFinding> findings) {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
     boolean isPossible() {
-        return !fixes().isEmpty();
+        return !fixes(facts.status().hasLeader() ? nodeActions() : List.of()).isEmpty();
     }
 
     void run(ChangeOptions change) throws IOException {
-        Map<String, Runnable> fixes = fixes();
-        if (fixes.isEmpty()
+        List<Action> actions = nodeActions();
+        if (fixes(actions).isEmpty()
                 && findings.stream().noneMatch(finding -> finding.kind() == FindingCode.OPERATION_RUNNING)) {
             invocation.info("none of these problems can be repaired automatically");
             return;
         }
-        if (!requireLeaseFree()) {
-            invocation.warn("nothing was changed: an admin token is needed to check for unfinished operations");
-            return;
-        }
+        boolean idle = isKnownToBeIdle();
+        Map<String, Runnable> fixes = fixes(idle ? actions : List.of());
         Plan plan = new Plan("Repair " + invocation.context().name(), List.copyOf(fixes.keySet()), List.of());
-        if (fixes.isEmpty() || !new ConfirmationPrompt(invocation, change).confirm(plan)) {
-            return;
+        if (!fixes.isEmpty() && new ConfirmationPrompt(invocation, change).confirm(plan)) {
+            idle = isKnownToBeIdle() && idle; // an operation may have started during the prompt
+            fixes(idle ? actions : List.of()).forEach(this::apply);
+            invocation.info("to check again: raftkvctl doctor");
         }
-        requireLeaseFree(); // an operation may have started during the prompt
-        fixes.forEach((description, action) -> {
-            try {
-                action.run();
-                invocation.success(description);
-            } catch (CtlException e) {
-                invocation.output().failed(description + ": " + e.getMessage());
-            }
-        });
-        invocation.info("to check again: raftkvctl doctor");
+        if (!idle && !actions.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.UNHEALTHY,
+                    "no node was started or undrained: it takes a leader and admin access to rule out another administrator's operation",
+                    "if no other administrator is changing the cluster: "
+                            + actions.stream().map(Action::command).collect(Collectors.joining(" && ")));
+        }
     }
 
-    /** Returns the fixes by description. A drained node that also has a failure stays drained. */
-    private Map<String, Runnable> fixes() {
+    private void apply(String description, Runnable fix) {
+        try {
+            fix.run();
+            invocation.success(description);
+        } catch (CtlException e) {
+            invocation.output().failed(description + ": " + e.getMessage());
+        }
+    }
+
+    /** Returns the findings' own fixes and those for the given actions, by description. */
+    private Map<String, Runnable> fixes(List<Action> actions) {
         Map<String, Runnable> fixes = new LinkedHashMap<>();
         findings.stream()
-                .flatMap(finding ->
-                        finding.automaticFix().or(() -> fixFor(finding.finding().advice())).stream())
+                .flatMap(finding -> finding.automaticFix().stream())
                 .forEach(fix -> fixes.putIfAbsent(fix.description(), fix.action()));
+        for (Action action : actions) {
+            String id = action.target();
+            if (action.kind() == ActionKind.START) {
+                fixes.put(
+                        "start the service of " + id,
+                        () -> NodeStarter.start(invocation.cluster().node(id), START_TIMEOUT));
+            } else {
+                fixes.put("undrain " + id, () -> invocation.cluster().node(id).undrain());
+            }
+        }
         return fixes;
     }
 
-    /** A remedy that has to wait, or that begins with a repair by the operator, has another first action. */
-    private Optional<AutomaticFix> fixFor(Remedy remedy) {
-        return Optional.ofNullable(remedy).map(known -> known.actions().get(0)).map(action -> switch (action.kind()) {
-            case START ->
-                new AutomaticFix(
-                        "start the service of " + action.target(),
-                        () -> NodeStarter.start(invocation.cluster().node(action.target()), START_TIMEOUT));
-            case UNDRAIN ->
-                hasFailure(action.target())
-                        ? null
-                        : new AutomaticFix(
-                                "undrain " + action.target(),
-                                () -> invocation.cluster().node(action.target()).undrain());
-            default -> null;
-        });
+    /**
+     * Returns the advised starts and undrains. A remedy that has to wait, or that begins with a repair by the operator, has
+     * another first action. A drained node that also has a failure stays drained.
+     */
+    private List<Action> nodeActions() {
+        return findings.stream()
+                .flatMap(finding -> Stream.ofNullable(finding.finding().advice()))
+                .map(remedy -> remedy.actions().get(0))
+                .filter(action -> action.kind() == ActionKind.START
+                        || (action.kind() == ActionKind.UNDRAIN && !hasFailure(action.target())))
+                .distinct()
+                .toList();
     }
 
     private boolean hasFailure(String node) {
@@ -85,24 +101,32 @@ record AutomaticRepair(Invocation invocation, List<DoctorFinding> findings) {
     }
 
     /**
-     * Fails if an operation holds the lease.
+     * Returns whether the leader confirms that the lease is free, and that the diagnosis knew every unfinished operation.
      *
-     * @return false if the token may not read the lease, and therefore cannot read operation records either
+     * @throws CtlException if an operation holds the lease
      */
-    private boolean requireLeaseFree() {
-        Optional<LeaseResponse> active;
+    private boolean isKnownToBeIdle() {
+        LeaseResponse lease;
         try {
-            active = LeaseAdminClient.readActive(invocation.client());
-        } catch (CtlException leaseUnknown) {
-            return leaseUnknown.exitCode() != ExitCode.ACCESS_DENIED;
+            lease = invocation
+                    .agentOf(invocation.clusterProbe().collect().requireLeader())
+                    .lease();
+        } catch (CtlException unknown) {
+            return false;
         }
-        if (active.isPresent()) {
-            LeaseResponse lease = active.get();
+        if (LeaseAdminClient.isActive(lease)) {
             throw new CtlException(
                     ExitCode.LOCKED,
                     lease.holder() + " is changing the cluster: " + lease.operation() + "; nothing was changed",
                     "retry when that operation has finished: raftkvctl lease show");
         }
-        return true;
+        List<String> diagnosed =
+                facts.operations().stream().map(KnownOperation::id).toList();
+        return (!lease.held() || lease.expiresInMs() != null)
+                && new OperationCatalog(invocation)
+                        .readCluster()
+                        .filter(records -> records.operations().stream()
+                                .allMatch(each -> each.ended().isPresent() || diagnosed.contains(each.id())))
+                        .isPresent();
     }
 }

@@ -80,8 +80,8 @@ public final class DoctorCommand extends CtlCommand {
             names = "--fix",
             description = {
                 "Apply safe repairs: start services, take snapshots, undrain nodes and correct the"
-                        + " ownership of data files. The plan is shown first. Nodes that an unfinished"
-                        + " operation is responsible for are not started or undrained."
+                        + " ownership of data files. The plan is shown first. A node is started or undrained"
+                        + " only if the leader confirms that no unfinished operation is responsible for it."
             })
     private boolean fix;
 
@@ -127,7 +127,7 @@ public final class DoctorCommand extends CtlCommand {
                 examination.remarks(),
                 examination.notes()));
         invocation.client().failFast(false);
-        AutomaticRepair repair = new AutomaticRepair(invocation, findings);
+        AutomaticRepair repair = new AutomaticRepair(invocation, examination.facts(), findings);
         if (fix && !findings.isEmpty()) {
             repair.run(change);
         } else if (repair.isPossible()) {
