@@ -3,6 +3,7 @@
 # Omits anything that is unavailable or that this user cannot read. Ownership is checked only for the agent's own files.
 # I/O errors count only for the data directory's disk, because even an empty floppy drive reports some.
 . ./default-config.sh
+. ./unmounted-volume.sh
 data=$1 unit=$2
 shift 2
 uptime=$(cut -d . -f 1 /proc/uptime)

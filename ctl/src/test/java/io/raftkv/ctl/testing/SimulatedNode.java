@@ -259,7 +259,7 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
 
     @Override
     public NodeFileAccess files() {
-        return new NodeFileAccess(data, data);
+        return new NodeFileAccess(data, data, directory -> Optional.empty());
     }
 
     @Override

@@ -35,6 +35,9 @@ public final class NodeStarter {
 
     /** Checks what {@link #join} requires, and changes nothing. */
     public static void requireConfigured(ManagedNode node) {
+        if (!hasData(node, node.dataDirectory())) {
+            node.files().requireMounted(node.dataDirectory());
+        }
         if (node.service().isFreshInstallation()) {
             throw new ReinstalledMemberException(node.id());
         }

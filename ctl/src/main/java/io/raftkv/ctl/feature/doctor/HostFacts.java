@@ -66,6 +66,10 @@ record HostFacts(
         return Optional.ofNullable(facts.get(name));
     }
 
+    String unit() {
+        return fact("Id").orElse("raftkv");
+    }
+
     boolean isMasked() {
         return fact("LoadState").equals(Optional.of("masked"));
     }

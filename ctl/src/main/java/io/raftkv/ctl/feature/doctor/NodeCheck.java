@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.FIX_CONFIG;
 import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
 import static io.raftkv.ctl.base.remedy.ActionKind.LOGS;
@@ -15,6 +16,7 @@ import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.host.UnmountedVolume;
 import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.base.remedy.Remedy;
 import java.nio.file.Path;
@@ -44,6 +46,7 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
             return checkStore();
         }
         return checkStore()
+                .or(this::checkVolume)
                 .or(this::checkInstallation)
                 .or(() -> node.service()
                         .filter(service -> service.isDown() || node.isRestarting() || node.isStarting())
@@ -66,6 +69,32 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
                         null,
                         node.disableService().then(Remedy.DOCTOR)))
                 : Optional.empty();
+    }
+
+    private Optional<DoctorFinding> checkVolume() {
+        return node.host()
+                .flatMap(host -> host.fact("unmounted"))
+                .filter(fact -> lacksData())
+                .map(fact -> {
+                    UnmountedVolume volume = UnmountedVolume.parse(node.id(), fact);
+                    Remedy mount = onHost(volume.mountCommand())
+                            .then(START.on(node.id()))
+                            .or(volume.remedyIfLost());
+                    // An agent that is waiting to join would keep using the directory under the mount.
+                    boolean runs =
+                            node.service().filter(service -> !service.isDown()).isPresent();
+                    return DoctorFinding.failure(
+                            FindingCode.VOLUME_NOT_MOUNTED,
+                            node.id(),
+                            volume.describe(),
+                            "the node's data may be intact, and a rebuild would write to the wrong disk",
+                            runs
+                                    ? onHost(command(
+                                                    "systemctl stop %s",
+                                                    node.host().get().unit()))
+                                            .then(mount)
+                                    : mount);
+                });
     }
 
     private Optional<DoctorFinding> checkInstallation() {

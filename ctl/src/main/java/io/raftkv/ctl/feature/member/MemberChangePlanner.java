@@ -603,6 +603,9 @@ final class MemberChangePlanner {
         }
         try {
             node.service().status();
+            if (node.files().unmountedVolume().apply(node.dataDirectory()).isPresent()) {
+                return skipWipe(entry, "has not mounted its data volume", remarks);
+            }
             Optional<String> setAsidePath = setAsidePath(node);
             remarks.add(setAsidePath
                     .map(path -> deletes

@@ -80,6 +80,7 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
                     "free disk space" + newHost);
         }
         try {
+            node.files().requireMounted(node.dataDirectory());
             ServiceStatus service = node.service().status();
             if (status.hasLeader()
                     && status.node(id).filter(NodeStatus::replicates).isEmpty()) {

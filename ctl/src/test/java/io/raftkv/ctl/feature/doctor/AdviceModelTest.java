@@ -142,6 +142,7 @@ final class AdviceModelTest {
                 Condition.SMALL_HEAP,
                 Condition.BAD_CONFIG,
                 Condition.UNKNOWN_EXIT,
+                Condition.UNMOUNTED,
                 Condition.ERASED,
                 Condition.CORRUPT,
                 Condition.REINSTALLED,

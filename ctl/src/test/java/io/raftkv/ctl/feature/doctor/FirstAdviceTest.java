@@ -223,7 +223,58 @@ final class FirstAdviceTest {
         stop(2);
 
         assertThat(remedies("doctor")).containsOnly("raftkvctl node start node2");
-        assertThat(run("doctor --fix --dry-run").out()).contains("start", "node2");
+        assertThat(run("doctor --fix --dry-run").out().contains("start the service of node2"))
+                .isEqualTo(remainingMillis != null);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void shouldLeaveTheStartToTheOperatorIfNoLeaderCanRuleOutAnOperation(int stopped) throws IOException {
+        createCluster(3);
+        cluster.leader("");
+        stop(IntStream.rangeClosed(1, stopped).toArray());
+
+        CtlRun fix = run("doctor --fix --yes");
+
+        assertThat(hosts.calls()).doesNotContain(" start ");
+        assertThat(fix.code()).isEqualTo(ExitCode.UNHEALTHY);
+        assertThat(fix.err()).contains("raftkvctl node start node1 && raftkvctl node start node2");
+        assertThat(run("doctor").err()).doesNotContain("--fix");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldAdviseMountingAVolumeAndPutNoDataBeneathIt(boolean inFstab) throws IOException {
+        createCluster(3);
+        stop(2);
+        Files.delete(hosts.data(2).resolve("raft"));
+        Path volume = inFstab ? hosts.data(2) : hosts.data(2).getParent();
+        Path declaration = inFstab
+                ? home.resolve("fstab")
+                : Files.createDirectories(home.resolve("host2/units")).resolve("data.mount");
+        Files.writeString(
+                declaration, inFstab ? "/dev/vdb " + volume + " ext4 nofail 0 2\n" : "[Mount]\nWhere=" + volume + "\n");
+        hosts.program("bin/findmnt", "#!/bin/sh\nLIBMOUNT_FSTAB=%1$s/fstab PATH=${PATH#*:} exec findmnt \"$@\"\n");
+        hosts.program("bin/timeout", "#!/bin/sh\nexit 124\n"); // the members' Raft addresses do not exist
+        String mount = inFstab ? "mount " + volume : "systemctl start data.mount";
+
+        assertThat(remedies("doctor"))
+                .noneMatch(remedy -> remedy.contains("replace"))
+                .first()
+                .asString()
+                .startsWith("ssh host2 " + mount);
+        for (String command : List.of("replace node2 --yes", "node start node2")) {
+            CtlRun refused = run(command);
+            assertThat(refused.code()).as(refused.err()).isEqualTo(ExitCode.REFUSED);
+            assertThat(refused.err()).contains(mount, "if the disk is lost");
+        }
+        assertThat(hosts.calls()).doesNotContain(" start ", " stop ");
+
+        Files.createDirectory(hosts.data(2).resolve("raft"));
+        succeed("node start node2 --dry-run");
+        Files.delete(hosts.data(2).resolve("raft"));
+        Files.delete(declaration);
+        assertThat(remedies("doctor").get(0)).startsWith("raftkvctl replace node2");
     }
 
     @Test

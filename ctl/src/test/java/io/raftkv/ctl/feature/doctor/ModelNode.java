@@ -50,6 +50,7 @@ final class ModelNode {
         SMALL_HEAP,
         BAD_CONFIG,
         UNKNOWN_EXIT,
+        UNMOUNTED,
         DRAINED,
         HTTP_BLOCKED,
         HTTP_HUNG,
@@ -72,6 +73,8 @@ final class ModelNode {
         SMALL_HEAP(Fault.SMALL_HEAP, Service.RESTARTING),
         BAD_CONFIG(Fault.BAD_CONFIG, Service.RESTARTING),
         UNKNOWN_EXIT(Fault.UNKNOWN_EXIT, Service.RESTARTING),
+        /** The data is intact, but its volume is not mounted. */
+        UNMOUNTED(Fault.UNMOUNTED, Service.STOPPED),
         ERASED(Data.NONE, Service.STOPPED),
         ERASED_AND_STARTED(Data.NONE, Service.JOINING),
         GUARDED(Data.NONE, Service.STOPPED),
@@ -172,7 +175,7 @@ final class ModelNode {
                     case DISK_FULL -> StopCause.NO_SPACE;
                     case SMALL_HEAP -> StopCause.HEAP_FULL;
                     case BAD_CONFIG -> StopCause.BAD_CONFIG;
-                    case UNKNOWN_EXIT -> StopCause.UNKNOWN;
+                    case UNKNOWN_EXIT, UNMOUNTED -> StopCause.UNKNOWN;
                     default -> null;
                 });
     }

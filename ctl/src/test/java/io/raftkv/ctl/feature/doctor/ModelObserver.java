@@ -255,10 +255,13 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
                 node.fault == Fault.DISK_FULL ? "0" : "900",
                 "NRestarts",
                 node.service == Service.RESTARTING ? "5" : "0"));
+        if (node.fault == Fault.UNMOUNTED) {
+            facts.put("unmounted", "/etc/fstab /var/lib/raftkv");
+        }
         HostFacts host = new HostFacts(facts, 0, 0, command -> command)
                 .with("no_agent", node.config == Config.NOT_INSTALLED)
                 .with("default_config", node.config == Config.PACKAGED)
-                .with("no_member_data", node.data == Data.NONE)
+                .with("no_member_data", node.data == Data.NONE || node.fault == Fault.UNMOUNTED)
                 .with("joining", node.hasJoiningFile)
                 .with("standalone_data", node.data == Data.STANDALONE)
                 .with("responds_locally", node.runs() && node.fault == Fault.HTTP_BLOCKED);
