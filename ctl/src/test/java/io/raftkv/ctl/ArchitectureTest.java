@@ -94,6 +94,39 @@ final class ArchitectureTest {
                 .check(CLASSES);
     }
 
+    /**
+     * Other code writes with {@code OutputFile} or a {@code Disk}, whose fsyncs {@link PowerFailureTest} checks. The
+     * listed classes write only scratch files, or are covered by that test.
+     */
+    @Test
+    void shouldNotWriteKeysKitsJournalsOrContextsWithoutAnFsync() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(
+                        "..base.context",
+                        "..base.journal",
+                        "..service.credentials",
+                        "..service.kit",
+                        "..service.repository",
+                        "..feature.access",
+                        "..feature.backup",
+                        "..feature.kit",
+                        "..feature.tls")
+                .and()
+                .haveNameNotMatching(
+                        ".*\\.(CertificateAuthority|LocalCaRotator|DirectoryStorage|LocalArchiveCache|ScratchDirectory|BackupCopyCommand|OperationStore\\$OperationLock)")
+                .should()
+                .accessTargetWhere(
+                        DescribedPredicate.describe(
+                                "writes a file",
+                                access -> access.getTarget()
+                                        .getFullName()
+                                        .matches(
+                                                "java\\.nio\\.file\\.Files\\.(write|move|copy|createFile|createLink|newOutputStream|newBufferedWriter).*"
+                                                        + "|java\\.nio\\.channels\\.FileChannel\\.open.*|java\\.io\\.(FileOutputStream|FileWriter)\\..*")))
+                .check(CLASSES);
+    }
+
     @Test
     void shouldHaveNoPackageCycles() {
         slices().matching("io.raftkv.(**)").should().beFreeOfCycles().check(CLASSES);

@@ -83,6 +83,22 @@ public final class LocalDisk implements Disk {
         }
     }
 
+    /**
+     * Fsyncs the directories that lead to a path, because any of them may be new. It stops at the mount point, and at the
+     * first directory that this user cannot have changed or cannot open.
+     */
+    void syncAncestors(Path path) throws IOException {
+        Object device = Files.getAttribute(path.getParent(), "unix:dev");
+        Path directory = path.getParent().toRealPath();
+        while (directory != null
+                && Files.isWritable(directory)
+                && Files.isReadable(directory)
+                && device.equals(Files.getAttribute(directory, "unix:dev"))) {
+            syncDirectory(directory);
+            directory = directory.getParent();
+        }
+    }
+
     @Override
     public List<Path> list(Path directory) throws IOException {
         try (Stream<Path> children = Files.list(directory)) {

@@ -151,12 +151,16 @@ public final class OutputFile implements Closeable {
         return out;
     }
 
-    /** Fsyncs a regular file's content, so that {@link #commit} needs no more disk space. A stream is not flushed. */
+    /**
+     * Makes a regular file durable under its temporary name, including any new parent directories. {@link #commit} then
+     * needs no more disk space. A stream is not flushed.
+     */
     public void sync() throws IOException {
         if (staged != null) {
             out.flush();
             try {
                 staged.channel().force(true);
+                new LocalDisk().syncAncestors(staged.temporary());
             } catch (IOException e) {
                 throw naming(given, e);
             }
@@ -169,7 +173,7 @@ public final class OutputFile implements Closeable {
         commit();
     }
 
-    /** Makes the content visible under the file's name. A regular file and its directory are fsynced. */
+    /** Makes the content visible under the file's name. A regular file is durable on return. */
     public void commit() throws IOException {
         out.flush();
         sync();

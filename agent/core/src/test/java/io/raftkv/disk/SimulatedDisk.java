@@ -131,9 +131,14 @@ public final class SimulatedDisk implements Disk {
             syncDirectory(present.getParent());
         }
         for (Path path : missing) {
-            change(() -> tree.makeDirectory(path, now()));
+            createDirectoryWithoutSync(path);
             syncDirectory(path.getParent());
         }
+    }
+
+    /** Creates a directory like {@code mkdir}. It is durable only after an fsync of its parent. */
+    public synchronized void createDirectoryWithoutSync(Path directory) throws IOException {
+        change(() -> tree.makeDirectory(directory, now()));
     }
 
     @Override
