@@ -137,7 +137,7 @@ final class LabTeamIT {
     private static void shareKit(LabOperator from, LabOperator to) throws Exception {
         Path passphrase = Files.writeString(directory.resolve("passphrase"), "a long passphrase for the team");
         String kit = directory.resolve(from.account() + ".kit") + " --passphrase-file " + passphrase;
-        run(from, "kit create " + kit);
+        run(from, "kit create --accept-incomplete " + kit);
         run(to, "kit import " + kit);
     }
 

@@ -48,6 +48,13 @@ public final class StagedSecretFile implements AutoCloseable {
         }
     }
 
+    /** Writes a secret that the cluster does not have to accept first. */
+    public static void write(Path target, String secret) throws IOException {
+        try (StagedSecretFile staged = prepare(target, secret.strip())) {
+            staged.commit();
+        }
+    }
+
     public void commit() throws IOException {
         file.commit();
     }

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.base.journal;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPEAT;
 
 import io.raftkv.api.ExitCode;
@@ -37,10 +38,10 @@ public interface Adoption {
     }
 
     /** Returns the advice to repeat a command. */
-    static Optional<Remedy> repeat(String command, Operation recorded) {
-        return Optional.of(REPEAT.run("raftkvctl " + command)
+    static Optional<Remedy> repeat(String quotedArguments, Operation recorded) {
+        return Optional.of(REPEAT.run("raftkvctl " + quotedArguments)
                 .labeled("repeat the command if these recorded arguments are right")
-                .or("for its other parameters: raftkvctl op show " + recorded.id() + " -o json"));
+                .or(command("for its other parameters: raftkvctl op show %s -o json", recorded.id())));
     }
 
     /**
@@ -60,7 +61,7 @@ public interface Adoption {
                 "operation " + recorded.id() + " (" + recorded.begun().title()
                         + ") is not finished, and its record does not match this command or this context: "
                         + TerminalEscaper.escapeLine(what) + "; nothing was changed",
-                "compare them with raftkvctl op show " + recorded.id()
-                        + " -o json; to abandon the operation: raftkvctl op abort --as-it-stands " + recorded.id());
+                command("compare them with raftkvctl op show %s -o json", recorded.id())
+                        + command("; to abandon the operation: raftkvctl op abort --as-it-stands %s", recorded.id()));
     }
 }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.base.journal;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.ErrorMessages;
@@ -51,8 +53,9 @@ public final class OperationExecutor {
                             + originalSteps + ", now " + procedure.stepNames() + "; it was started by "
                             + journal.operation().begun().program(),
                     "revert any changes to the context, or use the raftkvctl version that started the operation;"
-                            + " if the cluster is already repaired: raftkvctl op abort --as-it-stands "
-                            + journal.operation().id());
+                            + command(
+                                    " if the cluster is already repaired: raftkvctl op abort --as-it-stands %s",
+                                    journal.operation().id()));
         }
     }
 
@@ -68,7 +71,7 @@ public final class OperationExecutor {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "operation " + journal.operation().id() + " is being rolled back",
-                    "raftkvctl op abort " + journal.operation().id());
+                    command("raftkvctl op abort %s", journal.operation().id()));
         }
         for (int number = 1; number <= procedure.steps().size(); number++) {
             if (stopRequested.getAsBoolean()) {

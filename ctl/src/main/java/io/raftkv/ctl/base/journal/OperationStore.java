@@ -1,5 +1,7 @@
 package io.raftkv.ctl.base.journal;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.host.ProcessIdentity;
 import io.raftkv.ctl.base.journal.JournalRecord.Begun;
@@ -144,7 +146,7 @@ public final class OperationStore {
         throw new CtlException(
                 ExitCode.REFUSED,
                 description + " was interrupted and is not finished; nothing was changed",
-                "raftkvctl op resume " + other.id() + ", or raftkvctl op abort " + other.id()
+                command("raftkvctl op resume %s, or raftkvctl op abort %s", other.id(), other.id())
                         + "; if both fail: raftkvctl runbook show interrupted");
     }
 

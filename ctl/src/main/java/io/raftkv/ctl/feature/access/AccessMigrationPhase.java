@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.access;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.ReportedSetting;
 import io.raftkv.ctl.base.output.CtlException;
@@ -122,7 +124,9 @@ record AccessMigrationPhase(boolean closing, boolean withTls, SecurityStage stag
                     ExitCode.REFUSED,
                     member.id() + " reads " + setting.key() + " from " + setting.origin()
                             + ", which overrides its configuration file",
-                    "move that setting into its configuration file, then: raftkvctl node restart " + member.id());
+                    command(
+                            "move that setting into its configuration file, then: raftkvctl node restart %s",
+                            member.id()));
         }
     }
 }

@@ -9,6 +9,7 @@ import io.raftkv.ctl.base.host.ServiceEnvFile;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -35,13 +36,14 @@ import picocli.CommandLine.Option;
         },
         footer = {"raftkvctl access rotate", "# After all JWTs have been reissued", "raftkvctl access rotate --finish"})
 final class AccessRotateCommand extends CtlCommand {
-    private static final String MANUAL_REMEDY = "rotate it manually: raftkvctl runbook show secret";
-
     @Option(
             names = "--finish",
             description = "Revoke the old secret and its JWTs. If no rotation is in progress, create a new secret"
                     + " and revoke the old one in a single run.")
     private boolean finish;
+
+    @Option(names = "--accept-incomplete", description = "Rotate the JWT secret, but not an explicit cluster token.")
+    private boolean acceptIncomplete;
 
     @Mixin
     private ChangeOptions change;
@@ -57,6 +59,12 @@ final class AccessRotateCommand extends CtlCommand {
         List<String> files =
                 Parallel.map(cluster.ids(), node -> rotation.fileOf(node).text());
         int number = nextNumber(files);
+        boolean needsConsent = number > highestNumber(files) && !acceptIncomplete; // only a new rotation
+        if (needsConsent && cluster.members().stream().anyMatch(AccessRotateCommand::hasOwnClusterToken)) {
+            throw Hazard.INCOMPLETE.refusal(
+                    "auth.cluster_token is set explicitly, so it would not be rotated with the JWT secret",
+                    "rotate both secrets manually: raftkvctl runbook show secret");
+        }
         List<SecretRotationPhase> phases = pendingPhases(files, number, finish);
         if (!phases.isEmpty()
                 && !RestartRoundCoordinator.confirm(invocation, change, cluster, plan(invocation, cluster, phases))) {
@@ -73,10 +81,6 @@ final class AccessRotateCommand extends CtlCommand {
                     .line("sign new JWTs on a node's host: sudo raftkv-agent token NAME --role ROLE")
                     .line("then finish the rotation (now, if no client uses JWTs): raftkvctl access rotate"
                             + " --finish");
-        }
-        if (cluster.members().stream().anyMatch(AccessRotateCommand::hasOwnClusterToken)) {
-            invocation.warn(
-                    "auth.cluster_token is set explicitly, so it is not rotated with the JWT secret; " + MANUAL_REMEDY);
         }
         invocation.print(report);
         return finish ? ExitCode.OK : ExitCode.PARTIAL;
@@ -128,7 +132,7 @@ final class AccessRotateCommand extends CtlCommand {
                     ExitCode.REFUSED,
                     member.id() + " reads its JWT secret from " + origin + " instead of "
                             + file.file().path(),
-                    MANUAL_REMEDY);
+                    "rotate it manually: raftkvctl runbook show secret");
         }
     }
 

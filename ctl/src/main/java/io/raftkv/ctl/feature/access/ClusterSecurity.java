@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.access;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -63,7 +65,7 @@ record ClusterSecurity(Invocation invocation, ClusterStatus status, List<MemberS
             throw new CtlException(
                     ExitCode.REFUSED,
                     node + " is unreachable, and would be cut off if the other nodes were changed without it",
-                    "raftkvctl doctor; if the node is permanently lost: raftkvctl remove " + node);
+                    command("raftkvctl doctor; if the node is permanently lost: raftkvctl remove %s", node));
         }
         for (MemberSecurity member : cluster.members) {
             if (member.config().value(SecurityMode.ANONYMOUS).isEmpty()) {

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.access;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.access.AccessResponse;
 import io.raftkv.api.access.InsecureRequestSummary;
 import io.raftkv.api.access.SecurityGap;
@@ -108,7 +110,9 @@ record InsecureClients(List<InsecureRequestSummary> clients, long watchedMs) {
         report.line("securing the cluster would lock these clients out:").table(table);
         exposedTokens()
                 .forEach(name -> report.line(
-                        "token ", name, " was sent over the network in plaintext: raftkvctl token rotate ", name));
+                        "token ",
+                        name,
+                        command(" was sent over the network in plaintext: raftkvctl token rotate %s", name)));
         return report;
     }
 

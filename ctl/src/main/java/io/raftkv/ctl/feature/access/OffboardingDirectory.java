@@ -51,7 +51,7 @@ record OffboardingDirectory(Path path) {
 
     void save(OffboardingState state) throws IOException {
         CertificateAuthority.makeDirectory(path);
-        write(stateFile(), Json.text(state));
+        StagedSecretFile.write(stateFile(), Json.text(state));
     }
 
     void deleteState() throws IOException {
@@ -74,21 +74,15 @@ record OffboardingDirectory(Path path) {
     /** Returns a token's next secret. It is synced to disk first, so that an interrupted rotation cannot lose it. */
     String pendingSecret(String token) throws IOException {
         if (!hasPendingSecret(token)) {
-            write(pendingFile(token), TokenSecretFormat.random());
+            StagedSecretFile.write(pendingFile(token), TokenSecretFormat.random());
         }
         return GlobalOptions.readToken(pendingFile(token));
     }
 
     /** Writes the pending secret to its final file, after the cluster has accepted it. */
     void publishSecret(String token, Path file) throws IOException {
-        write(file, pendingSecret(token));
+        StagedSecretFile.write(file, pendingSecret(token));
         delete(pendingFile(token));
-    }
-
-    private static void write(Path file, String text) throws IOException {
-        try (StagedSecretFile staged = StagedSecretFile.prepare(file, text)) {
-            staged.commit();
-        }
     }
 
     private void delete(Path file) throws IOException {

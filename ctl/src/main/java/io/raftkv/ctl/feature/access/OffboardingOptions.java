@@ -1,10 +1,11 @@
 package io.raftkv.ctl.feature.access;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.cli.PassphraseOption;
 import io.raftkv.ctl.cli.RepositoryNameCompletions;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -130,8 +130,7 @@ final class OffboardingOptions {
         }
         Optional.ofNullable(passphrase.file()).ifPresent(file -> words.addAll(List.of("--passphrase-file", file)));
         words.addAll(List.of("--context", context));
-        return "raftkvctl access offboard "
-                + words.stream().map(ShellCommand::quote).collect(Collectors.joining(" "));
+        return command("raftkvctl access offboard %s", words);
     }
 
     /** Returns the name that identifies the offboarding across runs. */

@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.access;
 
 import static io.raftkv.ctl.base.host.ServiceEnvFile.SECOND_SECRET;
 import static io.raftkv.ctl.base.host.ServiceEnvFile.SECRET;
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.host.ServiceEnvFile;
@@ -119,7 +120,7 @@ public final class SecretRotationOperation extends FileRolloutOperation<SecretRo
 
     @Override
     public Optional<String> continuation(Operation done) {
-        String context = " --context " + done.begun().context();
+        String context = command(" --context %s", done.begun().context());
         return switch (done.parameters(Parameters.class).turn()) {
             case ACCEPT -> Optional.of("continue with: raftkvctl access rotate" + context);
             case USE -> Optional.of("when all JWTs are renewed: raftkvctl access rotate --finish" + context);

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.access;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
@@ -153,9 +155,9 @@ public final class SecurityStageOperation extends FileRolloutOperation<SecurityS
         if (rolloutPhase.stage() == SecurityStage.CLOSED || rolloutPhase.stage() == SecurityStage.OPEN) {
             return Optional.empty();
         }
-        return Optional.of("continue with: raftkvctl access " + (rolloutPhase.closing() ? "enable" : "disable")
-                + (rolloutPhase.withTls() ? "" : " --plain") + " --context "
-                + done.begun().context());
+        return Optional.of(command("continue with: raftkvctl access %s", rolloutPhase.closing() ? "enable" : "disable")
+                + (rolloutPhase.withTls() ? "" : " --plain")
+                + command(" --context %s", done.begun().context()));
     }
 
     private final class ConfigFileEdits extends NodeFileEdit {

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.access;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Role;
 import io.raftkv.api.access.CreateTokenRequest;
@@ -227,7 +229,8 @@ public final class TokenCommand extends GroupCommand {
                 throw new CtlException(ExitCode.REFUSED, exists + " with other settings", "raftkvctl token list");
             }
             Path file = secret.file();
-            String rotate = "raftkvctl token rotate " + name + (file == null ? "" : " --out " + file);
+            String rotate =
+                    command("raftkvctl token rotate %s", name) + (file == null ? "" : command(" --out %s", file));
             if (token.hasExpired(System.currentTimeMillis())) {
                 throw new CtlException(ExitCode.REFUSED, exists + ", but has expired", rotate);
             }
@@ -314,13 +317,15 @@ public final class TokenCommand extends GroupCommand {
             String option = "--" + role.label();
             if (prefix.isBlank() || prefix.equals("*")) {
                 throw new CtlException(
-                        ExitCode.USAGE, option + " needs a key prefix", "for all keys: --role " + role.label());
+                        ExitCode.USAGE,
+                        option + " needs a key prefix",
+                        command("for all keys: --role %s", role.label()));
             }
             if (prefix.endsWith("*") || !prefix.strip().equals(prefix)) {
                 throw new CtlException(
                         ExitCode.USAGE,
                         option + " matches the prefix literally, including asterisks and spaces",
-                        option + " " + prefix.strip().replaceFirst("\\*+$", ""));
+                        command("%s %s", option, prefix.strip().replaceFirst("\\*+$", "")));
             }
             return new Grant(role, prefix);
         }
@@ -385,8 +390,8 @@ public final class TokenCommand extends GroupCommand {
             name = "revoke",
             description = {
                 "Revoke a token permanently on all nodes.",
-                "Exits with code 3 if a node has not confirmed the change. A node that is cut off from"
-                        + " the cluster continues to accept the token for stale reads."
+                "Exits with code 3 if the tokens that it issued cannot be listed, or a node has not confirmed the"
+                        + " change. A node that is cut off from the cluster still accepts the token for stale reads."
             },
             footer = {"raftkvctl token revoke billing", "raftkvctl token revoke alice --jwt"})
     static final class TokenRevokeCommand extends SetupCommand {
@@ -415,7 +420,8 @@ public final class TokenCommand extends GroupCommand {
             if (invocation.client().whoAmI().name().equals(name)) {
                 consequences.add("this may be your own token; to regain access: raftkvctl login --host NODE");
             }
-            List<StoredToken> issued = issuedTokens(invocation);
+            Optional<List<StoredToken>> lookup = issuedTokens(invocation);
+            List<StoredToken> issued = lookup.orElse(List.of());
             describe(issued).ifPresent(consequences::add);
             Plan plan = new Plan(
                     "Revoke " + target + " in " + invocation.context().name(),
@@ -441,19 +447,20 @@ public final class TokenCommand extends GroupCommand {
                     .line(target, absent ? " does not exist; " : " is revoked; ", tokenPropagation.description())
                     .name(name));
             describe(issued).ifPresent(invocation::warn);
-            return tokenPropagation.warnAboutLaggingNodes(invocation.output(), true);
+            ExitCode propagated = tokenPropagation.warnAboutLaggingNodes(invocation.output(), true);
+            return lookup.isPresent() ? propagated : ExitCode.PARTIAL;
         }
 
         /** Returns the tokens that the credential issued. A failed lookup must not prevent the revocation. */
-        private List<StoredToken> issuedTokens(Invocation invocation) {
+        private Optional<List<StoredToken>> issuedTokens(Invocation invocation) {
             try {
-                return new TokenOrigins(invocation.client().tokens(true))
+                return Optional.of(new TokenOrigins(invocation.client().tokens(true))
                         .issuedBy(name, System.currentTimeMillis()).stream()
                                 .filter(token -> jwt || !token.name().equals(name))
-                                .toList();
+                                .toList());
             } catch (CtlException e) {
-                invocation.warn("cannot list the tokens that " + name + " issued: " + e.getMessage());
-                return List.of();
+                invocation.warn("cannot list the tokens that " + name + " issued, which stay valid: " + e.getMessage());
+                return Optional.empty();
             }
         }
 

@@ -9,6 +9,7 @@ import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.OutputFormat;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -28,7 +29,8 @@ import picocli.CommandLine.Command;
         name = "list",
         description = {
             "List tokens with their permissions, expiration time and last use.",
-            "Each node tracks token use in memory, so a restarted node no longer reports earlier uses."
+            "Each node tracks token use in memory, so a restarted node no longer reports earlier uses.",
+            "Exits with code 3 if a node does not report its uses."
         },
         footer = {"raftkvctl token list"})
 final class TokenListCommand extends CtlCommand {
@@ -77,7 +79,9 @@ final class TokenListCommand extends CtlCommand {
                         TokenExpiryOption.formatExpiry(jwtRevocation.beforeMs())));
         invocation.print(
                 report.names(all.tokens().stream().map(StoredToken::name).toList()));
-        return ExitCode.OK;
+        boolean lacksUses =
+                responses.size() <= nodes.size() && invocation.output().format() != OutputFormat.NAME;
+        return lacksUses ? ExitCode.PARTIAL : ExitCode.OK;
     }
 
     private static Optional<TokensResponse> response(Invocation invocation, String id, AgentClient node) {

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.access;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.RotateTokenRequest;
 import io.raftkv.api.access.StoredToken;
@@ -104,7 +106,7 @@ record TokenOffboarding(
                 if ((token.usesCertificate() || !state.belongsToPerson(token.name()))
                         && !token.hasExpired(System.currentTimeMillis())) {
                     lines.add("LOCKED OUT: every client of " + token.name()
-                            + "; if an application uses it, add --rotate " + token.name());
+                            + command("; if an application uses it, add --rotate %s", token.name()));
                 }
             } else if (overlap.isZero()) {
                 lines.add("LOCKED OUT: every client of " + token.name()
@@ -119,7 +121,7 @@ record TokenOffboarding(
                         + (token.grantsAdmin() ? " keeps ADMIN access" : " stays valid")
                         + " for up to " + HumanDuration.format(overlap)
                         + (overlapping ? ", but its previous secret expires now" : "")
-                        + "; if no application uses it, add --revoke " + token.name());
+                        + command("; if no application uses it, add --revoke %s", token.name()));
             }
         }
         SuspectTokenFinder finder = finder(origins);
@@ -206,7 +208,7 @@ record TokenOffboarding(
                     ExitCode.REFUSED,
                     "the token that you specified would become invalid during the offboarding",
                     "omit --token-file, and unset RAFTKVCTL_TOKEN_FILE and RAFTKVCTL_TOKEN\nthen: raftkvctl login"
-                            + " --host " + node);
+                            + command(" --host %s", node));
         }
         return new OffboardingTask("log in again as " + name + ", because your own token is affected", () -> {
             if (!login.viaHost(NodeArgument.entry(invocation.context(), node))

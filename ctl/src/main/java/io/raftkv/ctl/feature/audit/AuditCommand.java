@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.audit;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.AuditEntry;
 import io.raftkv.api.event.EventRecord;
@@ -48,7 +50,7 @@ public final class AuditCommand extends GroupCommand {
                 "List audit events, newest first.",
                 "The events come from your audit log on this machine, the audit logs of all nodes, and the"
                         + " cluster's event log, which also covers former members.",
-                "Exits with code 3 if a node did not respond. The list may then lack some of its events."
+                "Exits with code 3 if a node or the event log cannot be read. The list may then lack events."
             },
             footer = {"raftkvctl audit list --since 24h", "raftkvctl audit list --node node1 --limit 50 -o json"})
     static final class AuditListCommand extends CtlCommand {
@@ -114,7 +116,7 @@ public final class AuditCommand extends GroupCommand {
             invocation.print(CommandReport.of("AuditList", new AuditListResult(rows, all.size() > limit, missing))
                     .table(table(rows)));
             if (all.size() > limit) {
-                invocation.info("there are older events; to see more: --limit " + 2 * limit);
+                invocation.info(command("there are older events; to see more: --limit %s", 2 * limit));
             }
             return missing.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
         }
@@ -163,8 +165,10 @@ public final class AuditCommand extends GroupCommand {
                             + e.getMessage());
                 }
             }
-            eventLog.failure()
-                    .ifPresent(reason -> invocation.warn("former members are missing from this list: " + reason));
+            eventLog.failure().ifPresent(reason -> {
+                missing.add("former members");
+                invocation.warn("former members are missing from this list: " + reason);
+            });
             eventLog.describeGaps(timeRange, ZoneId.systemDefault())
                     .forEach(gap -> invocation.info("event log: " + gap));
             return eventLog.addRequestsTo(entries, timeRange).stream()

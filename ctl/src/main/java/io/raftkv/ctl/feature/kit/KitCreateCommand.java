@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.kit;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
@@ -45,6 +46,9 @@ final class KitCreateCommand extends CtlCommand {
             description = "Repository to include; repeatable (default: all named repositories on this machine).")
     private List<String> repositories = List.of();
 
+    @Option(names = "--accept-incomplete", description = "Write the kit even if it names no backup repository.")
+    private boolean acceptIncomplete;
+
     @Mixin
     private KeyFileOption keyFile;
 
@@ -65,6 +69,11 @@ final class KitCreateCommand extends CtlCommand {
                     ExitCode.REFUSED, file + " already exists", "choose another file name, or add --replace");
         }
         List<NamedRepository> included = repositories(invocation);
+        if (included.isEmpty() && !acceptIncomplete) {
+            throw Hazard.INCOMPLETE.refusal(
+                    "the kit would contain no backup repository, and a cluster cannot be recovered without a backup",
+                    "specify a repository with --repo, or create one first: raftkvctl runbook show repository");
+        }
         RecoveryKit kit = new KitWriter(
                         invocation.contextStore(),
                         invocation.selectedContext().stored(),

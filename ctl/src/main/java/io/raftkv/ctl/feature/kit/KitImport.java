@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.kit;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.ctl.base.client.Endpoint;
@@ -150,7 +152,7 @@ final class KitImport {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "context " + name + " belongs to a different cluster than the kit; nothing was changed",
-                    "choose another name with --name, or first run raftkvctl context remove " + name);
+                    command("choose another name with --name, or first run raftkvctl context remove %s", name));
         }
     }
 
@@ -210,8 +212,8 @@ final class KitImport {
                 + local.keyFile().map(file -> ", key " + file).orElse(""));
         if (!chosen.equals(repository.name())) {
             warnings.add("repository " + repository.name()
-                    + " has a different address or key on this machine and is unchanged; to use the kit's repository: --repo "
-                    + chosen);
+                    + " has a different address or key on this machine and is unchanged"
+                    + command("; to use the kit's repository: --repo %s", chosen));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.kit;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -78,8 +80,8 @@ final class KitImportCommand extends CtlCommand {
         planned.changes().forEach(each -> report.line("  ", each));
         boolean needsLogin = kit.requiresTokens()
                 && invocation.contextStore().require(context).tokenFile().isEmpty();
-        invocation.print(report.line("  next: raftkvctl --context " + context
-                        + (needsLogin ? " login --host " + nodes.get(0).id() : " status"))
+        invocation.print(report.line(command("  next: raftkvctl --context %s", context)
+                        + (needsLogin ? command(" login --host %s", nodes.get(0).id()) : " status"))
                 .line("  if all nodes are lost: raftkvctl runbook show total-loss"));
         planned.warnings().forEach(invocation::warn);
         return ExitCode.OK;

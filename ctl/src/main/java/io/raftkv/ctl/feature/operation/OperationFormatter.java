@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.operation;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.ctl.base.journal.JournalRecord.Begun;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationState;
@@ -131,9 +133,9 @@ final class OperationFormatter {
         }
         switch (item.state()) {
             case INTERRUPTED ->
-                report.line(
-                        "  resume: raftkvctl op resume ", item.id(), "   roll back: raftkvctl op abort ", item.id());
-            case HALF_ABORTED -> report.line("  roll back: raftkvctl op abort ", item.id());
+                report.line(command(
+                        "  resume: raftkvctl op resume %s   roll back: raftkvctl op abort %s", item.id(), item.id()));
+            case HALF_ABORTED -> report.line(command("  roll back: raftkvctl op abort %s", item.id()));
             default -> {}
         }
         return report;

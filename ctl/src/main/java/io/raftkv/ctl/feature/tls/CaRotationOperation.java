@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.tls;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.LeasePolicy;
@@ -122,7 +124,7 @@ public final class CaRotationOperation implements OperationKind {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the old CA was already removed from all nodes; only this machine still needs to be updated",
-                    "raftkvctl op resume " + operation.id());
+                    command("raftkvctl op resume %s", operation.id()));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.tls;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -180,12 +182,12 @@ final class CaRotationPlanner {
         String next = key + ".new";
         String split = key.equals(certificateFile)
                 ? ""
-                : "sed '/BEGIN PRIVATE KEY/,$d' " + next + " >" + certificateFile + " && ";
+                : command("sed '/BEGIN PRIVATE KEY/,$d' %s >%s && ", next, certificateFile);
         throw new CtlException(
                 ExitCode.REFUSED,
                 "this context's client certificate, " + certificateFile
                         + ", is from the old CA, which the nodes would no longer trust",
-                "raftkvctl tls add --client operator --out " + next + " && " + split + "mv " + next + " " + key
-                        + "\nthen: " + CaRotationOperation.CONTINUE_COMMAND);
+                command("raftkvctl tls add --client operator --out %s && ", next) + split
+                        + command("mv %s %s", next, key) + "\nthen: " + CaRotationOperation.CONTINUE_COMMAND);
     }
 }

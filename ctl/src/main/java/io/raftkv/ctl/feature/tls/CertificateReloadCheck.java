@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.tls;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.CertificateInUse;
@@ -165,18 +167,18 @@ final class CertificateReloadCheck {
         if (e instanceof AgentException && e.exitCode() == ExitCode.ACCESS_DENIED) {
             return new ReloadProblem(
                     id + " has a new certificate, but verifying that it is in use requires an admin token:"
-                            + " raftkvctl login --host " + id + "; then: raftkvctl tls show",
+                            + command(" raftkvctl login --host %s; then: raftkvctl tls show", id),
                     true);
         }
         if (isUnsupportedByAgent(e)) {
             return new ReloadProblem(
-                    id + " runs a version that reads its new certificate only when it starts: raftkvctl node restart "
-                            + id,
+                    id + " runs a version that reads its new certificate only when it starts: "
+                            + command("raftkvctl node restart %s", id),
                     true);
         }
         return new ReloadProblem(
                 id + " has a new certificate, but has not confirmed that it is in use (" + e.getMessage()
-                        + "). If the node is down: raftkvctl node start " + id,
+                        + command("). If the node is down: raftkvctl node start %s", id),
                 false);
     }
 }

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.tls;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.context.StagedSecretFile;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
@@ -148,7 +149,7 @@ final class TlsAddCommand extends CtlCommand {
         }
         IssuedCertificate issued =
                 node == null ? authority.issueForClient(client) : authority.issueForNode(node, hosts);
-        CertificateAuthority.writePrivate(out, authority.pem(issued));
+        StagedSecretFile.write(out, authority.pem(issued));
         invocation.print(
                 IssueResult.of(name, out.toString(), authority.certificateFile().toString(), issued, hosts)
                         .report());

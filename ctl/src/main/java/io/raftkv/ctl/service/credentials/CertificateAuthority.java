@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.credentials;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.base.context.StagedSecretFile;
@@ -12,6 +14,7 @@ import io.raftkv.tls.IssuedCertificate;
 import io.raftkv.tls.PemFiles;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -64,11 +67,10 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
         try {
             Path parent = Files.createDirectories(directory.getParent());
             Path next = Files.createTempDirectory(parent, "." + context + "."); // accessible only to its owner
-            writePrivate(next.resolve(KEY), PemFiles.text(own.key()));
+            StagedSecretFile.write(next.resolve(KEY), PemFiles.text(own.key()));
             writePublic(next.resolve(CERTIFICATE), List.of(own.certificate()));
             Files.move(next, directory, StandardCopyOption.ATOMIC_MOVE);
             new LocalDisk().syncDirectory(parent);
-            new LocalDisk().syncDirectory(parent.getParent());
         } catch (IOException e) {
             throw new CtlException(
                     ExitCode.NOT_WRITABLE, "cannot create " + directory + ": " + ErrorMessages.reason(e), null, e);
@@ -99,18 +101,16 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
         return new CertificateGenerator(from, from.plus(CA_VALIDITY)).authority(name);
     }
 
-    /** Creates the directory with owner-only access, unless it exists. */
+    /** Creates the directory with owner-only access, unless it exists. It becomes durable with its first file. */
     public static void makeDirectory(Path directory) throws IOException {
-        Path parent = Files.createDirectories(directory.getParent());
+        Files.createDirectories(directory.getParent());
         Files.createDirectories(
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        new LocalDisk().syncDirectory(parent);
-        new LocalDisk().syncDirectory(parent.getParent());
     }
 
     /** Writes a world-readable certificate file, because the copies given to clients inherit its mode. */
     public static void writePublic(Path file, List<X509Certificate> certificates) throws IOException {
-        writePrivate(file, text(certificates));
+        StagedSecretFile.write(file, text(certificates));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
     }
 
@@ -120,13 +120,6 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
 
     static List<X509Certificate> certificatesIfAny(Path file) throws IOException {
         return Files.exists(file) ? PemFiles.certificates(file) : List.of();
-    }
-
-    /** Writes a local file that only its owner can read. */
-    public static void writePrivate(Path file, String pem) throws IOException {
-        try (StagedSecretFile next = StagedSecretFile.prepare(file, pem.strip())) {
-            next.commit();
-        }
     }
 
     /**
@@ -149,10 +142,7 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
             IssuedCertificate own = new IssuedCertificate(
                     PemFiles.certificates(directory.resolve(CERTIFICATE)).get(0), PemFiles.privateKey(key));
             requireUsable(own);
-            if (!PosixFilePermissions.toString(Files.getPosixFilePermissions(key))
-                    .endsWith("------")) {
-                output.warn("other users can read the CA's private key: chmod 600 " + key);
-            }
+            restrictToOwner(key, output);
             return of(directory, own);
         } catch (IOException e) {
             throw new CtlException(
@@ -160,6 +150,18 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
                     "the CA in " + directory + " cannot be used: " + ErrorMessages.of(e),
                     "restore that directory from your copy, or create a new CA: raftkvctl tls init --replace",
                     e);
+        }
+    }
+
+    /** A key that cannot be restricted, as on a read-only mount, is still used, because repairs need the CA. */
+    private static void restrictToOwner(Path key, Output output) throws IOException {
+        if (!PosixFilePermissions.toString(Files.getPosixFilePermissions(key)).endsWith("------")) {
+            try {
+                Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+                output.info(key + " was not private, and now has mode 600; if it has leaked: " + ROTATE_COMMAND);
+            } catch (FileSystemException notPermitted) {
+                output.warn(command("other users can read the CA's private key: chmod 600 %s", key));
+            }
         }
     }
 

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.credentials;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.client.AgentClient;
@@ -25,7 +27,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -117,10 +118,7 @@ public final class ContextTlsUpdater {
     private Path writeTrustedCopy(List<X509Certificate> trusted) throws IOException {
         Path copy = trustedCopy();
         Files.createDirectories(copy.getParent());
-        String text = trusted.stream().map(PemFiles::text).collect(Collectors.joining());
-        try (StagedSecretFile next = StagedSecretFile.prepare(copy, text.strip())) {
-            next.commit();
-        }
+        StagedSecretFile.write(copy, CertificateAuthority.text(trusted));
         return copy;
     }
 
@@ -186,8 +184,9 @@ public final class ContextTlsUpdater {
             throw new CtlException(
                     ExitCode.REFUSED,
                     node.id() + " is unreachable over TLS: " + failure.get().getMessage(),
-                    "raftkvctl tls add " + node.id() + " --name "
-                            + Endpoint.parse(secure).host(),
+                    command(
+                            "raftkvctl tls add %s --name %s",
+                            node.id(), Endpoint.parse(secure).host()),
                     failure.get());
         }
         return failure.isPresent() && failure(candidate, node.http()).isEmpty() ? node.http() : secure;

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.credentials;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.Context;
@@ -107,7 +109,7 @@ public final class ExpiringCertificateRenewer {
                 output.done(node.id() + " has a new certificate");
             } catch (CtlException | UncheckedIOException e) {
                 output.warn("the certificate of " + node.id() + " was not renewed: " + e.getMessage()
-                        + ". Try again: raftkvctl tls renew " + node.id());
+                        + command(". Try again: raftkvctl tls renew %s", node.id()));
             }
         }
     }

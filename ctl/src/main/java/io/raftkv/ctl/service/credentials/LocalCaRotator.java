@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.credentials;
 
+import io.raftkv.ctl.base.context.StagedSecretFile;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.tls.IssuedCertificate;
 import io.raftkv.tls.PemFiles;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,7 +110,7 @@ public record LocalCaRotator(Path directory) {
     private void install(IssuedCertificate own, List<X509Certificate> others) throws IOException {
         activatePendingKey();
         retireKey();
-        CertificateAuthority.writePrivate(directory.resolve(NEXT_KEY), PemFiles.text(own.key()));
+        StagedSecretFile.write(directory.resolve(NEXT_KEY), PemFiles.text(own.key()));
         publish(CertificateAuthority.CERTIFICATE, union(List.of(own.certificate()), others));
         activatePendingKey();
     }
@@ -121,14 +121,11 @@ public record LocalCaRotator(Path directory) {
         if (!Files.exists(key)) {
             return;
         }
-        Files.createDirectories(
-                directory.resolve(RETIRED),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        CertificateAuthority.makeDirectory(directory.resolve(RETIRED));
         new LocalDisk().syncDirectory(directory);
         Optional<IssuedCertificate> pair = current().flatMap(own -> paired(own, key));
         if (pair.isPresent()) {
-            CertificateAuthority.writePrivate(
-                    retired(pair.get().certificate()), pair.get().pem());
+            StagedSecretFile.write(retired(pair.get().certificate()), pair.get().pem());
         } else {
             Path aside = Files.createTempFile(directory.resolve(RETIRED), "unusable-", ".key");
             Files.move(key, aside, StandardCopyOption.ATOMIC_MOVE);

@@ -106,9 +106,7 @@ public final class LoginService {
             Optional<WhoAmIResponse> personal =
                     exchange ? storePersonal(agents, identity.name(), file) : Optional.empty();
             if (personal.isEmpty()) {
-                try (StagedSecretFile secret = StagedSecretFile.prepare(file, token)) {
-                    secret.commit();
-                }
+                StagedSecretFile.write(file, token);
             }
             selected.store()
                     .writable()

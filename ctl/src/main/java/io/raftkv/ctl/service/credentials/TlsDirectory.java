@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.credentials;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -133,8 +135,8 @@ public final class TlsDirectory {
     }
 
     private String damagedFileRemedy(RemoteFile file) {
-        return hosts.manualCommand(node, "mv " + file.path() + " " + file.path() + ".damaged")
-                + "; then: raftkvctl tls add " + node.id();
+        return hosts.manualCommand(node, command("mv %s %s", file.path(), file.path() + ".damaged"))
+                + command("; then: raftkvctl tls add %s", node.id());
     }
 
     /** Returns the node's known host names and all names in its previous certificate. */
@@ -197,7 +199,9 @@ public final class TlsDirectory {
 
     public CtlException missingCertificateError() {
         return new CtlException(
-                ExitCode.NOT_FOUND, node.id() + ": there is no " + nodeFile().path(), "raftkvctl tls add " + node.id());
+                ExitCode.NOT_FOUND,
+                node.id() + ": there is no " + nodeFile().path(),
+                command("raftkvctl tls add %s", node.id()));
     }
 
     static RemoteFilePermissions worldReadable(RemoteFilePermissions permissions) {
@@ -220,8 +224,8 @@ public final class TlsDirectory {
             throw new CtlException(
                     ExitCode.REFUSED,
                     node.id() + ": the raftkv-agent package is not installed on the host",
-                    "install it first, or write the certificate to a file and copy it yourself: raftkvctl tls add "
-                            + node.id() + " --out " + node.id() + ".pem");
+                    "install it first, or write the certificate to a file and copy it yourself: "
+                            + command("raftkvctl tls add %s --out %s", node.id(), node.id() + ".pem"));
         }
         return RemoteFilePermissions.CONFIG_FILE;
     }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.credentials;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.TokenChangeResponse;
@@ -109,7 +111,7 @@ public record TokenPropagationStatus(List<String> inForce, List<String> behind) 
             output.warn(node + " is unreachable or has not applied the change yet. "
                     + (invalidatesSecret
                             ? "Until it has caught up, it may accept the old secret for stale reads. To"
-                                    + " prevent that: raftkvctl node stop " + node
+                                    + command(" prevent that: raftkvctl node stop %s", node)
                             : "It accepts the new secret once it has caught up"));
         }
         return invalidatesSecret && !behind.isEmpty() ? ExitCode.PARTIAL : ExitCode.OK;

@@ -45,14 +45,11 @@ public record KitWriter(ContextStore store, Context context, AgentClient client,
             throws IOException {
         RecoveryKit kit = collect(status, repositories);
         new KitFile(file).write(kit, passphrase);
-        String unrecorded = "the kit is complete, but raftkvctl report will not show it: ";
         try {
-            if (!new RecordClient(client)
-                    .put(KitRecord.NAME, new KitRecord(kit.clusterId(), kit.nodeIds(), kit.rotations()))) {
-                output.warn(unrecorded + "the agents are too old to record it");
-            }
+            new RecordClient(client)
+                    .put(KitRecord.NAME, new KitRecord(kit.clusterId(), kit.nodeIds(), kit.rotations()));
         } catch (CtlException e) {
-            output.warn(unrecorded + e.getMessage());
+            output.warn("the kit is complete, but raftkvctl report will not show it: " + e.getMessage());
         }
         return kit;
     }
@@ -92,9 +89,6 @@ public record KitWriter(ContextStore store, Context context, AgentClient client,
     }
 
     private List<KitRepository> repositories(List<NamedRepository> repositories) throws IOException {
-        if (repositories.isEmpty()) {
-            output.warn("the kit contains no backup repository, and a cluster cannot be recovered without a backup");
-        }
         List<KitRepository> collected = new ArrayList<>();
         for (NamedRepository each : repositories) {
             byte[] key = each.isEncrypted()

@@ -148,10 +148,7 @@ public final class BackupKeyRotation {
             }
         }
         for (Path file : keyFiles()) {
-            try (StagedSecretFile staged = StagedSecretFile.prepare(
-                    file, next.replacing(BackupKey.read(file)).toFileFormat().strip())) {
-                staged.commit();
-            }
+            StagedSecretFile.write(file, next.replacing(BackupKey.read(file)).toFileFormat());
         }
         for (int i = 0; i < members.size(); i++) {
             members.get(i).repository.changeKey(held.get(i), next.id());

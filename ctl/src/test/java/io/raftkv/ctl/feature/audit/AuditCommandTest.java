@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.access.AuditEntry;
@@ -181,6 +182,18 @@ final class AuditCommandTest {
         CtlRun run = run("audit", "list");
         assertThat(run.code()).isEqualTo(ExitCode.PARTIAL);
         assertThat(run.err()).contains("node3 is missing from this list");
+    }
+
+    @Test
+    void shouldExitWithPartialIfTheEventLogCannotBeRead() {
+        for (int node = 1; node <= 3; node++) {
+            cluster.node(node).failNext(ErrorCode.INTERNAL);
+        }
+
+        CtlRun run = run("audit", "list");
+
+        assertThat(run.err()).contains("former members are missing").doesNotContain("is missing from this list");
+        assertThat(run.code()).isEqualTo(ExitCode.PARTIAL);
     }
 
     @Test

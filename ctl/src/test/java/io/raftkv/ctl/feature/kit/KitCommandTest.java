@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.context.ContextFile;
 import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.service.kit.KitContext;
 import io.raftkv.ctl.service.kit.KitFile;
 import io.raftkv.ctl.service.kit.KitNode;
@@ -220,6 +221,21 @@ final class KitCommandTest {
         assertThat(created).doesNotExist();
         assertThat(run("#short\n\n", "kit", "create", created.toString()).err())
                 .as("a single line is not a comment")
+                .contains("at least 12 characters");
+    }
+
+    @Test
+    void shouldRefuseAKitWithoutARepositoryUnlessThatIsAccepted() throws IOException {
+        run("", "context", "add", "prod", "--node", "id=node1,ssh=host1,http=http://127.0.0.1:1");
+        String file = kitDirectory.resolve("new.kit").toString();
+
+        CtlRun refused = run("short", "kit", "create", file);
+
+        assertThat(refused.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(refused.err()).contains("no backup repository", Hazard.INCOMPLETE.option());
+        assertThat(run("short", "kit", "create", file, Hazard.INCOMPLETE.option())
+                        .err())
+                .as("the next check")
                 .contains("at least 12 characters");
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.context.StagedSecretFile;
 import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.Console;
@@ -96,6 +97,15 @@ final class TlsCommandTest {
         Files.delete(ca.resolve("ca.key"));
         assertThat(run("tls init").err()).contains("ca.key: no such file");
         assertThat(ca.resolve("ca.key")).doesNotExist();
+    }
+
+    @Test
+    void shouldMakeAReadableCaKeyPrivate() throws IOException {
+        Files.setPosixFilePermissions(ca.resolve("ca.key"), PosixFilePermissions.fromString("rw-r--r--"));
+
+        assertThat(succeed("tls init").err()).contains("was not private", "tls renew --new-ca");
+
+        assertThat(mode(ca.resolve("ca.key"))).isEqualTo("rw-------");
     }
 
     @Test
@@ -272,7 +282,7 @@ final class TlsCommandTest {
         beginCaRotation();
         IssuedCertificate next = authority().own();
         Files.move(ca.resolve("ca.key"), ca.resolve("ca.key.next"));
-        CertificateAuthority.writePrivate(ca.resolve("ca.key"), PemFiles.text(old.key()));
+        StagedSecretFile.write(ca.resolve("ca.key"), PemFiles.text(old.key()));
         assertThat(authority().own()).isEqualTo(next);
 
         new LocalCaRotator(ca).rollBack();
