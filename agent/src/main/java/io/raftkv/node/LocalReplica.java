@@ -3,6 +3,7 @@ package io.raftkv.node;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.command.LogPosition;
 import io.raftkv.config.AgentConfig;
+import io.raftkv.datadir.RevisionFloor;
 import io.raftkv.limit.LimitLog;
 import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.cluster.BootIdCodec;
@@ -43,6 +44,7 @@ final class LocalReplica {
     final DiskReserveGuard reserveGuard;
     final SystemRecordCaches caches;
     final PreservedTokens preservedTokens;
+    final RevisionFloor revisionFloor;
     final PeerUrlSupplier peerUrlSupplier;
     final LocalMembership localMembership;
     final NodeFencer fencer;
@@ -76,6 +78,7 @@ final class LocalReplica {
         reserveGuard.measure();
         caches = new SystemRecordCaches(resources, gate, listener);
         preservedTokens = new PreservedTokens(resources.disk(), dataDir);
+        revisionFloor = RevisionFloor.read(resources.disk(), dataDir);
 
         peerUrlSupplier = new PeerUrlSupplier(
                 self, caches.memberCache, caches.matchIndexCache, config.raft().joinAddr());

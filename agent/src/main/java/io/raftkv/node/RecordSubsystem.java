@@ -59,6 +59,7 @@ final class RecordSubsystem {
                                 caches.placementStore.forNewEpoch(self.nodeId()).stream())
                         .toList(),
                 origin -> replica.listener.epochOpening(origin, eventsPreserved),
+                replica.revisionFloor,
                 config.limits().requestTimeout());
         leaseService = new OperationLeaseService(
                 caches.leaseCache, writer, raft.leaderExecutor, gate, System::nanoTime, System::currentTimeMillis);

@@ -50,6 +50,7 @@ final class PackageDependencies {
                             "config",
                             "auth",
                             "audit",
+                            "datadir",
                             "limit")),
             entry(
                     "offline",

@@ -14,6 +14,7 @@ import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.command.ClockReading;
 import io.raftkv.command.LogPosition;
 import io.raftkv.config.AgentConfig;
+import io.raftkv.datadir.RevisionFloor;
 import io.raftkv.disk.Disk;
 import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.bootstrap.PreparedNode;
@@ -194,7 +195,15 @@ public final class SteppedNode {
         BooleanSupplier upToDate = () -> events.leadsIn(engine.status().term());
         changes = new MembershipWriter(engine, writer, leaderTracker, upToDate, LONG);
         epoch = new EpochInitializer(
-                self, engine, keySpace, directory, new OperationLeaseCache(), List::of, origin -> {}, LONG);
+                self,
+                engine,
+                keySpace,
+                directory,
+                new OperationLeaseCache(),
+                List::of,
+                origin -> {},
+                RevisionFloor.NONE,
+                LONG);
         joining = new JoinProcedure(
                 self, true, directory, changes, new FakeAgents(Optional.empty(), false), Map::of, () -> {});
         removal = new RemoveProcedure(self, directory, changes, transfer);

@@ -80,15 +80,15 @@ public sealed interface Command {
      *
      * <p>An epoch's number is the second in which it was opened, and each second has its own range of 2^21 revisions,
      * more than a cluster can issue in that time. The counter also rises by at least 2^32, in case the clock moved
-     * backward. Two independent restores of the same backup therefore issue different revisions, unless that minimum
-     * determines both counters, as it does for 34 minutes after the backup's own epoch was opened by a restore. Until
+     * backward. That minimum can put the counter ahead of the clock, in which case the next restore needs several of these
+     * commands to exceed it ({@code agent/docs/adr/0004-determinism-time-revisions.md}). Until
      * the year 2106, the counter stays below 2^53, the limit up to which many JSON clients parse integers exactly.
      */
     record OpenEpoch(long epoch) implements Command {
         private static final long REVISION_BUMP_MIN = 1L << 32;
         private static final int REVISIONS_PER_SECOND_BITS = 21;
         /** The largest epoch that is treated as a time. A forged archive may contain a larger one. */
-        public static final long EPOCH_IN_SECONDS_MAX = 1L << 32;
+        private static final long EPOCH_IN_SECONDS_MAX = 1L << 32;
 
         /** The time that the clock needs to catch up with the minimum increase. */
         public static final long MINIMUM_INCREASE_SECONDS = secondOf(REVISION_BUMP_MIN);

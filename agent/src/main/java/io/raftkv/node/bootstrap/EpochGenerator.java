@@ -1,5 +1,7 @@
 package io.raftkv.node.bootstrap;
 
+import io.raftkv.command.Command.OpenEpoch;
+import io.raftkv.datadir.RevisionFloor;
 import java.time.Instant;
 
 /** Generates epoch numbers. */
@@ -15,5 +17,16 @@ final class EpochGenerator {
      */
     static long next(long highestSeen, Instant now) {
         return Math.max(highestSeen + 1, now.getEpochSecond());
+    }
+
+    /**
+     * Returns an epoch whose first entry can exceed the floor. That entry opens unused epochs below its own, and each of them
+     * is a step of {@link OpenEpoch#MINIMUM_INCREASE_SECONDS}. If a wrong clock needs too many steps, the epoch skips ahead instead.
+     */
+    static long next(long highestSeen, Instant now, RevisionFloor floor) {
+        long epoch = next(highestSeen, now);
+        long leadSeconds = OpenEpoch.secondOf(floor.revision()) - epoch;
+        long steps = leadSeconds < 0 ? 1 : 2 + leadSeconds / (OpenEpoch.MINIMUM_INCREASE_SECONDS - 1);
+        return steps > RevisionFloor.STEPS_MAX ? epoch + leadSeconds + 1 : Math.max(epoch, highestSeen + steps);
     }
 }

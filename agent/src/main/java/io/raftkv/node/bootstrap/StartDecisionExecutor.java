@@ -2,6 +2,7 @@ package io.raftkv.node.bootstrap;
 
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.RaftConfig;
+import io.raftkv.datadir.RevisionFloor;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.DiskFile;
 import io.raftkv.node.bootstrap.StartDecision.Found;
@@ -99,7 +100,9 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
                 .or(() -> log.flatMap(WalSummary::clusterId))
                 .orElseGet(environment::newId);
         boolean hasExistingData = snapshot.isPresent() || log.isPresent();
-        long epoch = hasExistingData ? EpochGenerator.next(found.highestEpoch(), now) : EpochGenerator.FIRST;
+        long epoch = hasExistingData
+                ? EpochGenerator.next(found.highestEpoch(), now, RevisionFloor.read(disk, directory.path()))
+                : EpochGenerator.FIRST;
         long snapshotIndex = snapshot.map(chosen -> chosen.manifest().index()).orElse(0L);
         long lastIndex = Math.max(snapshotIndex, log.map(WalSummary::lastIndex).orElse(0L));
         long term = Math.max(

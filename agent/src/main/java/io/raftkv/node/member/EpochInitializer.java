@@ -6,6 +6,8 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
+import io.raftkv.command.StateHeader;
+import io.raftkv.datadir.RevisionFloor;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecordCache;
@@ -34,6 +36,7 @@ import org.slf4j.LoggerFactory;
  * leader sees member records from an old epoch.
  */
 public final class EpochInitializer {
+
     private static final Logger LOG = LoggerFactory.getLogger(EpochInitializer.class);
 
     private final NodeIdentity self;
@@ -43,6 +46,7 @@ public final class EpochInitializer {
     private final OperationLeaseCache lease;
     private final Supplier<List<Mutation>> recordChanges;
     private final Consumer<EpochOrigin> originListener;
+    private final RevisionFloor floor;
     private final Duration timeout;
     private boolean originReported;
 
@@ -55,6 +59,7 @@ public final class EpochInitializer {
             OperationLeaseCache lease,
             Supplier<List<Mutation>> recordChanges,
             Consumer<EpochOrigin> originListener,
+            RevisionFloor floor,
             Duration timeout) {
         this.self = self;
         this.engine = engine;
@@ -63,6 +68,7 @@ public final class EpochInitializer {
         this.lease = lease;
         this.recordChanges = recordChanges;
         this.originListener = originListener;
+        this.floor = floor;
         this.timeout = timeout;
     }
 
@@ -110,7 +116,26 @@ public final class EpochInitializer {
         if (self.epoch() > 1) {
             mutations.add(OperationLeaseCache.put(lease.current().value().inNextEpoch()));
         }
-        return List.of(
-                new Command.OpenEpoch(self.epoch()), new Command.Write(KeyNamespace.SYSTEM, List.of(), mutations));
+        List<Command> commands = new ArrayList<>(steps(state.header(), self.epoch(), floor));
+        commands.add(new Command.Write(KeyNamespace.SYSTEM, List.of(), mutations));
+        return commands;
+    }
+
+    /**
+     * Opens the epoch, preceded by as many unused epochs as the revision needs to exceed the floor. A higher epoch would also
+     * raise the revision, but fencing relies on epochs that follow the clock.
+     */
+    static List<Command.OpenEpoch> steps(StateHeader before, long epoch, RevisionFloor floor) {
+        List<Command.OpenEpoch> steps = new ArrayList<>();
+        long revision;
+        do {
+            steps.add(0, new Command.OpenEpoch(epoch - steps.size()));
+            revision = before.revision();
+            for (Command.OpenEpoch step : steps) {
+                revision = step.revisionAfter(revision);
+            }
+        } while (revision <= floor.revision()
+                && steps.size() < Math.min(epoch - before.epoch(), RevisionFloor.STEPS_MAX));
+        return steps;
     }
 }

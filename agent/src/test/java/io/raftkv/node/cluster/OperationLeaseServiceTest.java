@@ -12,6 +12,7 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
+import io.raftkv.datadir.RevisionFloor;
 import io.raftkv.node.member.EpochInitializer;
 import io.raftkv.node.write.CommandSubmitter;
 import io.raftkv.raft.BatchLimit;
@@ -216,7 +217,15 @@ class OperationLeaseServiceTest {
                 1,
                 "1.0.0");
         EpochInitializer opening = new EpochInitializer(
-                self, engine, engine.keySpace, new MemberRecordCache(), record, List::of, origin -> {}, TIMEOUT);
+                self,
+                engine,
+                engine.keySpace,
+                new MemberRecordCache(),
+                record,
+                List::of,
+                origin -> {},
+                RevisionFloor.NONE,
+                TIMEOUT);
         engine.propose(new CommandGroup(1, opening.commands()));
 
         assertThat(leases.current().held()).isFalse();

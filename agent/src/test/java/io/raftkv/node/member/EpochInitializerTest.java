@@ -10,6 +10,7 @@ import io.raftkv.command.CommandGroup;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
+import io.raftkv.datadir.RevisionFloor;
 import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
@@ -107,11 +108,34 @@ final class EpochInitializerTest {
         assertThatThrownBy(epoch::openIfNeeded).hasFieldOrPropertyWithValue("code", ErrorCode.NOT_READY);
     }
 
+    /** The restored state and the floor are up to four minimum increases ahead of the clock. */
+    @ParameterizedTest
+    @CsvSource({"0, 0", "0, 1", "0, 4294967296", "4294967296, 8589934592", "4294967296, 17179869184"})
+    void shouldStartJustAboveTheRevisionsOfTheReplacedData(long restoredLead, long floorLead) {
+        long now = 1_800_000_000L;
+        apply(new CommandGroup(STAMP_MILLIS, List.of(new Command.OpenEpoch(now - 60))));
+        if (restoredLead > 0) {
+            apply(new CommandGroup(STAMP_MILLIS, List.of(new Command.OpenEpoch(now - 30))));
+        }
+        long floor = state.header().revision() + floorLead;
+
+        apply(new CommandGroup(
+                STAMP_MILLIS, initializer(now, new RevisionFloor(floor)).commands()));
+
+        assertThat(state.header().epoch()).isEqualTo(now);
+        assertThat(state.header().revision()).isStrictlyBetween(floor + 100, floor + (1L << 32) + 1000);
+    }
+
     private EpochInitializer initializer(long epoch) {
+        return initializer(epoch, RevisionFloor.NONE);
+    }
+
+    private EpochInitializer initializer(long epoch, RevisionFloor floor) {
         NodeIdentity node = HelloFixture.SELF;
         NodeIdentity self = new NodeIdentity(
                 "node1", node.address(), node.http(), node.clusterId(), epoch, OWN_DISK, node.bootId(), node.version());
-        return new EpochInitializer(self, engine, state, directory, lease, List::of, origins::add, Await.DEADLINE);
+        return new EpochInitializer(
+                self, engine, state, directory, lease, List::of, origins::add, floor, Await.DEADLINE);
     }
 
     private void inherit(String node1Disk, List<String> members) {

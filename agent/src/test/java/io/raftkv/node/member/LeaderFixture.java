@@ -231,7 +231,7 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
     private static EpochInitializer openEpoch() {
         MemoryKeySpace state = new MemoryKeySpace();
         state.commit(new ChangeSet(), new StateHeader(LogPosition.START, 0, 0, 1, 0, 0, StateHash.EMPTY));
-        return new EpochInitializer(HelloFixture.SELF, null, state, null, null, null, null, null);
+        return new EpochInitializer(HelloFixture.SELF, null, state, null, null, null, null, null, null);
     }
 
     JoinResponse join(JoinRequest request, boolean fromMember) {

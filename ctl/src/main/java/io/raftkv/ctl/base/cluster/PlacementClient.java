@@ -31,9 +31,9 @@ public record PlacementClient(AgentClient client) {
      * Gives each lost voter's role to a surviving spare that has yet to join a recovered cluster. The lost node returns as a
      * spare. Can be repeated.
      */
-    public void exchangeWithLostVoters(List<String> survivors, List<String> lost) {
+    public void exchangeWithLostVoters(List<String> survivors, List<String> lostVoters) {
         Iterator<String> vacancies =
-                lost.stream().filter(id -> !isMarkedAsSpare(id)).toList().iterator();
+                lostVoters.stream().filter(id -> !isMarkedAsSpare(id)).toList().iterator();
         for (String survivor : survivors) {
             if (vacancies.hasNext() && isMarkedAsSpare(survivor)) {
                 setSpare(survivor, false);

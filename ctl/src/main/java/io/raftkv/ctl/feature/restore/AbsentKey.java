@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.ctl.base.output.TerminalEscaper;
 import java.text.Normalizer;
 import java.text.Normalizer.Form;
@@ -61,7 +63,8 @@ record AbsentKey(String key, String meant) {
             return name + ": did you mean " + meant + "?";
         }
         return key.endsWith(WILDCARD)
-                ? name + ": for all keys with this prefix, use --prefix " + key.substring(0, key.length() - 1)
+                ? name + ": for all keys with this prefix, use "
+                        + command("--prefix %s", key.substring(0, key.length() - 1))
                 : name;
     }
 }

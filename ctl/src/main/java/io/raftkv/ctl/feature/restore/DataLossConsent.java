@@ -8,5 +8,6 @@ import java.util.Set;
  *
  * @param clusterId {@code null} if the operator has not confirmed the loss
  * @param keptEpoch the epoch that the operator has declared the real one, which abandons all higher epochs
+ * @param deletedCopies whether newer data may be destroyed that only a running agent has, because its files were deleted
  */
-record DataLossConsent(Set<String> lost, String clusterId, Optional<Long> keptEpoch) {}
+record DataLossConsent(Set<String> lost, String clusterId, Optional<Long> keptEpoch, boolean deletedCopies) {}

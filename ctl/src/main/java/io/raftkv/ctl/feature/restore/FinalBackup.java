@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.BackupProgressListener;
@@ -7,7 +9,6 @@ import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.StepProgressDisplay;
@@ -20,13 +21,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 
 /**
  * Backs up the data that a completed restore has set aside, so that another restore can undo it. That data no longer changes,
@@ -51,11 +51,13 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
     }
 
     /**
-     * Creates the backup unless it exists. A failure is only a warning, because the restore has succeeded.
+     * Creates the backup unless it exists.
      *
      * @param timeLimit the maximum time without progress
+     * @param gaps receives a failure if the plan promised the backup. Without a leader, the old data may have been corrupt, so a
+     *     failure is only a warning
      */
-    Optional<RestoreUndo> create(Duration timeLimit) {
+    Optional<RestoreUndo> create(Duration timeLimit, Consumer<CtlException> gaps) {
         if (setAside().isEmpty()) {
             return Optional.empty();
         }
@@ -65,11 +67,12 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
         try {
             return deadline.await(task);
         } catch (ExecutionException e) {
-            warn("failed: " + ErrorMessages.of(e.getCause()), "");
+            fail("failed: " + ErrorMessages.of(e.getCause()), resume(), gaps);
         } catch (TimeoutException e) {
-            warn(
+            fail(
                     "did not finish, because it made no progress for " + HumanDuration.format(timeLimit),
-                    " --timeout " + (2 * timeLimit.toHours() + 1) + "h");
+                    resume() + command(" --timeout %sh", 2 * timeLimit.toHours() + 1),
+                    gaps);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -78,22 +81,29 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
         return Optional.empty();
     }
 
-    private void warn(String outcome, String options) {
-        invocation.warn("the final backup " + outcome
-                + ". Keep the data that was set aside; to try again: raftkvctl op resume " + done.id() + options);
+    private void fail(String outcome, String retry, Consumer<CtlException> gaps) {
+        String problem = "the restore is complete, but the final backup " + outcome;
+        String remedy = "keep the data that was set aside; to try again: " + retry;
+        if (restore.origin().replaced() == null) {
+            invocation.warn(problem + "; " + remedy);
+        } else {
+            gaps.accept(new CtlException(ExitCode.PARTIAL, problem, remedy));
+        }
+    }
+
+    private String resume() {
+        return command("raftkvctl op resume %s", done.id());
     }
 
     private List<RestoreDestination> setAside() {
         return restore.places().stream()
-                .filter(place -> place.aside() != null
-                        && (place.found() == null || place.found().epoch() != 0))
+                .filter(place -> place.aside() != null && !place.isInEpoch(0))
                 .toList();
     }
 
     private Optional<RestoreUndo> run(BackupProgressListener watcher) throws IOException {
         invocation.info(
-                "The restore is complete. Backing up the old data; if you interrupt this, continue with: raftkvctl op resume "
-                        + done.id());
+                "The restore is complete. Backing up the old data; if you interrupt this, continue with: " + resume());
         Optional<HistoryPoint> serving = Optional.ofNullable(restore.origin().replaced());
         SetAsideLogs logs = SetAsideLogs.of(
                 Parallel.map(setAside(), this::readPosition).stream()
@@ -118,7 +128,7 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
         if (target.isEmpty()) {
             invocation.warn("there is no final backup, because " + NO_TARGET
                     + ". Any administrator who reaches such a repository can"
-                    + " create it, and record the restore there: raftkvctl op resume " + done.id() + "; or "
+                    + " create it, and record the restore there: " + resume() + "; or "
                     + manualBackup(newest));
             return Optional.empty();
         }
@@ -127,7 +137,7 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
         stored.entry().ifPresent(entry -> new SuccessionRecorder(invocation, done).afterFinalBackup(restore, entry));
         return Optional.of(new RestoreUndo(
                 stored.arguments().get(0),
-                command(stored),
+                undoCommand(stored),
                 stored.entry()
                         .flatMap(CatalogEntry::keptUntil)
                         .map(Instant::toString)
@@ -137,8 +147,8 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
     }
 
     private String manualBackup(Survivor member) {
-        return "run this as root on " + member.node() + ": raftkv-agent offline backup --whole-log "
-                + ShellCommand.quote(directoryOf(member).toString()) + " before-restore.tar.gz";
+        return "run this as root on " + member.node() + ": "
+                + command("raftkv-agent offline backup --whole-log %s before-restore.tar.gz", directoryOf(member));
     }
 
     private Optional<Survivor> readPosition(RestoreDestination place) {
@@ -188,14 +198,9 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
                 restore.places().get(restore.nodes().indexOf(member.node())).aside());
     }
 
-    private String command(StoredFinalBackup stored) {
-        List<String> words = new ArrayList<>(List.of("raftkvctl", "restore", "run"));
-        words.addAll(stored.arguments());
-        words.addAll(List.of("--context", restore.cluster()));
+    private String undoCommand(StoredFinalBackup stored) {
         List<String> excluded = restore.excludedFrom(invocation.context());
-        if (!excluded.isEmpty()) {
-            words.addAll(List.of("--without", String.join(",", excluded)));
-        }
-        return words.stream().map(ShellCommand::quote).collect(Collectors.joining(" "));
+        return command("raftkvctl restore run %s --context %s", stored.arguments(), restore.cluster())
+                + RestoreAdvice.without(excluded);
     }
 }

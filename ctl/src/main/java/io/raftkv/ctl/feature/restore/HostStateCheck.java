@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -141,6 +143,6 @@ record HostStateCheck(Invocation invocation, String operation, List<RestoreDesti
                 ExitCode.REFUSED,
                 "the hosts have changed since operation " + operation + " was planned: " + place.node() + " "
                         + difference,
-                "raftkvctl op abort --as-it-stands " + operation + "\nthen: raftkvctl doctor");
+                command("raftkvctl op abort --as-it-stands %s\nthen: raftkvctl doctor", operation));
     }
 }

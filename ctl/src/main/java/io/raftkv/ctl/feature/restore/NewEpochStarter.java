@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeProgress;
@@ -119,7 +121,7 @@ record NewEpochStarter(
     private static void requireRunning(ManagedNode node) {
         if (node.service().status().isDown()) {
             throw new CtlException(
-                    ExitCode.FAILURE, node.id() + " has stopped again", "raftkvctl node logs " + node.id());
+                    ExitCode.FAILURE, node.id() + " has stopped again", command("raftkvctl node logs %s", node.id()));
         }
     }
 
@@ -204,6 +206,6 @@ record NewEpochStarter(
                                 : new CtlException(
                                         ExitCode.TIMEOUT,
                                         node.id() + " is running, but is not serving clients yet: " + status,
-                                        "raftkvctl node logs " + node.id() + "; to wait longer: --timeout 1h"));
+                                        command("raftkvctl node logs %s; to wait longer: --timeout 1h", node.id())));
     }
 }

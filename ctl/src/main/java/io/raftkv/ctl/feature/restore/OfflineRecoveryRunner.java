@@ -79,6 +79,15 @@ final class OfflineRecoveryRunner {
         return inspect().map(report -> report.path("epoch").asLong()).orElse(0L);
     }
 
+    /** Returns the revision at the end of the log, or 0 if the state cannot be rebuilt. */
+    long revision() {
+        return run(agent.exitWithParent(), "inspect")
+                .json()
+                .path("state")
+                .path("revision")
+                .asLong();
+    }
+
     /**
      * Inspects the directory.
      *

@@ -1,13 +1,17 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.OperationConflicts;
 import io.raftkv.ctl.cli.OperationProgressPrinter;
 import io.raftkv.ctl.cli.OperationRunner;
@@ -110,11 +114,17 @@ final class PreparedQuorumRecovery {
     /** Returns the command line that confirms the entire data loss. */
     private String confirmationCommand() {
         String cluster = parameters.clusterId() == null ? "CLUSTER_ID" : parameters.clusterId();
-        String lost = parameters.lost().isEmpty() ? "" : " --lost " + String.join(",", parameters.lost());
-        String use = planner.use().map(node -> " --use " + node).orElse("");
-        String keep = consent.keptEpoch().map(epoch -> " --keep-epoch " + epoch).orElse("");
-        return "raftkvctl recover quorum --context " + parameters.cluster() + keep + lost + use + " --accept-data-loss="
-                + cluster;
+        String lost = parameters.lost().isEmpty() ? "" : command(" --lost %s", String.join(",", parameters.lost()));
+        String use = planner.use().map(node -> command(" --use %s", node)).orElse("");
+        String keep = consent.keptEpoch()
+                .map(epoch -> command(" --keep-epoch %s", epoch))
+                .orElse("");
+        return command("raftkvctl recover quorum --context %s", parameters.cluster())
+                + keep
+                + lost
+                + use
+                + (consent.deletedCopies() ? " --accept-incomplete" : "")
+                + command(" --accept-data-loss=%s", cluster);
     }
 
     /**
@@ -123,6 +133,7 @@ final class PreparedQuorumRecovery {
      * @throws CtlException if it is incomplete; the remedy ends with the cluster ID
      */
     void requireConsent() {
+        requireNoNewerDeletedCopy(observed, parameters);
         String accepted = consent.clusterId();
         List<String> unconfirmed = new ArrayList<>(parameters.lost());
         unconfirmed.removeAll(consent.lost());
@@ -149,11 +160,32 @@ final class PreparedQuorumRecovery {
                 confirmationCommand());
     }
 
+    /** Unlike data that is set aside, the data of a node whose files were deleted cannot be retrieved after it has stopped. */
+    private void requireNoNewerDeletedCopy(SurvivorProbeResult state, RecoveryParameters planned) {
+        Survivor chosen = state.survivors().stream()
+                .filter(each -> each.node().equals(planned.chosen().node()))
+                .findFirst()
+                .orElseThrow();
+        for (Survivor other : state.survivors()) {
+            if (other.losesDataWhenStopped() && other.hasNewerDataThan(chosen) && !consent.deletedCopies()) {
+                throw Hazard.INCOMPLETE.refusal(
+                        other.node() + " has newer data than " + chosen.node() + ", up to " + other.describePosition()
+                                + ", but " + other.problem(),
+                        "keep " + other.node()
+                                + " running, and bring back a lost voter, which can copy its data\nor first save any keys that it still serves: "
+                                + command(
+                                        "raftkvctl kv list --values --stale -o json --endpoints %s",
+                                        NodeArgument.entry(invocation.context(), other.node())
+                                                .http()));
+            }
+        }
+    }
+
     CommandReport run(ConfirmationPrompt confirmation) throws IOException {
         if (observed.isExact()) {
             return execute(parameters);
         }
-        Set<String> stopped = new TreeSet<>(observed.running());
+        Set<String> stopped = new TreeSet<>(observed.runningWithFiles());
         RecoveryParameters exact;
         try (InterruptHook ignored = InterruptHook.withMessage(invocation.output(), () -> resumeHint(stopped))) {
             exact = replanFromFiles(stopped, confirmation);
@@ -202,13 +234,13 @@ final class PreparedQuorumRecovery {
 
     /**
      * Stops the agents and replans from their files. Asks for confirmation again if the files differ from what the
-     * agents reported.
+     * agents reported. A node whose files were deleted is stopped last, once the other survivors' data is verified.
      *
      * @param stopped receives any additional nodes that were stopped
      */
     private RecoveryParameters replanFromFiles(Set<String> stopped, ConfirmationPrompt confirmation)
             throws IOException {
-        SurvivorProbeResult read = stopAndProbe(observed.running());
+        SurvivorProbeResult read = stopped.isEmpty() ? observed : stopAndProbe(List.copyOf(stopped));
         for (int retries = 0; !read.isExact(); retries++) {
             // A machine that was declared lost has returned, or something restarts stopped agents.
             if (retries == STOP_RETRIES_MAX) {
@@ -218,6 +250,10 @@ final class PreparedQuorumRecovery {
                                 + " restarts each time it is stopped, so its files cannot be read;"
                                 + " nothing was changed",
                         "disable the automatic restart, then run the same command again");
+            }
+            if (read.runningWithFiles().size() < read.running().size()) {
+                planner.requireQuorumLost(read);
+                requireNoNewerDeletedCopy(read, planner.parameters(read, List.of()));
             }
             stopped.addAll(read.running());
             read = stopAndProbe(read.running());
@@ -230,7 +266,7 @@ final class PreparedQuorumRecovery {
                 && Set.copyOf(exact.parameters.lost()).equals(Set.copyOf(parameters.lost()))
                 && exact.parameters.remarks().equals(parameters.remarks());
         if (!asExpected) {
-            invocation.warn("the files differ from what the agents reported; this is the new plan");
+            invocation.info("the files differ from what the agents reported; this is the new plan");
             confirmation.confirm(exact.plan());
         }
         return exact.parameters;
@@ -252,6 +288,6 @@ final class PreparedQuorumRecovery {
 
     private CommandReport execute(RecoveryParameters known) throws IOException {
         new HostStateCheck(invocation, id, known.places()).requireRecoverable(); // the confirmation may have taken long
-        return kind.report(operationRunner.execute(kind, kind.procedure(known, id), id));
+        return kind.conclude(operationRunner.execute(kind, kind.procedure(known, id), id));
     }
 }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.api.node.ConfigResponse;
@@ -8,6 +10,7 @@ import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.ManagedNode;
+import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostException;
@@ -29,13 +32,11 @@ import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.util.ErrorMessages;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -123,11 +124,7 @@ record PreparedRestore(
         List<String> notes = new ArrayList<>(replaced.notes());
         notes.addAll(selection.notes());
         notes.add(subject.cost().describe());
-        RevisionReuseWarning.of(
-                        subject.epoch(),
-                        ReplacedCluster.revisionOutside(subject.epoch(), invocation, status),
-                        Instant.now())
-                .ifPresent(notes::add);
+
         String source = subject.point().clusterId();
         if (nodes != null) {
             notes.add(FinalBackup.describe(invocation, parameters, overwritten, id));
@@ -188,9 +185,7 @@ record PreparedRestore(
         try {
             return repository.get().lockShared("restore", invocation.output()::warnUnlessQuiet)::close;
         } catch (IOException e) {
-            invocation.warn("cannot lock " + repository.get().location() + " (" + ErrorMessages.of(e)
-                    + "): do not prune the repository until this restore has finished");
-            return () -> {};
+            return () -> {}; // at worst, a prune fails the restore while it unpacks, before any node is stopped
         }
     }
 
@@ -289,8 +284,8 @@ record PreparedRestore(
                 throw new CtlException(
                         ExitCode.USAGE,
                         "the inventory of '" + context.name() + "' has no nodes, so they cannot be stopped and started",
-                        "raftkvctl context add " + context.name()
-                                + " --replace --node id=ID,http=URL,ssh=HOST; or, for a stopped node on this machine: --data-dir DIR");
+                        command("raftkvctl context add %s --replace --node id=ID,http=URL,ssh=HOST", context.name())
+                                + "; or, for a stopped node on this machine: --data-dir DIR");
             }
             selection.without().forEach(id -> NodeArgument.entry(context, id));
             List<NodeEntry> chosen = selection.node() != null
@@ -303,14 +298,11 @@ record PreparedRestore(
             if (chosen.isEmpty()) {
                 throw new CtlException(ExitCode.USAGE, "there would be no node left to restore");
             }
-            if (!drift.missing().isEmpty()) {
-                invocation.warn("these members are not in the inventory and are neither stopped nor restored: "
-                        + String.join(", ", drift.missing()) + "; to include them: "
-                        + ContextDrift.remedy(context.name()));
-            }
+            drift.missing().forEach(this::requireDown);
             chosen.stream()
                     .flatMap(node -> status.node(node.id()).stream())
-                    .forEach(node -> node.requireResponsiveDisk("power off the host and add --without " + node.id()));
+                    .forEach(node ->
+                            node.requireResponsiveDisk(command("power off the host and add --without %s", node.id())));
             requireReachable(chosen);
             context.nodes().stream()
                     .filter(node -> !chosen.contains(node) && !drift.isRemoved(node.id()))
@@ -350,7 +342,7 @@ record PreparedRestore(
             if (retired) {
                 invocation.warn(node.id()
                         + " is treated as removed and is not restored, because its service is disabled; to include it: "
-                        + invocation.hosts().manualCommand(node, "systemctl enable " + node.serviceName()));
+                        + invocation.hosts().manualCommand(node, command("systemctl enable %s", node.serviceName())));
             }
             return retired;
         }
@@ -377,8 +369,8 @@ record PreparedRestore(
                         throw new HostException(
                                 e.problem(),
                                 e.getMessage(),
-                                BootstrapNodeSelector.NEW_HOSTS + "; if the node was removed, add --without "
-                                        + node.id()
+                                BootstrapNodeSelector.NEW_HOSTS
+                                        + command("; if the node was removed, add --without %s", node.id())
                                         + e.remedy()
                                                 .map(other -> "; otherwise " + other)
                                                 .orElse(""));
@@ -396,8 +388,8 @@ record PreparedRestore(
                         first.getMessage() + "; nothing was changed",
                         lost.size() == chosen.size()
                                 ? first.remedy().orElse(null)
-                                : "make the host reachable first, or restore only the other nodes: --without "
-                                        + String.join(",", lost),
+                                : "make the host reachable first, or restore only the other nodes:"
+                                        + RestoreAdvice.without(lost),
                         first);
             }
         }
@@ -407,9 +399,24 @@ record PreparedRestore(
             return new CtlException(
                     ExitCode.USAGE,
                     node.id() + " cannot be stopped and started: " + cause.getMessage(),
-                    "if it runs on another machine: raftkvctl context set " + context.name() + " --node id=" + node.id()
-                            + ",ssh=HOST. For a stopped node on this machine: --data-dir DIR",
+                    "if it runs on another machine: "
+                            + command("raftkvctl context set %s --node id=%s,ssh=HOST", context.name(), node.id())
+                            + ". For a stopped node on this machine: --data-dir DIR",
                     cause);
+        }
+
+        /** Rejects a running member that the inventory lacks. A member that is down is left out, as with {@code --without}. */
+        private void requireDown(String member) {
+            String sync = ContextDrift.remedy(context.name());
+            if (status.node(member).filter(NodeStatus::isUp).isPresent()) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        "the member " + member
+                                + " is running, but is not in the inventory, so it would keep serving the old data; nothing was changed",
+                        sync + "\nor stop its agent");
+            }
+            invocation.warn(
+                    member + " is down and not in the inventory, so it is not restored; to include it: " + sync);
         }
 
         /** Rejects excluding a live member, which would keep serving the old data alongside the restored nodes. */
@@ -431,8 +438,8 @@ record PreparedRestore(
                                 other.id() + " is running and has " + node.id()
                                         + " as a member: if you restore only one of them, there will be two clusters",
                                 "to restore the whole cluster, include " + other.id() + ". If only the data of "
-                                        + node.id() + " is lost, the other nodes still have it: raftkvctl replace "
-                                        + node.id());
+                                        + node.id() + " is lost, the other nodes still have it: "
+                                        + command("raftkvctl replace %s", node.id()));
                     });
         }
 
@@ -480,8 +487,9 @@ record PreparedRestore(
                                 ExitCode.REFUSED,
                                 node.id() + " keeps its data in " + directory + ", but the inventory says "
                                         + node.dataDirectory(),
-                                "raftkvctl context set " + context.name() + " --node id=" + node.id() + ",data_dir="
-                                        + directory);
+                                command(
+                                        "raftkvctl context set %s --node id=%s,data_dir=%s",
+                                        context.name(), node.id(), directory));
                     });
             unsecured |= !described.isTrue("auth.enabled").orElseGet(invocation::hasToken)
                     || described.next().value(SecurityMode.ANONYMOUS).equals(Optional.of("admin"));

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.output.CtlException;
@@ -46,7 +48,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
 
     private long highestEpoch() {
         return survivors.stream()
-                .filter(Survivor::isUsable)
+                .filter(Survivor::canVote)
                 .mapToLong(Survivor::epoch)
                 .max()
                 .orElse(UNKNOWN_EPOCH);
@@ -89,7 +91,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
                         each.node() + " may be outdated: " + each.problem()
                                 + ". If that epoch is the real one, its nodes have newer data than any survivor",
                         "start a node from that epoch; if it is a stray copy or is permanently lost:"
-                                + " raftkvctl recover quorum --keep-epoch " + each.epoch() + " --dry-run");
+                                + command(" raftkvctl recover quorum --keep-epoch %s --dry-run", each.epoch()));
             }
         }
     }
@@ -105,7 +107,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
                 .map(KnownMember::name)
                 .collect(Collectors.toCollection(TreeSet::new));
         List<String> remaining = survivors.stream()
-                .filter(each -> each.isUsable() && (each.epoch() == highest || each.epoch() == UNKNOWN_EPOCH))
+                .filter(each -> each.canVote() && (each.epoch() == highest || each.epoch() == UNKNOWN_EPOCH))
                 .filter(each -> !isEpochChosen || each.higherEpoch() == 0)
                 .map(Survivor::node)
                 .filter(voters::contains)
@@ -125,7 +127,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
                                 + " raftkvctl wait --for=leader"
                         : "start the stopped nodes to regain quorum without data loss: "
                                 + toStart.stream()
-                                        .map(node -> "raftkvctl node start " + node)
+                                        .map(node -> command("raftkvctl node start %s", node))
                                         .collect(Collectors.joining("; ")));
     }
 
@@ -135,6 +137,12 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
         return members.stream()
                 .map(KnownMember::name)
                 .filter(name -> !surviving.contains(name))
+                .toList();
+    }
+
+    List<String> missingVoters() {
+        return missing().stream()
+                .filter(name -> members.contains(new KnownMember(name, true)))
                 .toList();
     }
 
@@ -150,7 +158,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "--lost: " + each.node() + " is not lost; its data still exists: " + each.describePosition(),
-                        "--lost " + String.join(",", missing()));
+                        command("--lost %s", String.join(",", missing())));
             }
         }
         List<String> unknown = new ArrayList<>(new TreeSet<>(declared));
@@ -159,7 +167,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
             throw new CtlException(
                     ExitCode.NOT_FOUND,
                     "--lost: there is no member " + String.join(", ", unknown),
-                    "--lost " + String.join(",", missing()));
+                    command("--lost %s", String.join(",", missing())));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CREATE_CLUSTER;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -124,8 +125,9 @@ public final class RebuildOperation implements OperationKind {
                                 step.name().startsWith(RevokeAdminsStep.NAME) && step.progress() != StepPhase.DONE);
         return new LostNodeRemedy(operation, restore.nodes(), lost)
                 .advise(CREATE_CLUSTER
-                        .run("raftkvctl recover cluster " + (remaining.isEmpty() ? "HOST" : String.join(" ", remaining))
-                                + " --package FILE")
+                        .run(command(
+                                "raftkvctl recover cluster %s --package FILE",
+                                remaining.isEmpty() ? "HOST" : remaining))
                         .labeled("repeat the recovery with its other options"))
                 .map(remedy -> adminsRemain
                         ? remedy.or(
@@ -254,7 +256,9 @@ public final class RebuildOperation implements OperationKind {
             } catch (CtlException e) {
                 invocation.warn("doctor will not report the return of " + host.name()
                         + ", because the host was not recorded: " + e.getMessage()
-                        + (e.exitCode() == ExitCode.REFUSED ? "" : "; to retry: raftkvctl op resume " + operation));
+                        + (e.exitCode() == ExitCode.REFUSED
+                                ? ""
+                                : command("; to retry: raftkvctl op resume %s", operation)));
             }
         }
     }
@@ -305,7 +309,7 @@ public final class RebuildOperation implements OperationKind {
         }
         parameters.keptAdmins().stream()
                 .filter(name -> tokens.stream().noneMatch(token -> token.name().equals(name)))
-                .forEach(name -> warnings.add("--keep-admin " + name
+                .forEach(name -> warnings.add(command("--keep-admin %s", name)
                         + " had no effect: the backup has no such token, or your new token replaced it"));
         if (parameters.kit() != null && !parameters.securing()) {
             try {

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupManifest;
@@ -46,7 +48,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -207,7 +208,7 @@ final class RecoverClusterCommand extends CtlCommand {
                         previous.isEmpty()
                                 ? "there is no context " + context
                                 : "context " + context + " does not have the kit's CA",
-                        "raftkvctl kit import " + kitFile + " --name " + context
+                        command("raftkvctl kit import %s --name %s", kitFile, context)
                                 + (local.isPresent()
                                         ? "; if this machine's CA is newer than the kit, omit --kit"
                                         : ""));
@@ -250,8 +251,10 @@ final class RecoverClusterCommand extends CtlCommand {
                     ExitCode.REFUSED,
                     "cluster " + previous.name() + " is not lost: " + urls.get(running.indexOf(true))
                             + " responds; nothing was changed",
-                    "to keep that node's data: raftkvctl recover quorum --context " + previous.name()
-                            + "; to replace the data: raftkvctl restore run latest --context " + previous.name());
+                    command("to keep that node's data: raftkvctl recover quorum --context %s", previous.name())
+                            + command(
+                                    "; to replace the data: raftkvctl restore run latest --context %s",
+                                    previous.name()));
         }
     }
 
@@ -423,7 +426,7 @@ final class RecoverClusterCommand extends CtlCommand {
                 "LOST: everything that was written after the restored state",
                 RestoreOperation.describeKept(restored),
                 preview.cost().describe()));
-        RevisionReuseWarning.of(preview.epoch(), 0, Instant.now()).ifPresent(notes::add);
+
         invocation
                 .pinnedCluster()
                 .filter(lost -> !lost.equals(restored.clusterId()))

@@ -71,6 +71,12 @@ public final class RecoverCommand extends GroupCommand {
                 description = "Confirm the data loss with the full cluster ID; --dry-run shows it.")
         private String accepted;
 
+        @Option(
+                names = "--accept-incomplete",
+                description =
+                        "Stop a node whose files were deleted although it has the newest data, which is then lost.")
+        private boolean acceptIncomplete;
+
         @Mixin
         private RepositoryOption repository;
 
@@ -81,7 +87,7 @@ public final class RecoverCommand extends GroupCommand {
         protected ExitCode run(Invocation invocation) throws IOException {
             PreparedQuorumRecovery recovery = PreparedQuorumRecovery.prepare(
                     invocation,
-                    new DataLossConsent(lost, accepted, Optional.ofNullable(keptEpoch)),
+                    new DataLossConsent(lost, accepted, Optional.ofNullable(keptEpoch), acceptIncomplete),
                     Optional.ofNullable(use),
                     repository);
             if (!change.dryRun()) {

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.HostRecord;
@@ -72,7 +74,7 @@ final class RecoverFenceCommand extends CtlCommand {
                     ExitCode.NO_LEADER,
                     "no leader of " + status.name()
                             + " responded, so the former hosts may have the only working cluster; nothing was changed",
-                    "raftkvctl doctor --context " + status.name());
+                    command("raftkvctl doctor --context %s", status.name()));
         }
         List<FormerHost> hosts = select(new FormerHostClient(invocation.client()).list(), status.name());
         return forget ? forget(invocation, hosts) : fence(invocation, status, hosts);

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.RECOVER_QUORUM;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
 
@@ -80,7 +81,7 @@ public final class RecoverOperation implements OperationKind {
                 operation.id(),
                 pastRollback
                         ? () -> returned.requireNoQuorum(operation.id())
-                        : () -> returned.requireAbsent("raftkvctl op abort " + operation.id()));
+                        : () -> returned.requireAbsent(command("raftkvctl op abort %s", operation.id())));
         if (operation.ended().isEmpty()) {
             new HostStateCheck(invocation, operation.id(), parameters.places()).requireRecoverable();
         }
@@ -117,14 +118,20 @@ public final class RecoverOperation implements OperationKind {
         NodeEntry survivor =
                 NodeArgument.entry(invocation.context(), parameters.chosen().node());
         OfflineRecoveryRunner chosen = new OfflineRecoveryRunner(invocation, survivor);
-        List<Step> steps = new ArrayList<>(RecoverySteps.of(
-                parameters,
-                id,
-                nodes,
-                chosen,
-                beforeStart,
-                () -> new PlacementClient(invocation.client())
-                        .exchangeWithLostVoters(parameters.nodes(), parameters.lost())));
+        List<Step> steps = new ArrayList<>(RecoverySteps.of(parameters, id, nodes, chosen, beforeStart, index -> {
+            if (index == NewEpochStarter.BOOTSTRAP_INDEX) {
+                // The new epoch's own increase exceeds the revisions of the epoch that it continues.
+                new ReplacedRevisions(invocation, nodes)
+                        .recordStopped(
+                                parameters.joiners().stream()
+                                        .filter(place -> !place.isInEpoch(parameters.epoch()))
+                                        .toList(),
+                                RestoreDestination::data);
+            } else {
+                new PlacementClient(invocation.client())
+                        .exchangeWithLostVoters(parameters.nodes(), parameters.lostVoters());
+            }
+        }));
         if (!parameters.lost().isEmpty()) {
             String stepName =
                     "take " + String.join(", ", parameters.lost()) + " out of context " + parameters.cluster();
@@ -174,9 +181,8 @@ public final class RecoverOperation implements OperationKind {
                     ExitCode.REFUSED,
                     parameters.chosen().node() + " was started in the new epoch: a rollback would lose what clients"
                             + " have written since; nothing was changed",
-                    "raftkvctl op resume " + operation.id()
-                            + "; to stop here and keep the current state: raftkvctl op abort --as-it-stands "
-                            + operation.id());
+                    command("raftkvctl op resume %s", operation.id()) + "; to stop here and keep the current state: "
+                            + command("raftkvctl op abort --as-it-stands %s", operation.id()));
         }
     }
 
@@ -209,6 +215,16 @@ public final class RecoverOperation implements OperationKind {
             consequences.add(SPLIT_BRAIN_RISK);
         }
         return consequences;
+    }
+
+    @Override
+    public CommandReport conclude(Operation done) {
+        NodeGroup nodes = NodeGroup.of(
+                invocation, done.parameters(RecoveryParameters.class).places());
+        return RestoreOperation.requireNoGaps(
+                invocation,
+                report(done),
+                new ReplacedRevisions(invocation, nodes).findReuse().stream().toList());
     }
 
     @Override
@@ -251,7 +267,7 @@ public final class RecoverOperation implements OperationKind {
         return report.line("  " + SPLIT_BRAIN_RISK)
                 .line("  a lost node is fenced (SUPERSEDED) once it reaches a survivor; to add it back: "
                         + parameters.lost().stream()
-                                .map(id -> "raftkvctl replace " + id)
+                                .map(id -> command("raftkvctl replace %s", id))
                                 .collect(Collectors.joining("; ")))
                 .line("  next: raftkvctl backup create; then "
                         + (spares.isEmpty()

@@ -20,6 +20,7 @@ record RecoveryAdoption(Context context) implements Adoption {
                 recovery.point(),
                 RestoreDestination.adopt(recovery.places(), check),
                 recovery.lost().stream().map(check::word).toList(),
+                recovery.lostVoters().stream().map(check::word).toList(),
                 List.of(),
                 null);
     }

@@ -11,6 +11,7 @@ import java.util.List;
  * @param abandonedEpoch the highest epoch that the operator has given up, or {@code null}
  * @param places the selected member, which keeps its data, followed by the others in join order
  * @param lost the members declared lost
+ * @param lostVoters the lost members that were voters; absent from the journals of 1.6, which counted all of them
  * @param remarks the consequences of the selection
  * @param repository the {@code --repo} argument, or {@code null}
  */
@@ -22,11 +23,13 @@ record RecoveryParameters(
         SurvivorPosition point,
         List<RestoreDestination> places,
         List<String> lost,
+        List<String> lostVoters,
         List<String> remarks,
         String repository) {
     public RecoveryParameters {
         places = List.copyOf(places);
         lost = List.copyOf(lost);
+        lostVoters = lostVoters == null ? lost : List.copyOf(lostVoters);
         remarks = List.copyOf(remarks);
     }
 

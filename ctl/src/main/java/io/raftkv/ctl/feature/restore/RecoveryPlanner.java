@@ -71,6 +71,7 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                 survivorPosition,
                 places,
                 observed.loss().missing(),
+                observed.loss().missingVoters(),
                 remarks,
                 repository.isGiven() ? repository.location(invocation).address().text() : null);
     }

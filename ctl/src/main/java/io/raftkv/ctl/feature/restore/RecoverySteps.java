@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.IrreversibleStep;
 import io.raftkv.ctl.base.cluster.ManagedNode;
@@ -15,6 +17,7 @@ import io.raftkv.datadir.DataLocation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 
 /**
  * Builds the steps of a quorum recovery from its parameters alone.
@@ -35,7 +38,7 @@ final class RecoverySteps {
      * @param nodes the nodes, in the order of the parameters
      * @param chosen the member that the cluster is recovered from
      * @param beforeStart the last check before the recovery becomes irreversible
-     * @param beforeJoin runs before each of the other survivors is started
+     * @param beforeEachStart receives the index of each survivor that is about to be started
      */
     static List<Step> of(
             RecoveryParameters parameters,
@@ -43,7 +46,7 @@ final class RecoverySteps {
             NodeGroup nodes,
             OfflineRecoveryRunner chosen,
             RestoreSteps.Precondition beforeStart,
-            Runnable beforeJoin) {
+            IntConsumer beforeEachStart) {
         ManagedNode first = nodes.bootstrapNode();
         List<String> previouslyRunning = parameters.places().stream()
                 .filter(RestoreDestination::ran)
@@ -60,11 +63,7 @@ final class RecoverySteps {
         List<DataLocation> places = parameters.places().stream()
                 .map(restoreDestination -> restoreDestination.forOperation(operation))
                 .toList();
-        NewEpochStarter epoch = new NewEpochStarter(nodes, places, StartGuard.Purpose.RECOVERY, index -> {
-            if (index != NewEpochStarter.BOOTSTRAP_INDEX) {
-                beforeJoin.run();
-            }
-        });
+        NewEpochStarter epoch = new NewEpochStarter(nodes, places, StartGuard.Purpose.RECOVERY, beforeEachStart);
         List<Step> steps = new ArrayList<>();
         steps.add(new StopAllNodesStep(
                 "stop " + String.join(", ", parameters.nodes()),
@@ -87,7 +86,11 @@ final class RecoverySteps {
             steps.add(new IrreversibleStep(
                     new SetAsideStep(
                                     joiner.id() + ": set its data aside", nodes.cluster(), joiner, places.get(i), false)
-                            .guardedFor(epoch.purpose()),
+                            .guardedFor(epoch.purpose())
+                            .describedAs(joiner.id()
+                                    + (parameters.places().get(i).isInEpoch(0)
+                                            ? ": set aside any files that remain of its data"
+                                            : ": set its data aside")),
                     "its old data is in "
                             + places.get(i).aside().map(Object::toString).orElse("no known directory")));
             steps.add(
@@ -135,7 +138,7 @@ final class RecoverySteps {
                             node.id()
                                     + " is running, but its agent does not respond: the state of this"
                                     + " step is unknown",
-                            "raftkvctl node logs " + node.id()));
+                            command("raftkvctl node logs %s", node.id())));
             return epoch > epochBefore;
         }
 

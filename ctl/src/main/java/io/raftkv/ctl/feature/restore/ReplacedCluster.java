@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
@@ -70,18 +72,6 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
         return withConfirmationNote(notes, other);
     }
 
-    /** Returns the running cluster's revision, or 0 if it is unknown or the cluster is in the given epoch. */
-    static long revisionOutside(long epoch, Invocation invocation, ClusterStatus status) {
-        if (status.epoch() == null || status.epoch() == epoch) {
-            return 0;
-        }
-        try {
-            return invocation.client().stats().store().revision();
-        } catch (CtlException unknown) {
-            return 0;
-        }
-    }
-
     private static boolean mayHaveLocks(Invocation invocation, ClusterStatus status) {
         try {
             return status.nodes().stream()
@@ -117,6 +107,13 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                 .map(log -> HistoryPoint.startOfEpoch(log.clusterId(), log.epoch()));
     }
 
+    /** Returns an upper bound on a data directory's revisions, or 0 if it has no readable data. */
+    static long revisionIn(Path directory) {
+        return ReplacedState.read(directory, 0, Long.MAX_VALUE)
+                .map(StoredLog::revisionMax)
+                .orElse(0L);
+    }
+
     private static Optional<String> other(ReplacedState existing, RestorePointSummary point) {
         return existing.holdsKeys() && existing.isOfAnotherCluster(point)
                 ? Optional.of(existing.clusterId())
@@ -125,7 +122,8 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
 
     private static ReplacedCluster withConfirmationNote(List<String> notes, Optional<String> other) {
         List<String> all = new ArrayList<>(notes);
-        other.ifPresent(id -> all.add("replacing a different cluster requires more than --yes: add --confirm " + id));
+        other.ifPresent(
+                id -> all.add(command("replacing a different cluster requires more than --yes: add --confirm %s", id)));
         return new ReplacedCluster(all, other);
     }
 
@@ -271,7 +269,8 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
             long lastStampMillis,
             boolean isWhole,
             OptionalLong operations,
-            boolean holdsKeys) {
+            boolean holdsKeys,
+            long revisionMax) {
         /**
          * Reads a data directory.
          *
@@ -283,7 +282,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
             LocalDisk disk = new LocalDisk();
             Optional<SnapshotManifest> snapshot =
                     SnapshotStore.withoutDigests(disk, directory).newest().map(PublishedSnapshot::manifest);
-            OperationCounter count = new OperationCounter(after);
+            OperationCounter count = new OperationCounter(after, snapshot);
             WalReport log = new WalScanner(disk, directory)
                     .upTo(upTo)
                     .run((entry, file, offset, lengthBytes) -> count.entry(entry));
@@ -306,7 +305,8 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                         last.stampMillis(),
                         log.verdict().usable(),
                         OptionalLong.empty(),
-                        holdsKeys));
+                        holdsKeys,
+                        count.revisionMax()));
             }
             SegmentInfo last = segments.get(segments.size() - 1);
             boolean countsAll = log.verdict().usable() && log.firstIndex() <= after + 1 && !count.undecodable;
@@ -317,17 +317,30 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                     log.lastStampMillis(),
                     log.verdict().usable(),
                     countsAll ? OptionalLong.of(count.later) : OptionalLong.empty(),
-                    holdsKeys));
+                    holdsKeys,
+                    count.revisionMax()));
         }
 
         private static final class OperationCounter implements Command.Visitor<Integer> {
             private final long after;
+            private final Optional<SnapshotManifest> snapshot;
+            private long revision;
             private long all;
             private long later;
             private boolean undecodable;
 
-            OperationCounter(long after) {
+            OperationCounter(long after, Optional<SnapshotManifest> snapshot) {
                 this.after = after;
+                this.snapshot = snapshot;
+                this.revision = snapshot.map(SnapshotManifest::revision).orElse(0L);
+            }
+
+            /** Allows for the deletion of every key by range or expiry, and for writes to the system's own keys. */
+            long revisionMax() {
+                return revision
+                        + 2 * all
+                        + snapshot.map(SnapshotManifest::keyCount).orElse(0L)
+                        + ReplacedRevisions.MARGIN;
             }
 
             void entry(WalEntry entry) {
@@ -336,6 +349,11 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                 }
                 try {
                     for (Command command : CommandCodec.decode(entry.payload()).commands()) {
+                        if (command instanceof Command.OpenEpoch open
+                                && entry.index()
+                                        > snapshot.map(SnapshotManifest::index).orElse(0L)) {
+                            revision = open.revisionAfter(revision);
+                        }
                         int operations = command.accept(this);
                         all += operations;
                         later += entry.index() > after ? operations : 0;

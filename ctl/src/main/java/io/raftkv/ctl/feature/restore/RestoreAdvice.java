@@ -1,9 +1,10 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
 import java.util.List;
@@ -35,9 +36,18 @@ record RestoreAdvice(Context context, List<String> unreachable, Optional<String>
         if (unreachable.size() == context.nodes().size()) {
             return "raftkvctl runbook show total-loss";
         }
-        String arguments = backup + " --context " + context.name() + " --repo "
-                + repository.map(ShellCommand::quote).orElse("REPO")
-                + (unreachable.isEmpty() ? "" : " --without " + String.join(",", unreachable));
-        return "raftkvctl restore plan " + arguments + "; then: raftkvctl restore run " + arguments;
+        return commandLine("plan", backup) + "; then: " + commandLine("run", backup);
+    }
+
+    private String commandLine(String verb, String backup) {
+        return command(
+                        "raftkvctl restore %s %s --context %s --repo %s",
+                        verb, backup, context.name(), repository.orElse("REPO"))
+                + without(unreachable);
+    }
+
+    /** Returns the option that excludes the nodes, with a leading space, or nothing if there are none. */
+    static String without(List<String> nodes) {
+        return nodes.isEmpty() ? "" : command(" --without %s", String.join(",", nodes));
     }
 }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
@@ -59,6 +61,7 @@ public final class RestoreCommand extends GroupCommand {
                         + " op abort'.",
                 "Exits with code 6 if the target cluster contains keys and its cluster ID differs from the backup's."
                         + " To replace its data anyway, pass the target cluster's ID to --confirm.",
+                "Exits with code 3 if the data is restored, but the final backup of a cluster that had a leader failed, or revisions may repeat because the agent is older than 2.0.",
                 "Exits with code 9 if an agent is using the data directory, 11 if an archive is corrupt,"
                         + " or 12 if the restore failed and was rolled back. Exits with code 20 if no backup"
                         + " covers the index or time, and reports the nearest restorable points. Exits with code 18 if a"
@@ -103,8 +106,8 @@ public final class RestoreCommand extends GroupCommand {
                         ExitCode.REFUSED,
                         "the backup is from another cluster, and would replace this one, " + other.get()
                                 + "; nothing was changed",
-                        "raftkvctl restore plan shows both clusters; to replace this cluster anyway: --confirm "
-                                + other.get());
+                        "raftkvctl restore plan shows both clusters; to replace this cluster anyway: "
+                                + command("--confirm %s", other.get()));
             }
             return confirmation.confirm(restore.plan(), other.get());
         }

@@ -43,6 +43,10 @@ record RestoreDestination(String node, String data, String aside, boolean ran, H
         return places;
     }
 
+    boolean isInEpoch(long epoch) {
+        return found != null && found.epoch() == epoch;
+    }
+
     public DataLocation forOperation(String operation) {
         return new DataLocation(Path.of(data), Optional.ofNullable(aside).map(Path::of), operation);
     }

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.restore;
 import static io.raftkv.ctl.base.remedy.ActionKind.RESTORE;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.BackupKey;
@@ -112,8 +113,7 @@ public final class RestoreOperation implements OperationKind {
     public Optional<Remedy> remedyWithout(Operation operation, List<String> lost) {
         return new LostNodeRemedy(
                         operation, operation.parameters(RestoreParameters.class).nodes(), lost)
-                .advise(RESTORE.on("BACKUP", " --without " + String.join(",", lost))
-                        .labeled("repeat the restore"));
+                .advise(RESTORE.on("BACKUP", RestoreAdvice.without(lost)).labeled("repeat the restore"));
     }
 
     private static Optional<Path> keyFile(RestoreParameters parameters) {
@@ -177,7 +177,9 @@ public final class RestoreOperation implements OperationKind {
         return restore.ofCluster(
                 epochStarter(restore, nodes, StartGuard.Purpose.RESTORE),
                 hostCheck(parameters, restore.operation())::requireRestorable,
-                preserveEvents.andThen(new TokenPreserver(invocation, nodes)::writeTo),
+                preserveEvents
+                        .andThen(new TokenPreserver(invocation, nodes)::writeTo)
+                        .andThen(new ReplacedRevisions(invocation, nodes)::recordRunning),
                 configure);
     }
 
@@ -192,6 +194,7 @@ public final class RestoreOperation implements OperationKind {
                 index -> {
                     if (index == NewEpochStarter.BOOTSTRAP_INDEX) {
                         hostCheck(restore.parameters(), restore.operation()).requireRestoredData();
+                        new ReplacedRevisions(invocation, nodes).recordSetAside(places);
                     } else {
                         preventEmptyBootstrap(places.get(index));
                     }
@@ -203,7 +206,7 @@ public final class RestoreOperation implements OperationKind {
      * set aside, but this node would bootstrap if it found no member.
      */
     private void preventEmptyBootstrap(RestoreDestination place) {
-        if (place.found() == null || place.found().epoch() != 0) {
+        if (!place.isInEpoch(0)) {
             return;
         }
         NodeEntry node = NodeArgument.entry(invocation.context(), place.node());
@@ -442,22 +445,47 @@ public final class RestoreOperation implements OperationKind {
 
     @Override
     public CommandReport conclude(Operation done) {
-        return report(done, finalBackup(done));
+        List<CtlException> gaps = new ArrayList<>();
+        CommandReport report = report(done, finalBackup(done, gaps::add));
+        RestoreParameters parameters = done.parameters(RestoreParameters.class);
+        if (parameters.cluster() != null) {
+            new ReplacedRevisions(invocation, NodeGroup.of(invocation, parameters.places()))
+                    .findReuse()
+                    .ifPresent(gaps::add);
+        }
+        return requireNoGaps(invocation, report, gaps);
+    }
+
+    /** Returns a completed operation's report, or prints the report and fails with what the result lacks. */
+    static CommandReport requireNoGaps(Invocation invocation, CommandReport report, List<CtlException> gaps) {
+        if (gaps.isEmpty()) {
+            return report;
+        }
+        invocation.print(report);
+        throw new CtlException(
+                ExitCode.PARTIAL,
+                gaps.stream().map(CtlException::getMessage).collect(Collectors.joining("; ")),
+                gaps.stream().flatMap(gap -> gap.remedy().stream()).collect(Collectors.joining("\n")));
     }
 
     @Override
     public List<String> concludeElsewhere(Operation done) {
         invocation.allowAnyCluster();
         new SuccessionRecorder(invocation, done).afterRestore(done.parameters(RestoreParameters.class));
-        return finalBackup(done).map(RestoreUndo::describe).stream().toList();
+        return finalBackup(done, gap -> {
+                    throw gap;
+                })
+                .map(RestoreUndo::describe)
+                .stream()
+                .toList();
     }
 
-    private Optional<RestoreUndo> finalBackup(Operation done) {
+    private Optional<RestoreUndo> finalBackup(Operation done, Consumer<CtlException> gaps) {
         RestoreParameters parameters = done.parameters(RestoreParameters.class);
         Duration limit = Collections.max(List.of(FinalBackup.TIME_LIMIT, invocation.timeout()));
         return parameters.cluster() == null
                 ? Optional.empty()
-                : new FinalBackup(invocation, parameters, done).create(limit);
+                : new FinalBackup(invocation, parameters, done).create(limit, gaps);
     }
 
     @Override

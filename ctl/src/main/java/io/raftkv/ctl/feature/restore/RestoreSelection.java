@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.BackupKey;
@@ -249,7 +251,8 @@ record RestoreSelection(
                 .filter(entry -> entry.mergeLevel() == null
                         || entry.epoch() != newest.end().epoch()
                         || entry.last().compareTo(newest.end().last()) > 0)
-                .forEach(entry -> notes.add(entry.id() + " is newer, but is not used: " + skipReason(chains, entry)));
+                .forEach(entry -> skipReason(chains, entry)
+                        .ifPresent(reason -> notes.add(entry.id() + " is newer, but is not used: " + reason)));
         return newest;
     }
 
@@ -257,19 +260,18 @@ record RestoreSelection(
         return new CtlException(
                 ExitCode.NOT_FOUND,
                 repository.location() + " has no backup that can be restored",
-                "raftkvctl repo check --repo " + repository.location());
+                command("raftkvctl repo check --repo %s", repository.location()));
     }
 
-    private static String skipReason(BackupChainResolver chains, CatalogEntry skipped) {
+    /** Returns empty for a usable backup, which was skipped only because it has no newer data. */
+    private static Optional<String> skipReason(BackupChainResolver chains, CatalogEntry skipped) {
         if (skipped.undoesRestore()) {
-            return "it is the final backup of the data that restore " + skipped.finalBefore()
-                    + " replaced; to undo that restore, specify the backup's ID";
+            return Optional.of("it is the final backup of the data that restore " + skipped.finalBefore()
+                    + " replaced; to undo that restore, specify the backup's ID");
         }
         return chains.chain(skipped.id())
-                .flatMap(chain -> chain.end().checkFailure())
-                .map(failure -> failure + "; to use it anyway, specify its ID")
-                .or(() -> chains.problem(skipped.id()))
-                .orElse("it cannot be restored");
+                .map(chain -> chain.end().checkFailure().map(failure -> failure + "; to use it anyway, specify its ID"))
+                .orElseGet(() -> Optional.of(chains.problem(skipped.id()).orElse("it cannot be restored")));
     }
 
     /**
@@ -318,8 +320,8 @@ record RestoreSelection(
                         ExitCode.DAMAGED,
                         named.id() + " cannot be restored: "
                                 + chains.problem(named.id()).orElse("its archive is missing, or its size has changed"),
-                        "to restore the newest usable backup: raftkvctl restore plan latest --repo "
-                                + repository.location()));
+                        "to restore the newest usable backup: "
+                                + command("raftkvctl restore plan latest --repo %s", repository.location())));
     }
 
     private static String alternative(BackupChain other) {

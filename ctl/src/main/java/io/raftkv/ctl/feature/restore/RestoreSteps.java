@@ -258,6 +258,9 @@ record RestoreSteps(
         @Override
         public void execute(ProgressListener listener) throws IOException {
             epoch.ifPresent(starter -> starter.guardAndStop(NewEpochStarter.BOOTSTRAP_INDEX));
+            if (epoch.isEmpty()) {
+                ReplacedRevisions.recordLocal(data.location());
+            }
             data.move(DataMove.PUT_IN_PLACE);
         }
 

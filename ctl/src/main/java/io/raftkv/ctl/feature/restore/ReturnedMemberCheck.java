@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
@@ -40,7 +42,7 @@ record ReturnedMemberCheck(Invocation invocation, List<String> lost) {
                     "the lost members are back and serving clients, with " + status.leader()
                             + " as their leader; this recovery would discard their writes",
                     "stop the writers, and save those writes with raftkvctl backup create; then stop "
-                            + String.join(", ", lost) + "\nthen: raftkvctl op resume " + operation);
+                            + String.join(", ", lost) + command("\nthen: raftkvctl op resume %s", operation));
         }
     }
 

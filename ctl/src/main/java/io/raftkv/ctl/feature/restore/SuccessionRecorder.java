@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.api.cluster.NodeView;
 import io.raftkv.backup.BackupVerifier;
@@ -145,8 +147,8 @@ record SuccessionRecorder(Invocation invocation, Operation done) {
                         .containsAll(recorded.branches(successor.point().clusterId()))) {
                     invocation.info(location.name()
                             + " has backups of a branch that this operation is not known to have replaced. After the next"
-                            + " backup, review the branches: raftkvctl backup branch list --repo "
-                            + repository.location());
+                            + " backup, review the branches: "
+                            + command("raftkvctl backup branch list --repo %s", repository.location()));
                 }
             } catch (IOException | CtlException e) {
                 warnNotRecorded("repository " + location.name(), ErrorMessages.of(e));
@@ -155,8 +157,8 @@ record SuccessionRecorder(Invocation invocation, Operation done) {
     }
 
     private void warnNotRecorded(String where, String cause) {
-        invocation.warn("this operation was not recorded in " + where + " (" + cause
-                + "); to record it later: raftkvctl op " + (done.aborting() ? "abort " : "resume ") + done.id());
+        invocation.warn("this operation was not recorded in " + where + " (" + cause + "); to record it later: "
+                + command("raftkvctl op %s %s", done.aborting() ? "abort" : "resume", done.id()));
     }
 
     /** Returns the source repository, if there is one, followed by the named repositories. */

@@ -31,7 +31,15 @@ record Survivor(
     }
 
     boolean isUsable() {
-        return health != SurvivorHealth.UNUSABLE;
+        return health == SurvivorHealth.WHOLE || health == SurvivorHealth.DEGRADED;
+    }
+
+    boolean canVote() {
+        return isUsable() || health == SurvivorHealth.DELETED_BUT_VOTING;
+    }
+
+    boolean losesDataWhenStopped() {
+        return health == SurvivorHealth.DELETED || health == SurvivorHealth.DELETED_BUT_VOTING;
     }
 
     /** Returns the survivor as it counts once the operator has declared an epoch the real one. */

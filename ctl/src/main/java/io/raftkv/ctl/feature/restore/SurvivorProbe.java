@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.cluster.RemovedNode;
@@ -42,6 +44,8 @@ final class SurvivorProbe {
     private static final Duration INTERVAL = Duration.ofMillis(500);
     /** The state of a nonvoter in {@code /stats}. A nonvoter is a valid survivor. */
     private static final String LEARNER = "Learner";
+
+    private static final List<String> FILES_GONE = List.of(HealthProblem.FILES_DELETED, HealthProblem.FILES_MISSING);
 
     private final Invocation invocation;
     private final Context context;
@@ -124,9 +128,10 @@ final class SurvivorProbe {
             throw new CtlException(
                     ExitCode.USAGE,
                     "context " + context.name() + " has no nodes, so their hosts cannot be reached",
-                    "raftkvctl context add " + context.name()
-                            + " --replace --node id=node1,http=http://node1:8080,ssh=node1, with one --node"
-                            + " for each node");
+                    command(
+                                    "raftkvctl context add %s --replace --node id=node1,http=http://node1:8080,ssh=node1",
+                                    context.name())
+                            + ", with one --node for each node");
         }
         ClusterStatus clusterStatus = invocation.clusterProbe().collect();
         keptEpoch.ifPresent(kept -> requireHigherEpochsStopped(clusterStatus, kept));
@@ -267,7 +272,7 @@ final class SurvivorProbe {
         }
         if (starting && responding.isEmpty() && canRetry) {
             throw new NotSettledException(
-                    ExitCode.TIMEOUT, node.id() + " is starting", "raftkvctl node logs " + node.id());
+                    ExitCode.TIMEOUT, node.id() + " is starting", command("raftkvctl node logs %s", node.id()));
         }
         if (responding.isPresent() && responding.get().cluster() == null) {
             return ProbeResult.gone("its agent is running, but belongs to no cluster");
@@ -303,6 +308,7 @@ final class SurvivorProbe {
         String leader = "";
         Optional<String> fenceReason = Optional.empty();
         long higherEpoch = 0;
+        boolean deleted = false;
         try {
             AgentClient agent = invocation.client().at(node.http()).withTimeout(RESPONSE_TIMEOUT);
             StatsResponse stats = agent.stats();
@@ -322,6 +328,9 @@ final class SurvivorProbe {
                         .toList();
             }
             HealthResponse reportedHealth = agent.health();
+            deleted = LegacyMessageParser.problems(reportedHealth).stream()
+                    .map(HealthProblem::code)
+                    .anyMatch(FILES_GONE::contains);
             // An agent before 1.6 does not report the epoch, which is then read from its files.
             long lowerBound = epoch + 1;
             higherEpoch = EpochConflict.reportIn(LegacyMessageParser.problems(reportedHealth))
@@ -334,6 +343,17 @@ final class SurvivorProbe {
         }
         if (leader != null && !leader.isEmpty() && !isKeptAgainstHigherEpoch(clusterStatus, node.id())) {
             throw leaderFollowed(node.id() + " follows", leader);
+        }
+        if (deleted) {
+            return new Survivor(
+                    node.id(),
+                    cluster,
+                    epoch,
+                    extent,
+                    fenceReason.isEmpty() ? SurvivorHealth.DELETED_BUT_VOTING : SurvivorHealth.DELETED,
+                    higherEpoch,
+                    "its files were deleted, so stopping its agent destroys its copy of the data",
+                    members);
         }
         SurvivorHealth health = fenceReason.isEmpty() ? SurvivorHealth.WHOLE : SurvivorHealth.UNUSABLE;
         return new Survivor(node.id(), cluster, epoch, extent, health, higherEpoch, fenceReason.orElse(null), members);

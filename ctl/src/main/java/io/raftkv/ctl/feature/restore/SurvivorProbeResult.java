@@ -35,6 +35,14 @@ record SurvivorProbeResult(
         return keptEpoch.filter(kept -> kept < highest).map(kept -> highest);
     }
 
+    /** Returns the running survivors that keep their data when they are stopped. */
+    List<String> runningWithFiles() {
+        return running.stream()
+                .filter(node ->
+                        survivors.stream().noneMatch(each -> each.node().equals(node) && each.losesDataWhenStopped()))
+                .toList();
+    }
+
     /** Returns the survivors that cannot help to elect a leader. */
     List<String> unusable() {
         return survivors.stream()

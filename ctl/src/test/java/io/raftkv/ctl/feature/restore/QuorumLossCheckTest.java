@@ -41,6 +41,15 @@ final class QuorumLossCheckTest {
         assertThat(clusters).isEqualTo(3_279);
     }
 
+    @Test
+    void shouldNotCountALostNonvoterAsAVacancyForASpare() {
+        QuorumLossCheck loss = new QuorumLossCheck(
+                List.of(), Set.of(), List.of(new KnownMember("reader", false), new KnownMember("node2", true)), false);
+
+        assertThat(loss.missing()).containsExactly("reader", "node2");
+        assertThat(loss.missingVoters()).containsExactly("node2");
+    }
+
     /**
      * Each base-3 digit of {@code states}, starting with the lowest for node1, is 0 for lost, 1 for intact or 2 for
      * unusable.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.context.Context;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the refusals, plans and prompts of {@code recover quorum} against fake agents and hosts. The command never abandons
@@ -89,6 +92,12 @@ final class RecoverCommandTest {
                  "wal":{"last_index":%s,"last_term":%s},"state":{"key_count":57},
                  "snapshots":[{"chosen":true,"index":100,"term":2}]}""".formatted(CLUSTER, fields, members, index, term));
         Files.writeString(data(node).resolve("check"), "{\"findings\":[]}");
+    }
+
+    private void addIdentity(int node) throws IOException {
+        Files.writeString(
+                Files.createDirectories(data(node).resolve("raft")).resolve("identity"),
+                "{\"identity\":{\"epoch\":1}}");
     }
 
     /** Stops the agent. Its host is unreachable, because no fake host was created for it. */
@@ -331,6 +340,7 @@ final class RecoverCommandTest {
     void shouldSkipDamagedMemberAndReportResultingDataLoss() throws Exception {
         addSurvivor(1, 4, 120, "");
         addSurvivor(3, 4, 150, "");
+        addIdentity(3);
         lose(2);
         Files.writeString(data(3).resolve("check"), """
                 {"findings":[{"severity":"DAMAGE","file":"0001.wal","problem":"bad checksum"}]}""");
@@ -358,6 +368,7 @@ final class RecoverCommandTest {
         for (int old = 2; old <= 3; old++) {
             addSurvivor(old, 4, 110, "\"fenced\":\"an old copy, reported by node1\",");
             hosts.start(old, "activating");
+            addIdentity(old);
         }
 
         CtlRun run = run("recover", "quorum", "--dry-run");
@@ -424,6 +435,46 @@ final class RecoverCommandTest {
 
         assertThat(run.err()).contains("node2 is not used", "✗ node1: ").doesNotContain("you have not confirmed");
         assertThat(hosts.calls()).contains("host2 stop").doesNotContain("host2 start");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {HealthProblem.FILES_DELETED, HealthProblem.FILES_MISSING})
+    void shouldNotStopTheOnlyCopyOfNewerDataWithoutItsOwnConsent(String problem) throws Exception {
+        addSurvivor(1, 4, 120, "");
+        hosts.start(2, "active");
+        cluster.node(2).stopReplicating(problem);
+        cluster.node(2).vote().refuse();
+        lose(3);
+        String consent = "--accept-data-loss=" + CLUSTER;
+
+        CtlRun refused = run("recover", "quorum", "--yes", "--lost", "node3", consent);
+
+        assertThat(refused.code()).as(refused.err()).isEqualTo(ExitCode.REFUSED);
+        assertThat(refused.err()).contains("node2 has newer data than node1", "--accept-incomplete");
+        assertThat(hosts.calls()).doesNotContain("host2 stop");
+
+        CtlRun accepted = run("recover", "quorum", "--yes", "--lost", "node3", consent, "--accept-incomplete");
+
+        assertThat(accepted.err())
+                .contains("stopping its agent destroys its copy")
+                .doesNotContain("node2: set its data aside");
+        assertThat(hosts.calls()).contains("host2 stop");
+    }
+
+    @Test
+    void shouldKeepANodeWithDeletedFilesRunningIfTheOtherSurvivorTurnsOutCorrupt() throws Exception {
+        hosts.start(1, "active");
+        Files.writeString(data(1).resolve("inspect"), """
+                {"cluster_id":"%s","epoch":1,"start":"its log is corrupt"}""".formatted(CLUSTER));
+        hosts.start(2, "active");
+        cluster.node(2).stopReplicating(HealthProblem.FILES_DELETED);
+        cluster.node(2).vote().refuse();
+        lose(3);
+
+        CtlRun run = run("recover", "quorum", "--yes", "--lost", "node3", "--accept-data-loss=" + CLUSTER);
+
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.DAMAGED);
+        assertThat(hosts.calls()).contains("host1 stop").doesNotContain("host2 stop");
     }
 
     /** These members respond, but will never elect a leader. */

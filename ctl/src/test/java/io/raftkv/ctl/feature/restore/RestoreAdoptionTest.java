@@ -16,6 +16,7 @@ import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.cluster.AwaitVotersStep;
 import io.raftkv.ctl.base.cluster.HeldLease;
+import io.raftkv.ctl.base.cluster.PlacementClient;
 import io.raftkv.ctl.base.cluster.RecordCheck;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.LockedOperation;
@@ -300,7 +301,9 @@ final class RestoreAdoptionTest {
             team.as(
                     SECOND,
                     invocation -> assertThat(new FinalBackup(invocation, restore(SECOND), recorded(invocation))
-                                    .create(Duration.ofMillis(200)))
+                                    .create(Duration.ofMillis(200), gap -> {
+                                        throw gap;
+                                    }))
                             .isEmpty());
 
             assertThat(team.output()).contains("the final backup did not finish", "op resume " + ID + " --timeout 1h");
@@ -329,6 +332,7 @@ final class RestoreAdoptionTest {
                                 destinations,
                                 List.of(),
                                 List.of(),
+                                List.of(),
                                 null),
                         loss);
 
@@ -339,6 +343,40 @@ final class RestoreAdoptionTest {
                 assertThat(Path.of(destinations.get(0).data(), "old")).exists();
             }
         });
+    }
+
+    @Test
+    void shouldGiveASurvivingSpareTheRoleOfALostVoterAndNotOfALostNonvoter() throws IOException {
+        try (TwoAdministrators team = teamWithRunningNodes(RecoverOperation::new)) {
+            excludeNode3();
+            team.agents.node(1).epoch(DirectoryService.NEW_EPOCH);
+            team.agents.node(2).epoch(DirectoryService.NEW_EPOCH);
+            team.agents.node(3).stop();
+            destinations.forEach(destination -> services.get(destination.node()).stop(Duration.ZERO));
+            team.as(FIRST, invocation -> new PlacementClient(invocation.client()).setSpare("node2", true));
+            SurvivorPosition position = new SurvivorPosition(true, 10, "index 10", 9L, null);
+
+            team.run(
+                    FIRST,
+                    new RecoveryParameters(
+                            FIRST,
+                            point.clusterId(),
+                            1,
+                            null,
+                            position,
+                            destinations,
+                            List.of("reader", "voter"),
+                            List.of("voter"),
+                            List.of(),
+                            null),
+                    ID);
+
+            team.as(
+                    FIRST,
+                    invocation -> assertThat(List.of("node2", "reader", "voter"))
+                            .filteredOn(new PlacementClient(invocation.client())::isMarkedAsSpare)
+                            .containsExactly("voter"));
+        }
     }
 
     @Test

@@ -85,6 +85,14 @@ final class RestoreNodeSelectorTest {
         assertThat(plan.err()).contains(reason, remedy);
     }
 
+    @Test
+    void shouldRefuseToLeaveARunningMemberThatTheInventoryLacks() {
+        assertThat(run("context", "set", "prod", "--remove-node", "node3").code())
+                .isEqualTo(ExitCode.OK);
+
+        assertRefused(ExitCode.REFUSED, "node3 is running, but is not in the inventory", "raftkvctl context sync prod");
+    }
+
     private Path archiveOf(UUID clusterId) throws Exception {
         Path data = home.resolve("source");
         Path archive = home.resolve("archive.tar.gz");

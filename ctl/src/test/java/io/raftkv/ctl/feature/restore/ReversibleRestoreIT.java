@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
@@ -69,11 +70,52 @@ final class ReversibleRestoreIT {
         assertThat(ctl.succeed("backup", "branch", "list").out())
                 .contains("retired")
                 .doesNotContain("open");
+
+        // That backup's epoch is recent, so both restores get revisions that are ahead of the clock.
+        assertThat(ctl.succeed("restore", "plan", "latest").out()).doesNotContain("REVISIONS");
+        ctl.succeed("restore", "run", "latest", "--yes");
+        assertRevisionsRiseAcross(() -> ctl.succeed("restore", "run", "latest", "--yes"));
     }
 
     @Test
     @Tag("weekly-processes")
-    void shouldWarnIfTheFinalBackupFailsAndLetAnyAdministratorCreateIt() throws IOException {
+    void shouldNotRepeatTheRevisionsOfStoppedNodesOrOfADirectory() throws IOException {
+        start(1);
+        String first = home + "/first.tar.gz";
+        String recent = home + "/recent.tar.gz";
+        ctl.succeed("backup", "create", first);
+        ctl.succeed("restore", "run", first, "--yes");
+        ctl.succeed("backup", "create", recent);
+        ctl.succeed("restore", "run", recent, "--yes");
+        String directory = dataDirectory("playground", 0).toString();
+
+        assertRevisionsRiseAcross(() -> {
+            ctl.succeed("node", "stop", "node1", "--yes", "--accept-outage");
+            ctl.succeed("restore", "run", first, "--yes");
+        });
+        assertRevisionsRiseAcross(() -> {
+            ctl.succeed("node", "stop", "node1", "--yes", "--accept-outage");
+            ctl.succeed("restore", "run", recent, "--data-dir", directory, "--yes");
+            ctl.succeed("node", "start", "node1");
+        });
+    }
+
+    private void assertRevisionsRiseAcross(Runnable restore) throws IOException {
+        long replaced = write();
+        restore.run();
+        assertThat(write()).isGreaterThan(replaced);
+    }
+
+    private long write() throws IOException {
+        return Json.mapper()
+                .readTree(ctl.succeed("kv", "put", "token", "1", "-o", "json").out())
+                .findValue("revision")
+                .asLong();
+    }
+
+    @Test
+    @Tag("weekly-processes")
+    void shouldExitWithPartialIfTheFinalBackupFailsAndLetAnyAdministratorCreateIt() throws IOException {
         start(2);
         ctl.succeed("repo", "init", home + "/repository", "--name", "main");
         ctl.succeed("backup", "create");
@@ -82,7 +124,9 @@ final class ReversibleRestoreIT {
         Files.delete(incoming);
         Files.createFile(incoming);
 
-        CtlRun restore = ctl.succeed("restore", "run", "latest", "--yes");
+        CtlRun restore = ctl.ctl("restore", "run", "latest", "--yes");
+
+        assertThat(restore.code()).as(restore.err()).isEqualTo(ExitCode.PARTIAL);
 
         String operation = ctl.operations().get(0);
         assertThat(restore.err()).contains("the final backup failed", "to try again: raftkvctl op resume " + operation);

@@ -19,14 +19,14 @@ import org.junit.jupiter.api.Test;
 final class SurvivorSelectionTest {
     private static final int SURVIVORS = 3;
 
-    /** Covers all combinations of three survivors with terms 1 to 2, indexes 1 to 3 and any health: 5,832 clusters. */
+    /** Covers all combinations of three survivors with terms 1 to 2, indexes 1 to 3 and any health: 27,000 clusters. */
     @Test
     void shouldChooseTheLaterTermThenTheLongerLogAmongTheUsable() {
         int clusters = 0;
         for (List<Survivor> survivors : everyCluster()) {
             clusters++;
             List<Survivor> usable = survivors.stream()
-                    .filter(each -> each.health() != SurvivorHealth.UNUSABLE)
+                    .filter(each -> each.health() == SurvivorHealth.WHOLE || each.health() == SurvivorHealth.DEGRADED)
                     .toList();
             if (usable.isEmpty()) {
                 assertThatThrownBy(() -> SurvivorSelection.select(survivors, Optional.empty(), "restore"))
@@ -52,7 +52,7 @@ final class SurvivorSelectionTest {
                     .as("the order of the survivors is irrelevant")
                     .isEqualTo(chosen);
         }
-        assertThat(clusters).isEqualTo(5_832);
+        assertThat(clusters).isEqualTo(27_000);
     }
 
     /**
