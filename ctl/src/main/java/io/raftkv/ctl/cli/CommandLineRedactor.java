@@ -1,12 +1,12 @@
 package io.raftkv.ctl.cli;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.ctl.base.host.HostOutputRedactor;
-import io.raftkv.ctl.base.output.ShellCommand;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -48,11 +48,8 @@ final class CommandLineRedactor {
         List<String> words = masked.stream().anyMatch(word -> word.contains(MASK))
                 ? masked
                 : command.root().commandLine().getParseResult().originalArgs();
-        return "raftkvctl "
-                + words.stream()
-                        .map(HostOutputRedactor::of)
-                        .map(ShellCommand::quote)
-                        .collect(Collectors.joining(" "));
+        return command(
+                "raftkvctl %s", words.stream().map(HostOutputRedactor::of).toList());
     }
 
     /** Returns whether the command makes changes and is not a dry run. */

@@ -1,12 +1,13 @@
 package io.raftkv.ctl.cli;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import java.io.IOException;
 import java.io.InputStream;
@@ -142,7 +143,7 @@ public final class ConfirmationPrompt {
                     plan.title() + ": confirmation is required, but input is not interactive" + addressing(),
                     requiredName == null
                             ? "--yes, or --dry-run to see the plan"
-                            : "--confirm " + ShellCommand.quote(requiredName));
+                            : command("--confirm %s", requiredName));
         }
         show(plan, output);
         prompt(requiredName, output);

@@ -13,7 +13,6 @@ import io.raftkv.ctl.base.cluster.NodeAddressSelector;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextStore;
-import io.raftkv.ctl.base.context.LearnedClusterIds;
 import io.raftkv.ctl.base.context.NoContextSelectedException;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostConnector;
@@ -62,6 +61,7 @@ public final class Invocation implements Closeable {
     private String operation;
     private String parentCommand;
     private boolean anyCluster;
+    private boolean toleratesOtherCluster;
     private HostConnector hosts;
     private Duration timeoutOverride;
     private volatile ClusterStatus lastStatus;
@@ -92,6 +92,7 @@ public final class Invocation implements Closeable {
         Invocation copy = new Invocation(registry, selected, environment, to);
         copy.parentCommand = parentCommand;
         copy.anyCluster = anyCluster;
+        copy.toleratesOtherCluster = toleratesOtherCluster;
         copy.contextIsUnstored = contextIsUnstored;
         return copy;
     }
@@ -224,6 +225,7 @@ public final class Invocation implements Closeable {
      * file is unusable, the previous settings remain.
      */
     public void reconnect() {
+        learnClusterId();
         Context previous = context();
         AgentClient previousClient = client();
         addresses = new NodeAddressSelector();
@@ -247,6 +249,30 @@ public final class Invocation implements Closeable {
             closeClient();
         }
         anyCluster = true;
+    }
+
+    /**
+     * Lets a diagnosis or a repair continue if only another cluster responds. A probe then reports that cluster's agents
+     * as down instead of failing, and {@link #client} still refuses them.
+     */
+    public void tolerateOtherCluster() {
+        toleratesOtherCluster = true;
+    }
+
+    /** Returns the cluster ID that the context pins or has learned. */
+    public Optional<String> expectedCluster() {
+        return ContextClusterId.of(this, contextIsUnstored).expected();
+    }
+
+    /** Returns the context with the cluster ID that its clients must check. */
+    private Context checkedContext() {
+        return context().withClusterId(anyCluster ? Optional.empty() : expectedCluster());
+    }
+
+    /** Makes the context belong to the cluster that this command has just created, restored or recovered. */
+    public void adoptCluster() {
+        allowAnyCluster();
+        Optional.ofNullable(clusterProbe().collect().clusterId()).ifPresent(ContextClusterId.of(this, false)::replace);
     }
 
     /** Journals a command line with each subsequent operation. See {@link Operation#parentCommand}. */
@@ -324,8 +350,7 @@ public final class Invocation implements Closeable {
 
     private AgentClient newClient() {
         OperatorIdentity self = OperatorIdentity.of(environment);
-        Context target = anyCluster ? context().withoutClusterId() : context();
-        AgentClient created = AgentClient.of(target, options.tokenSource(context(), environment), timeout())
+        AgentClient created = AgentClient.of(checkedContext(), options.tokenSource(context(), environment), timeout())
                 .withHeader(AgentClient.OPERATOR_HEADER, self.user() + "@" + self.host());
         return operation == null ? created : created.withHeader(AgentClient.OPERATION_HEADER, operation);
     }
@@ -426,7 +451,7 @@ public final class Invocation implements Closeable {
     }
 
     public SelectedContext selectedContext() {
-        return new SelectedContext(this::context, this::contextStore, this::reloadContext);
+        return new SelectedContext(this::checkedContext, this::contextStore, this::reloadContext);
     }
 
     public LoginService login() {
@@ -447,7 +472,14 @@ public final class Invocation implements Closeable {
     }
 
     public ClusterProbe clusterProbe() {
-        return new ClusterProbe(client(), context(), timeout(), addresses, status -> lastStatus = status);
+        return new ClusterProbe(client(), context(), timeout(), addresses, this::observe);
+    }
+
+    private void observe(ClusterStatus status) {
+        lastStatus = status;
+        if (!toleratesOtherCluster) {
+            status.requireOwnCluster();
+        }
     }
 
     /** Returns the result of the latest probe, and probes the cluster only if there was none. */
@@ -477,31 +509,12 @@ public final class Invocation implements Closeable {
         return status == null ? Optional.empty() : Optional.ofNullable(status.clusterId());
     }
 
-    /** Records which cluster has responded at a stored context's own endpoints, and warns if that has changed. */
+    /** Lets a context that has no cluster ID yet learn the ID of the cluster that has responded. */
     void learnClusterId() {
-        Optional<String> id = respondingClusterId();
-        if (id.isEmpty()
-                || context == null
-                || context.clusterId().isPresent()
-                || context.name().equals(Context.LOCAL.name())
-                || contextIsUnstored
-                || anyCluster
-                || options.endpointsOverride(environment).isPresent()) {
-            return;
-        }
-        LearnedClusterIds learned = LearnedClusterIds.of(environment);
-        Optional<String> previous = learned.find(context).filter(known -> !known.equals(id.get()));
-        // The ID extends a context's protection to other contexts, so another responder must not replace it.
-        if (previous.isEmpty() || !context.isProtected()) {
-            learned.learn(context, id.get());
-        }
-        if (previous.isPresent()) {
-            warn("context " + context.name() + " now leads to cluster " + id.get() + " instead of " + previous.get()
-                    + ". If you have not replaced the cluster, check the endpoints: raftkvctl context show "
-                    + context.name()
-                    + (context.isProtected()
-                            ? ". Otherwise: raftkvctl context set " + context.name() + " --cluster-id " + id.get()
-                            : ""));
+        if (context != null && !anyCluster) {
+            respondingClusterId()
+                    .ifPresent(
+                            id -> ContextClusterId.of(this, contextIsUnstored).learn(id));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.cli;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.ABANDON;
 import static io.raftkv.ctl.base.remedy.ActionKind.ABORT;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
@@ -113,7 +114,7 @@ public record OperationAdvice(Invocation invocation) {
                 description + " was interrupted and is not finished; nothing was changed",
                 withoutHosts(other, unreachableHosts(other))
                         .orElseGet(() -> nextStep(other)
-                                .or((reversible ? "or: raftkvctl op abort " + other.id() + "\n" : "")
+                                .or((reversible ? "or: " + command("raftkvctl op abort %s", other.id()) + "\n" : "")
                                         + "if that fails: raftkvctl doctor"))
                         .steps());
     }

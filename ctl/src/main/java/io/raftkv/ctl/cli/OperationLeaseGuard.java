@@ -1,5 +1,7 @@
 package io.raftkv.ctl.cli;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
@@ -93,7 +95,8 @@ final class OperationLeaseGuard implements StepGuard, AutoCloseable {
                     ExitCode.LOCKED,
                     "operation " + id + " lost its lease and stopped before '" + step.description() + "': "
                             + e.getMessage(),
-                    "raftkvctl lease show; once the other operation has ended: raftkvctl op resume " + id,
+                    "raftkvctl lease show; once the other operation has ended: "
+                            + command("raftkvctl op resume %s", id),
                     e);
         }
     }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.cli;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.ClusterTag;
@@ -90,7 +92,7 @@ final class OperationPublisher implements AutoCloseable {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "another administrator has begun to roll back operation " + current.id(),
-                    "raftkvctl op abort " + current.id());
+                    command("raftkvctl op abort %s", current.id()));
         }
         Operation next =
                 aborting ? current : current.with(new JournalRecord.Intended(number, System.currentTimeMillis()));
@@ -165,8 +167,9 @@ final class OperationPublisher implements AutoCloseable {
         String message = "the state of operation " + operation.id() + " was not recorded in the cluster ("
                 + cause.getMessage() + ")";
         if (inCluster && operation.ended().isPresent()) {
-            invocation.warn(message + ", so other administrators may see it as unfinished; to record it: raftkvctl op "
-                    + (operation.ended().get().as() == OperationOutcome.DONE ? "resume " : "abort ") + operation.id());
+            String verb = operation.ended().get().as() == OperationOutcome.DONE ? "resume" : "abort";
+            invocation.warn(message + ", so other administrators may see it as unfinished; to record it: "
+                    + command("raftkvctl op %s %s", verb, operation.id()));
         } else {
             invocation.output().verbose(message);
         }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.cli;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.RunningNodeUnreachableException;
@@ -63,6 +65,7 @@ public final class OperationRunner {
     /** @param beforeStart runs once the plan has been checked under the lease */
     public Operation execute(OperationKind kind, Procedure procedure, String id, Runnable beforeStart)
             throws IOException {
+        allowNewCluster(kind, procedure.parameters());
         boolean shared = kind.isShared(procedure.parameters());
         Optional<Long> epoch =
                 shared ? Optional.ofNullable(invocation.latestStatus().epoch()) : Optional.empty();
@@ -92,6 +95,17 @@ public final class OperationRunner {
                 return run(kind, procedure, open, publisher);
             }
         }
+    }
+
+    private void allowNewCluster(OperationKind kind, JsonNode parameters) {
+        if (kind.replacesCluster(parameters)) {
+            invocation.allowAnyCluster();
+        }
+    }
+
+    private Procedure rebuild(OperationKind kind, Operation operation) throws IOException {
+        allowNewCluster(kind, operation.begun().parameters());
+        return check(operation, () -> kind.rebuild(operation));
     }
 
     /** Runs a procedure under a new operation ID and prints the result. */
@@ -147,7 +161,7 @@ public final class OperationRunner {
             }
             return open.operation();
         }
-        Procedure procedure = check(open.operation(), () -> kind.rebuild(open.operation()));
+        Procedure procedure = rebuild(kind, open.operation());
         open.append(new JournalRecord.Resumed(operator, System.currentTimeMillis()));
         try (OperationLeaseGuard lease = lease(kind, open.operation());
                 OperationPublisher publisher = publisher(kind, open.operation(), lease)) {
@@ -181,6 +195,9 @@ public final class OperationRunner {
             throw e;
         }
         publisher.publish(open.operation());
+        if (kind.replacesCluster(procedure.parameters())) {
+            invocation.adoptCluster();
+        }
         cleanUp(kind, open.operation());
         return open.operation();
     }
@@ -190,7 +207,8 @@ public final class OperationRunner {
         try {
             kind.cleanUp(done);
         } catch (IOException | CtlException e) {
-            output.warn("cleanup failed (" + ErrorMessages.of(e) + "); try again: raftkvctl op resume " + done.id());
+            output.warn("cleanup failed (" + ErrorMessages.of(e) + "); try again: "
+                    + command("raftkvctl op resume %s", done.id()));
         }
     }
 
@@ -247,7 +265,7 @@ public final class OperationRunner {
             kind.afterRollback(open.operation());
             return open.operation();
         }
-        Procedure procedure = check(open.operation(), () -> kind.rebuild(open.operation()));
+        Procedure procedure = rebuild(kind, open.operation());
         try (GracefulStopHandler stop = new GracefulStopHandler(output);
                 OperationProgressPrinter progress = new OperationProgressPrinter(output);
                 OperationLeaseGuard lease = lease(kind, open.operation());
@@ -332,8 +350,8 @@ public final class OperationRunner {
             String id = operation.id();
             String state = aborting
                     ? " is not rolled back; try again: "
-                    : " is not finished; resume: raftkvctl op resume " + id + "   roll back: ";
-            output.info("operation " + id + state + "raftkvctl op abort " + id);
+                    : " is not finished; resume: " + command("raftkvctl op resume %s", id) + "   roll back: ";
+            output.info("operation " + id + state + command("raftkvctl op abort %s", id));
         }
     }
 
@@ -342,7 +360,8 @@ public final class OperationRunner {
             throw new CtlException(
                     ExitCode.INTERRUPTED,
                     "stopped between two steps",
-                    "raftkvctl op " + verb + " " + id + (verb.equals("resume") ? ", or raftkvctl op abort " + id : ""));
+                    command("raftkvctl op %s %s", verb, id)
+                            + (verb.equals("resume") ? ", or " + command("raftkvctl op abort %s", id) : ""));
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.cli;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.cluster.ClusterOperationRecords;
@@ -112,7 +114,8 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
                     ExitCode.LOCKED,
                     "another machine still holds the lease of operation " + operation.id() + " ("
                             + operation.begun().title() + "); nothing was changed",
-                    "wait for the operation to finish; to see its progress: raftkvctl op show " + operation.id());
+                    "wait for the operation to finish; to see its progress: "
+                            + command("raftkvctl op show %s", operation.id()));
         }
         deadline.pause(POLL_INTERVAL);
         invocation.clusterProbe().collect(); // The leader may have changed.
@@ -140,7 +143,7 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
                     ExitCode.LOCKED,
                     "operation " + operation.id() + " (" + operation.begun().title()
                             + ") was still running, and has now ended; this command changed nothing",
-                    "check whether the command is still needed: raftkvctl op show " + operation.id());
+                    "check whether the command is still needed: " + command("raftkvctl op show %s", operation.id()));
         }
         return operation;
     }
@@ -208,7 +211,8 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
             invocation.output().verbose(unverified.getMessage());
             invocation.warn("this machine cannot verify the record of operation " + done.id()
                     + ", so it has not recorded the operation or created a final backup in any repository; "
-                    + done.begun().operator().describe() + " can do that: raftkvctl op resume " + done.id());
+                    + done.begun().operator().describe() + " can do that: "
+                    + command("raftkvctl op resume %s", done.id()));
             return List.of();
         }
         return kind.get().concludeElsewhere(verified);
@@ -292,7 +296,8 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
                     ? new HostException(
                             e.problem(),
                             e.getMessage(),
-                            "if the host is permanently lost: raftkvctl op abort --as-it-stands " + recorded.id()
+                            "if the host is permanently lost: "
+                                    + command("raftkvctl op abort --as-it-stands %s", recorded.id())
                                     + "\nthen: raftkvctl doctor\notherwise, bring the host back")
                     : e;
         } catch (CtlException e) {

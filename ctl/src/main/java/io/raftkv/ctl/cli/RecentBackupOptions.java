@@ -4,6 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.service.repository.BranchTree;
 import io.raftkv.ctl.service.repository.CatalogEntry;
@@ -46,13 +47,10 @@ public final class RecentBackupOptions {
         try {
             location = repository.location(invocation);
         } catch (CtlException e) {
-            throw new CtlException(
+            throw Hazard.NO_BACKUP.refusal(
                     e.exitCode(),
                     "this operation requires a backup: " + e.getMessage(),
-                    e.remedy()
-                            .map(remedy -> remedy + "; to continue without a backup: --no-backup")
-                            .orElse("--no-backup"),
-                    e);
+                    e.remedySteps().orElse("--repo DIR"));
         }
         Duration maxAge = ageMax();
         Repository opened = RepositoryOption.open(invocation, location);

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.cli;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ValueParsers;
 import io.raftkv.ctl.base.context.NamedRepository;
@@ -111,7 +113,7 @@ public final class RepositoryOption {
                     ExitCode.NOT_FOUND,
                     "there is no repository '" + given + "'",
                     known.isEmpty()
-                            ? "raftkvctl repo init DIR --name " + given
+                            ? command("raftkvctl repo init DIR --name %s", given)
                             : "known repositories: "
                                     + String.join(
                                             ", ",

@@ -99,18 +99,4 @@ final class ClusterProtectionTest {
         assertThat(run.code()).isEqualTo(ExitCode.OK);
         assertThat(run.err()).contains("the protected context prod");
     }
-
-    @Test
-    void shouldWarnOnceOfAChangedIdAndLearnNothingFromOtherEndpoints() {
-        ctl().run("kv", "list", "--context", "staging");
-        ctl().run("kv", "list", "--context", "staging", "--endpoints", prodAlias());
-        staging.node(1).clusterId("5a000000-0000-4000-8000-000000000003");
-
-        CtlRun changed = ctl().run("kv", "put", "k", "v", "--context", "staging");
-
-        assertThat(changed.code()).isEqualTo(ExitCode.OK);
-        assertThat(changed.err()).containsOnlyOnce("instead of " + STAGING_ID);
-        assertThat(ctl().run("kv", "put", "k", "v", "--context", "staging").err())
-                .isEmpty();
-    }
 }

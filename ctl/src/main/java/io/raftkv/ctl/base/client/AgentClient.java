@@ -82,7 +82,7 @@ public final class AgentClient implements Closeable {
     private final List<Endpoint> endpoints;
     private final SocketTransport transport;
     private final TokenSource token;
-    private final Optional<String> expectedClusterId;
+    private final Optional<ExpectedCluster> expected;
     private final Duration timeout;
     private final Map<String, String> extraHeaders;
     private final ClusterTagGuard guard;
@@ -93,17 +93,17 @@ public final class AgentClient implements Closeable {
             List<Endpoint> endpoints,
             SocketTransport transport,
             TokenSource token,
-            Optional<String> expectedClusterId,
+            Optional<ExpectedCluster> expected,
             Duration timeout,
             Map<String, String> extraHeaders) {
         this.endpoints = endpoints;
         this.transport = transport;
         this.token = token;
-        this.expectedClusterId = expectedClusterId;
+        this.expected = expected;
         this.timeout = timeout;
         this.extraHeaders = Map.copyOf(extraHeaders);
-        this.guard = new ClusterTagGuard(expectedClusterId);
-        this.lockGuard = ClusterTagGuard.followingEpochs(expectedClusterId);
+        this.guard = new ClusterTagGuard(expected);
+        this.lockGuard = ClusterTagGuard.followingEpochs(expected);
         this.requestSender = new RequestSender(endpoints, transport, guard, token);
     }
 
@@ -120,7 +120,17 @@ public final class AgentClient implements Closeable {
         List<Endpoint> endpoints =
                 context.endpoints().stream().map(Endpoint::parse).toList();
         SocketTransport transport = new SocketTransport(new ReloadingTlsConnector(context.tls()));
-        return new AgentClient(endpoints, transport, token, context.clusterId(), timeout, Map.of());
+        Optional<ExpectedCluster> expected = context.clusterId().map(id -> new ExpectedCluster(context.name(), id));
+        return new AgentClient(endpoints, transport, token, expected, timeout, Map.of());
+    }
+
+    public Optional<ExpectedCluster> expectedCluster() {
+        return expected;
+    }
+
+    /** Returns a client that also talks to other clusters, for a diagnosis that reports them. */
+    public AgentClient forAnyCluster() {
+        return new AgentClient(endpoints, transport, token, Optional.empty(), timeout, extraHeaders);
     }
 
     /**
@@ -128,8 +138,7 @@ public final class AgentClient implements Closeable {
      * {@link #cluster()} to see which cluster responded.
      */
     public AgentClient at(String endpoint) {
-        return new AgentClient(
-                List.of(Endpoint.parse(endpoint)), transport, token, expectedClusterId, timeout, extraHeaders);
+        return new AgentClient(List.of(Endpoint.parse(endpoint)), transport, token, expected, timeout, extraHeaders);
     }
 
     /**
@@ -140,7 +149,7 @@ public final class AgentClient implements Closeable {
         Duration effective = time.compareTo(timeout) < 0
                 ? Collections.min(List.of(time.plus(transport.latencyAllowance()), timeout))
                 : time;
-        return new AgentClient(endpoints, transport, token, expectedClusterId, effective, extraHeaders);
+        return new AgentClient(endpoints, transport, token, expected, effective, extraHeaders);
     }
 
     /** Tries these endpoints last, in all clients that share this client's connections. Replaces the previous set. */
@@ -167,7 +176,7 @@ public final class AgentClient implements Closeable {
     public AgentClient withHeader(String name, String text) {
         Map<String, String> merged = new HashMap<>(extraHeaders);
         merged.put(name, text.replaceAll("[^\\x20-\\x7e]", "?"));
-        return new AgentClient(endpoints, transport, token, expectedClusterId, timeout, merged);
+        return new AgentClient(endpoints, transport, token, expected, timeout, merged);
     }
 
     public List<Endpoint> endpoints() {

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.base.client;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.RequestEffect;
@@ -73,9 +75,8 @@ public final class AgentException extends CtlException {
     }
 
     private static String prefixRemedy(Map<String, String> details) {
-        String prefix = details.get("prefix");
-        return "raftkvctl kv " + ("watch".equals(details.get("verb")) ? "watch " : "list ")
-                + (prefix.matches("[\\w./:@-]+") ? prefix : "'" + prefix.replace("'", "'\\''") + "'");
+        String verb = "watch".equals(details.get("verb")) ? "watch" : "list";
+        return command("raftkvctl kv %s %s", verb, details.get("prefix"));
     }
 
     /** Returns the remedy, or {@code null} if the agent's message is sufficient. */

@@ -6,17 +6,17 @@ import java.util.Optional;
 
 /** Checks the cluster tag of every response, so that a command never mixes two clusters or two epochs. */
 final class ClusterTagGuard {
-    private final Optional<String> expectedClusterId;
+    private final Optional<ExpectedCluster> expected;
     private final boolean followsEpochs;
     private ClusterTag seen;
     private Endpoint seenAt;
 
-    ClusterTagGuard(Optional<String> expectedClusterId) {
-        this(expectedClusterId, false);
+    ClusterTagGuard(Optional<ExpectedCluster> expected) {
+        this(expected, false);
     }
 
-    private ClusterTagGuard(Optional<String> expectedClusterId, boolean followsEpochs) {
-        this.expectedClusterId = expectedClusterId;
+    private ClusterTagGuard(Optional<ExpectedCluster> expected, boolean followsEpochs) {
+        this.expected = expected;
         this.followsEpochs = followsEpochs;
     }
 
@@ -24,8 +24,8 @@ final class ClusterTagGuard {
      * Returns a guard for clients that outlive a restore. It accepts a later epoch of the same cluster, but never an
      * earlier one.
      */
-    static ClusterTagGuard followingEpochs(Optional<String> expectedClusterId) {
-        return new ClusterTagGuard(expectedClusterId, true);
+    static ClusterTagGuard followingEpochs(Optional<ExpectedCluster> expected) {
+        return new ClusterTagGuard(expected, true);
     }
 
     synchronized Optional<ClusterTag> seen() {
@@ -38,18 +38,12 @@ final class ClusterTagGuard {
      * @throws CtlException if it does not match the expected cluster or earlier responses
      */
     synchronized void check(Endpoint endpoint, HttpReply reply) {
-        Optional<ClusterTag> tag = reply.header(ClusterTag.HEADER).flatMap(ClusterTag::parse);
+        Optional<ClusterTag> tag = reply.clusterTag();
         if (tag.isEmpty()) {
             return;
         }
-        if (expectedClusterId.isPresent()
-                && !expectedClusterId.get().equals(tag.get().clusterId())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    endpoint + " belongs to cluster " + tag.get().clusterId() + ", but the context expects "
-                            + expectedClusterId.get(),
-                    "check --context; if you intentionally bootstrapped a new cluster, change"
-                            + " cluster_id in the context");
+        if (expected.isPresent() && !expected.get().id().equals(tag.get().clusterId())) {
+            throw new OtherClusterException(endpoint.toString(), tag.get().clusterId(), expected.get());
         }
         if (seen == null || (followsEpochs && tag.get().follows(seen))) {
             seen = tag.get();

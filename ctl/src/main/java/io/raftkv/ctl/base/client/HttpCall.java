@@ -12,6 +12,9 @@ import java.util.Map;
 record HttpCall(String method, String target, Map<String, String> headers, byte[] body) {
     private static final byte[] EMPTY_BODY = new byte[0];
 
+    /** A cheap request that needs no token, and whose response identifies the server. */
+    static final HttpCall PROBE = get("/version");
+
     static HttpCall get(String target) {
         return new HttpCall("GET", target, Map.of(), EMPTY_BODY);
     }

@@ -32,7 +32,6 @@ public final class PrometheusClient implements Closeable {
 
     private final Map<String, String> headers;
     private final SocketTransport transport;
-    private final RequestSender requestSender;
     private final Duration timeout;
 
     /**
@@ -66,8 +65,6 @@ public final class PrometheusClient implements Closeable {
                 .map(text -> Map.of("Authorization", "Basic " + text))
                 .orElse(Map.of());
         this.transport = new SocketTransport(TlsSockets.withSystemAuthorities(tls));
-        this.requestSender = new RequestSender(
-                List.of(endpoint), transport, new ClusterTagGuard(Optional.empty()), Optional.empty());
         this.timeout = timeout;
     }
 
@@ -126,12 +123,9 @@ public final class PrometheusClient implements Closeable {
     private JsonNode data(String target) {
         JsonNode response;
         try {
-            HttpReply reply = requestSender.send(new HttpCall("GET", path + target, headers, new byte[0]), timeout);
-            response = Json.mapper().readTree(reply.body());
+            response = Json.mapper().readTree(get(target));
         } catch (IOException notJson) {
             response = MissingNode.getInstance();
-        } catch (CtlException e) {
-            throw translateError(e);
         }
         if (!"success".equals(response.path("status").asText())) {
             throw new CtlException(ExitCode.FAILURE, url() + " did not return a Prometheus API response", EXAMPLE);
@@ -139,27 +133,35 @@ public final class PrometheusClient implements Closeable {
         return response.path("data");
     }
 
-    /** Rewrites an error for Prometheus, because its original remedy refers to agents. */
-    private CtlException translateError(CtlException e) {
-        if (RequestSender.isCertificateRejected(e)) {
-            return new CtlException(
-                    e.exitCode(),
+    private byte[] get(String target) {
+        String remedy = "check that Prometheus is running at this address and path: " + EXAMPLE;
+        HttpReply reply;
+        try {
+            reply = transport.send(endpoint, new HttpCall("GET", path + target, headers, new byte[0]), timeout);
+        } catch (TlsHandshakeException e) {
+            throw new CtlException(
+                    ExitCode.FAILURE,
                     "Prometheus: " + e.getMessage(),
                     "check that the Prometheus certificate matches the host name; if it uses its own CA,"
                             + " put that CA and the cluster's CA into one file: --ca FILE",
-                    e.getCause());
+                    e);
+        } catch (TransportException e) {
+            ExitCode code = e.isTimeout() ? ExitCode.TIMEOUT : ExitCode.FAILURE;
+            throw new CtlException(code, "Prometheus at " + url() + ": " + e.getMessage(), remedy, e);
         }
-        return e.exitCode() == ExitCode.ACCESS_DENIED
-                ? new CtlException(
-                        e.exitCode(),
-                        url() + (headers.isEmpty() ? " requires authentication" : " rejected the credentials"),
-                        "--login-file FILE, where FILE contains USER:PASSWORD",
-                        e)
-                : new CtlException(
-                        e.exitCode(),
-                        "Prometheus at " + url() + ": " + e.getMessage(),
-                        "check that Prometheus is running at this address and path: " + EXAMPLE,
-                        e);
+        if (reply.status() == 401 || reply.status() == 403) {
+            throw new CtlException(
+                    ExitCode.ACCESS_DENIED,
+                    url() + (headers.isEmpty() ? " requires authentication" : " rejected the credentials"),
+                    "--login-file FILE, where FILE contains USER:PASSWORD");
+        }
+        if (!reply.isSuccess()) {
+            throw new CtlException(
+                    ExitCode.FAILURE,
+                    "Prometheus at " + url() + " responded with HTTP status " + reply.status(),
+                    remedy);
+        }
+        return reply.body();
     }
 
     private static List<JsonNode> items(JsonNode array) {

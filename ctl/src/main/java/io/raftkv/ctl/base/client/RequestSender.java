@@ -9,6 +9,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Json;
 import io.raftkv.api.RequestEffect;
+import io.raftkv.api.cluster.InitStatus;
 import io.raftkv.api.cluster.LeaderResponse;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.ctl.base.output.CtlException;
@@ -24,7 +25,8 @@ import java.util.function.Function;
 
 /**
  * Sends requests with failover between endpoints. A request is retried only if it is a read or is known to have had no
- * effect. Retries stop at the deadline or after a bounded number of rounds.
+ * effect. Retries stop at the deadline or after a bounded number of rounds. Only the expected cluster's agents receive
+ * a write, and only their responses are results.
  */
 public final class RequestSender {
     private static final String AUTHORIZATION = "Authorization";
@@ -45,7 +47,6 @@ public final class RequestSender {
 
     private static final Duration LEADER_PROBE_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final HttpCall PROBE = new HttpCall("GET", "/version", Map.of(), new byte[0]);
     private static final Duration MAX_PROBE_TIMEOUT = Duration.ofSeconds(5);
     /**
      * Agents include an error body with every error. From this status up, a response without one comes from a load
@@ -58,10 +59,6 @@ public final class RequestSender {
     private final ClusterTagGuard guard;
     private final TokenSource token;
     private volatile int preferred;
-
-    RequestSender(List<Endpoint> endpoints, SocketTransport transport, ClusterTagGuard guard, Optional<String> token) {
-        this(endpoints, transport, guard, TokenSource.fixed(token));
-    }
 
     RequestSender(List<Endpoint> endpoints, SocketTransport transport, ClusterTagGuard guard, TokenSource token) {
         this.endpoints = List.copyOf(endpoints);
@@ -104,8 +101,10 @@ public final class RequestSender {
                     anyResponded = true;
                     lastError = refused;
                     leaderless = refused.errorCode() == ErrorCode.NO_LEADER ? refused : leaderless;
+                } catch (OtherClusterException otherCluster) {
+                    lastError = lastError instanceof AgentException ? lastError : otherCluster;
                 } catch (NoResponseException noResponse) {
-                    lastError = lastError instanceof AgentException ? lastError : noResponse;
+                    lastError = lastError == null || lastError instanceof NoResponseException ? noResponse : lastError;
                 }
                 if (deadline.isExpired()) {
                     throw lastError;
@@ -145,7 +144,8 @@ public final class RequestSender {
             return false;
         }
         try {
-            transport.send(endpoint, PROBE, share.compareTo(MAX_PROBE_TIMEOUT) < 0 ? share : MAX_PROBE_TIMEOUT);
+            transport.send(
+                    endpoint, HttpCall.PROBE, share.compareTo(MAX_PROBE_TIMEOUT) < 0 ? share : MAX_PROBE_TIMEOUT);
             return false;
         } catch (TransportException e) {
             return e.isTimeout(); // The request itself reports any other error.
@@ -166,6 +166,7 @@ public final class RequestSender {
             HttpReply reply = transport.send(endpoint, probe, remaining.compareTo(limit) < 0 ? remaining : limit);
             guard.check(endpoint, reply);
             return !reply.isSuccess()
+                    || reply.clusterTag().isEmpty()
                     || !json(reply, LeaderResponse.class).leader().isEmpty();
         } catch (TransportException unreachable) {
             return false;
@@ -186,11 +187,13 @@ public final class RequestSender {
         Endpoint endpoint = endpoints.get(0);
         try {
             StreamedReply reply = transport.stream(endpoint, call, timeout, stall);
-            guard.check(endpoint, reply.head());
-            if (reply.head().isSuccess()) {
+            try {
+                requireResult(endpoint, call, reply.head());
                 return reply;
+            } catch (CtlException e) {
+                reply.connection().close();
+                throw e;
             }
-            throw error(endpoint, call, reply.head());
         } catch (TransportException e) {
             throw new NoResponseException(e);
         }
@@ -238,20 +241,53 @@ public final class RequestSender {
     private HttpReply sendTo(Endpoint endpoint, HttpCall call, Deadline deadline) throws NoResponseException {
         try {
             Duration remaining = deadline.remaining();
-            HttpReply reply = transport.send(
-                    endpoint, call, remaining.compareTo(MIN_ATTEMPT_TIMEOUT) < 0 ? MIN_ATTEMPT_TIMEOUT : remaining);
-            guard.check(endpoint, reply);
-            if (reply.isSuccess()) {
-                return reply;
-            }
-            throw error(endpoint, call, reply);
+            Duration timeout = remaining.compareTo(MIN_ATTEMPT_TIMEOUT) < 0 ? MIN_ATTEMPT_TIMEOUT : remaining;
+            HttpReply reply = call.isRead()
+                    ? transport.send(endpoint, call, timeout)
+                    : transport.sendIfIdentified(
+                            endpoint, call, timeout, identity -> requireRecipient(endpoint, call, identity));
+            requireResult(endpoint, call, reply);
+            return reply;
         } catch (TransportException e) {
             if (e.effect() == RequestEffect.NONE || call.isRead()) {
                 throw new NoResponseException(e);
             }
-            throw new AgentException(
-                    ErrorCode.OUTCOME_UNKNOWN, e.getMessage() + "; the request may still have taken effect");
+            throw unknownOutcome(e.getMessage());
         }
+    }
+
+    /** Refuses to send a write to anything but the expected cluster, or to a starting agent that it initializes. */
+    private void requireRecipient(Endpoint endpoint, HttpCall write, HttpReply identity) {
+        guard.check(endpoint, identity);
+        if (identity.clusterTag().isEmpty()) {
+            CtlException refusal = error(endpoint, HttpCall.PROBE, identity);
+            boolean starting = refusal instanceof AgentException agent && agent.errorCode() == ErrorCode.NOT_READY;
+            if (!starting || !write.target().startsWith(InitStatus.PATH)) {
+                throw refusal;
+            }
+        }
+    }
+
+    /** Throws unless the response is a success from the expected cluster, or a starting agent's {@link InitStatus}. */
+    private void requireResult(Endpoint endpoint, HttpCall call, HttpReply reply) {
+        try {
+            guard.check(endpoint, reply);
+        } catch (CtlException otherCluster) {
+            // Only a proxy can deliver a write elsewhere than the previous request on its connection.
+            throw call.isRead() ? otherCluster : unknownOutcome(otherCluster.getMessage());
+        }
+        boolean fromAgent = reply.clusterTag().isPresent()
+                || (call.target().startsWith(InitStatus.PATH)
+                        && parse(reply, InitStatus.class)
+                                .map(InitStatus::nodeId)
+                                .isPresent());
+        if (!reply.isSuccess() || !fromAgent) {
+            throw error(endpoint, call, reply);
+        }
+    }
+
+    private static AgentException unknownOutcome(String problem) {
+        return new AgentException(ErrorCode.OUTCOME_UNKNOWN, problem + "; the request may still have taken effect");
     }
 
     /** Signals that no agent responded and that the request had no effect. */
@@ -271,12 +307,14 @@ public final class RequestSender {
                             + " context: raftkvctl login --host NODE");
         }
 
-        /** Reports that a proxy responded instead of an agent. */
+        /** Reports that a proxy or another server responded instead of an agent. */
         NoResponseException(Endpoint endpoint, int status) {
             super(
                     ExitCode.FAILURE,
-                    proxyErrorMessage(endpoint, status),
-                    "check that the proxy can reach a running agent");
+                    notAnAgent(endpoint, status),
+                    status >= PROXY_STATUS_MIN
+                            ? "check that the proxy can reach a running agent"
+                            : "check --endpoints and --context; a proxy must pass on the X-Raftkv-Cluster header");
         }
 
         @Override
@@ -285,8 +323,11 @@ public final class RequestSender {
         }
     }
 
-    private static String proxyErrorMessage(Endpoint endpoint, int status) {
-        return endpoint + " is a proxy that got no response from an agent (HTTP status " + status + ")";
+    private static String notAnAgent(Endpoint endpoint, int status) {
+        String server = status >= PROXY_STATUS_MIN
+                ? " is a proxy that got no response from an agent"
+                : " responded, but not as a RaftKV agent";
+        return endpoint + server + " (HTTP status " + status + ")";
     }
 
     /** Describes an agent that is waiting to start. The cause has the details, and is wrapped to prevent retries. */
@@ -303,7 +344,10 @@ public final class RequestSender {
 
     private static CtlException error(Endpoint endpoint, HttpCall call, HttpReply reply) {
         int status = reply.status();
-        Optional<ApiError> error = apiError(reply);
+        boolean tagged = reply.clusterTag().isPresent();
+        // Without the header, only a known code shows that the error is a starting agent's.
+        Optional<ApiError> error =
+                apiError(reply).filter(body -> !reply.isSuccess() && (tagged || codeOf(body.code(), null) != null));
         if (error.filter(body -> ApiError.HTTPS_REQUIRED.equals(body.error())).isPresent()) {
             return new NoResponseException(endpoint);
         }
@@ -315,19 +359,17 @@ public final class RequestSender {
                     : new AgentException(code, body.error(), body.details());
         }
         Optional<HealthResponse> waiting =
-                health(reply).filter(body -> body.nodeId() != null && body.reasons() != null);
+                parse(reply, HealthResponse.class).filter(body -> body.nodeId() != null && body.reasons() != null);
         if (waiting.isPresent()) {
             return startupError(endpoint, waiting.get());
         }
-        if (status < PROXY_STATUS_MIN) {
+        // A proxy's own rejection, such as 401 or 413, means what an agent's would. Its 404 says nothing about the
+        // agent.
+        if (status >= 400 && status < PROXY_STATUS_MIN && (tagged || status != 404)) {
             return new AgentException(
                     codeOf(status), "the response has HTTP status " + status + " and no error message");
         }
-        return call.isRead()
-                ? new NoResponseException(endpoint, status)
-                : new AgentException(
-                        ErrorCode.OUTCOME_UNKNOWN,
-                        proxyErrorMessage(endpoint, status) + "; the request may still have taken effect");
+        return call.isRead() ? new NoResponseException(endpoint, status) : unknownOutcome(notAnAgent(endpoint, status));
     }
 
     /**
@@ -361,9 +403,9 @@ public final class RequestSender {
         return texts;
     }
 
-    private static Optional<HealthResponse> health(HttpReply reply) {
+    private static <T> Optional<T> parse(HttpReply reply, Class<T> type) {
         try {
-            return Optional.ofNullable(Json.mapper().readValue(reply.body(), HealthResponse.class));
+            return Optional.ofNullable(Json.mapper().readValue(reply.body(), type));
         } catch (IOException e) {
             return Optional.empty();
         }

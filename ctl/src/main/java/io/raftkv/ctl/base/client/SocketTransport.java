@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
@@ -68,15 +69,56 @@ final class SocketTransport implements Closeable {
      */
     HttpReply send(Endpoint endpoint, HttpCall call, Duration timeout) throws TransportException {
         Deadline deadline = Deadline.in(timeout);
-        HttpConnection connection = takeIdle(endpoint);
-        if (connection == null) {
+        HttpConnection connection = acquire(endpoint, deadline);
+        HttpReply reply = roundTrip(connection, endpoint, call, deadline);
+        release(endpoint, connection);
+        return reply;
+    }
+
+    /**
+     * Sends a request only after the server has identified itself on the same connection. A proxy that closes every
+     * connection after one response is identified on the previous connection.
+     *
+     * @param check receives the connection's latest response, or that to {@link HttpCall#PROBE}, and throws to refuse
+     */
+    HttpReply sendIfIdentified(Endpoint endpoint, HttpCall call, Duration timeout, Consumer<HttpReply> check)
+            throws TransportException {
+        Deadline deadline = Deadline.in(timeout);
+        HttpConnection connection = acquire(endpoint, deadline);
+        try {
+            check.accept(
+                    connection.identity != null
+                            ? connection.identity
+                            : roundTrip(connection, endpoint, HttpCall.PROBE, deadline));
+        } catch (TlsHandshakeException e) {
+            throw e;
+        } catch (TransportException e) {
+            throw new TransportException(RequestEffect.NONE, e.isTimeout(), e.getMessage(), e.getCause());
+        } catch (RuntimeException refused) {
+            connection.close();
+            throw refused;
+        }
+        if (!connection.isReusable()) {
+            connection.close();
             connection = connect(endpoint, deadline);
         }
+        HttpReply reply = roundTrip(connection, endpoint, call, deadline);
+        release(endpoint, connection);
+        return reply;
+    }
+
+    private HttpConnection acquire(Endpoint endpoint, Deadline deadline) throws TransportException {
+        HttpConnection idleConnection = takeIdle(endpoint);
+        return idleConnection != null ? idleConnection : connect(endpoint, deadline);
+    }
+
+    private HttpReply roundTrip(HttpConnection connection, Endpoint endpoint, HttpCall call, Deadline deadline)
+            throws TransportException {
         try {
             long sentNanos = System.nanoTime();
             HttpReply reply = exchange(connection, endpoint, call, deadline);
             recordResponseTime(System.nanoTime() - sentNanos);
-            release(endpoint, connection);
+            connection.identity = reply.clusterTag().isPresent() ? reply.withoutBody() : null;
             return reply;
         } catch (IOException e) {
             connection.close();
@@ -246,6 +288,8 @@ final class SocketTransport implements Closeable {
         private final HttpReader reader;
         private long lastUsedNanos = System.nanoTime();
         private long writtenBytes;
+        /** The head of the latest response if it named a cluster, and otherwise {@code null}. */
+        private HttpReply identity;
 
         /**
          * Creates a connection.

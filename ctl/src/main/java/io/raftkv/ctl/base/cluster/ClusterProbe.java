@@ -8,6 +8,8 @@ import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.ClockCheck;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.client.ExpectedCluster;
+import io.raftkv.ctl.base.client.OtherClusterException;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
@@ -164,8 +166,11 @@ public final class ClusterProbe {
             Map<String, NodeProbeResult> probes = new LinkedHashMap<>();
             probeAll(threads, knownEndpoints(), probes, deadline);
             probeAll(threads, endpointsOfOtherMembers(probes), probes, deadline);
+            if (probes.values().stream().noneMatch(probe -> probe.failure().isEmpty() && isOwn(probe))) {
+                probes.replaceAll((endpoint, probe) -> isOwn(probe) ? probe : rejectOtherCluster(probe));
+            }
             probes.forEach((endpoint, probe) -> probe.nodeId().ifPresent(id -> addresses.responded(id, endpoint)));
-            ClusterStatus status = new ClusterStatusAssembler(context, List.copyOf(probes.values()))
+            ClusterStatus status = new ClusterStatusAssembler(context, List.copyOf(probes.values()), this::isOwn)
                     .collect(endpoint ->
                             new HostRecordClient(client.withTimeout(perNode).at(endpoint)).removals());
             client.deprioritize(unusableEndpoints(probes.values(), status));
@@ -173,6 +178,20 @@ public final class ClusterProbe {
         } finally {
             threads.shutdownNow();
         }
+    }
+
+    /** Returns false for another cluster's agent, which is diagnosed, but never represents the context's cluster. */
+    private boolean isOwn(NodeProbeResult probe) {
+        Optional<String> expected = client.expectedCluster().map(ExpectedCluster::id);
+        return expected.isEmpty() || probe.clusterId().isEmpty() || expected.equals(probe.clusterId());
+    }
+
+    private NodeProbeResult rejectOtherCluster(NodeProbeResult probe) {
+        CtlException refusal = new OtherClusterException(
+                probe.endpoint(),
+                probe.clusterId().orElseThrow(),
+                client.expectedCluster().orElseThrow());
+        return NodeProbeResult.failed(probe.endpoint(), refusal.getMessage(), refusal);
     }
 
     /** Returns the endpoints at which a change might hang, leaving its outcome unknown, or reach a nonmember. */
@@ -199,11 +218,12 @@ public final class ClusterProbe {
      * Returns the endpoints of the remaining members. Members are matched by ID, because one list may use localhost
      * where another uses the host name.
      */
-    private static Set<String> endpointsOfOtherMembers(Map<String, NodeProbeResult> probes) {
+    private Set<String> endpointsOfOtherMembers(Map<String, NodeProbeResult> probes) {
+        List<NodeProbeResult> own = probes.values().stream().filter(this::isOwn).toList();
         Set<String> respondedIds = new LinkedHashSet<>();
-        probes.values().forEach(probe -> probe.nodeId().ifPresent(respondedIds::add));
+        own.forEach(probe -> probe.nodeId().ifPresent(respondedIds::add));
         Set<String> others = new LinkedHashSet<>();
-        for (NodeProbeResult probe : probes.values()) {
+        for (NodeProbeResult probe : own) {
             for (NodeView member : probe.members()) {
                 if (member.http() != null && !member.http().isBlank() && !respondedIds.contains(member.id())) {
                     others.add(Endpoint.parse(member.http()).toString());
@@ -245,7 +265,7 @@ public final class ClusterProbe {
     }
 
     private NodeProbeResult probe(String endpoint) {
-        AgentClient agent = client.at(endpoint).withTimeout(perNode);
+        AgentClient agent = client.forAnyCluster().at(endpoint).withTimeout(perNode);
         try {
             return withStats(endpoint, agent, ClockCheck.health(agent), agent.nodes());
         } catch (CtlException e) {

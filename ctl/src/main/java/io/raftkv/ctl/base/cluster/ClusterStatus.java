@@ -5,6 +5,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
 import io.raftkv.api.cluster.Placement;
+import io.raftkv.ctl.base.client.OtherClusterException;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.remedy.ActionKind;
 import io.raftkv.ctl.base.remedy.Remedy;
@@ -260,5 +261,14 @@ public record ClusterStatus(
                                 && node.answersLeader()
                                 && !node.lacksLeader()
                                 && (node.id().equals(leader) || (node.lag() != null && node.lag() <= lagMax)));
+    }
+
+    /** @throws OtherClusterException if agents respond, but none belongs to the context's cluster */
+    public void requireOwnCluster() {
+        for (NodeStatus node : nodes) {
+            if (node.refusal() instanceof OtherClusterException otherCluster) {
+                throw otherCluster;
+            }
+        }
     }
 }

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,13 +37,14 @@ final class ClusterStatusAssembler {
     private final Optional<NodeProbeResult> authoritativeProbe;
     private final Optional<List<NodeView>> loggedMembers;
 
-    ClusterStatusAssembler(Context context, List<NodeProbeResult> probes) {
+    /** @param own selects the responses that may represent the context's cluster */
+    ClusterStatusAssembler(Context context, List<NodeProbeResult> probes, Predicate<NodeProbeResult> own) {
         this.context = context;
         this.probes = probes;
         for (NodeProbeResult probe : probes) {
             probe.nodeId().filter(id -> !isImpostor(probe)).ifPresent(id -> byNode.put(id, probe));
         }
-        authoritativeProbe = authoritativeProbe();
+        authoritativeProbe = authoritativeProbe(own);
         loggedMembers = loggedMembers();
     }
 
@@ -147,8 +149,9 @@ final class ClusterStatusAssembler {
      * Selects the authoritative response: the leader with the highest epoch and term, or else any node that responded.
      * Epochs of different clusters are unrelated, so a larger working cluster takes precedence.
      */
-    private Optional<NodeProbeResult> authoritativeProbe() {
+    private Optional<NodeProbeResult> authoritativeProbe(Predicate<NodeProbeResult> own) {
         return probes.stream()
+                .filter(own)
                 .filter(probe -> probe.failure().isEmpty() && !isImpostor(probe))
                 .max(Comparator.comparingLong(this::workingClusterSize)
                         .thenComparingLong(

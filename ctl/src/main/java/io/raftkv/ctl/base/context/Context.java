@@ -78,11 +78,6 @@ public record Context(
         return new Context(name, isProtected, clusterId, urls, tokenFile, tls, nodes, prometheus);
     }
 
-    /** Returns a copy that accepts any cluster at the same endpoints. */
-    public Context withoutClusterId() {
-        return withClusterId(Optional.empty());
-    }
-
     public Context withClusterId(Optional<String> id) {
         return new Context(name, isProtected, id, endpoints, tokenFile, tls, nodes, prometheus);
     }

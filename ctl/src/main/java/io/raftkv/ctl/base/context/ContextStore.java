@@ -1,5 +1,7 @@
 package io.raftkv.ctl.base.context;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.disk.UserPath;
@@ -130,7 +132,7 @@ public final class ContextStore {
                 ExitCode.NOT_FOUND,
                 "there is no context '" + name + "'",
                 all.isEmpty()
-                        ? "raftkvctl context add " + name + " --endpoints http://HOST:8080"
+                        ? command("raftkvctl context add %s --endpoints http://HOST:8080", name)
                         : "known contexts: "
                                 + String.join(
                                         ", ", all.stream().map(Context::name).toList()));

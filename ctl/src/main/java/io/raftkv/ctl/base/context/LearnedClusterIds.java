@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The IDs of the clusters that last responded at each context's endpoints. They are kept in the state directory, because
+ * The IDs of the clusters that first responded at each context's endpoints. They are kept in the state directory, because
  * earlier versions reject unknown keys in the context file. Each context has a file with the ID and then the endpoints,
  * one per line. A file that cannot be read or written only means that the ID is unknown.
  */
@@ -55,7 +55,7 @@ public record LearnedClusterIds(Path directory) {
         try {
             Files.deleteIfExists(directory.resolve(context));
         } catch (IOException readOnlyStateDirectory) {
-            // The next command reports a changed ID.
+            // The next command is refused, and prints how to set the ID.
         }
     }
 

@@ -71,6 +71,11 @@ public interface OperationKind extends ProcedureKind {
         return false;
     }
 
+    /** Returns whether the operation may put a cluster with another ID behind its context, which then adopts that ID. */
+    default boolean replacesCluster(JsonNode parameters) {
+        return false;
+    }
+
     /** Returns which steps need the operation lease. By default, all do. */
     default LeasePolicy lease(JsonNode parameters) {
         return LeasePolicy.ALL_STEPS;

@@ -35,8 +35,9 @@ record ClusterInventory(
     /** @throws CtlException if there is no leader, because another node's member list may be incomplete */
     static ClusterInventory fetch(Invocation invocation, AgentClient client, Context context) {
         NodeAddressSelector addresses = new NodeAddressSelector();
-        ClusterStatus status =
-                new ClusterProbe(client, context, invocation.timeout(), addresses, collected -> {}).collectWithRetry();
+        ClusterStatus status = new ClusterProbe(
+                        client, context, invocation.timeout(), addresses, ClusterStatus::requireOwnCluster)
+                .collectWithRetry();
         if (status.verdict() == ClusterVerdict.UNREACHABLE) {
             NodeStatus first = status.nodes().get(0);
             throw new CtlException(

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.context;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextStore;
@@ -34,7 +36,9 @@ final class ContextArgument {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
                     "there is no context yet",
-                    "raftkvctl context sync " + name(invocation).orElse("NAME") + " --host HOST");
+                    command(
+                            "raftkvctl context sync %s --host HOST",
+                            name(invocation).orElse("NAME")));
         }
         return name(invocation).map(store::require).orElseGet(store::current);
     }

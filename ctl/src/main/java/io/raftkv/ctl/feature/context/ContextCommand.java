@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextFile;
 import io.raftkv.ctl.base.context.ContextStore;
+import io.raftkv.ctl.base.context.LearnedClusterIds;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.context.PrometheusEndpoint;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -68,7 +69,7 @@ public final class ContextCommand extends GroupCommand {
         @Option(
                 names = "--cluster-id",
                 paramLabel = "UUID",
-                description = "Reject nodes that report a different cluster ID.")
+                description = "ID of the only cluster to accept (default: the first cluster that responds).")
         private String clusterId;
 
         @Option(
@@ -259,10 +260,16 @@ public final class ContextCommand extends GroupCommand {
                     context.tokenFile().map(Path::toString).orElse(null),
                     context.prometheus().map(PrometheusEndpoint::url).orElse(null),
                     context.nodes().stream().map(ContextShowCommand::node).toList());
+            Optional<String> learned =
+                    LearnedClusterIds.of(invocation.environment()).find(context);
             CommandReport report = CommandReport.of("Context", contextDetails)
                     .line("name        ", contextDetails.name())
                     .line("protected   ", contextDetails.isProtected() ? "yes" : "no")
-                    .line("cluster ID  ", context.clusterId().orElse("any"))
+                    .line(
+                            "cluster ID  ",
+                            context.clusterId()
+                                    .or(() -> learned.map(id -> id + " (learned)"))
+                                    .orElse("not known yet"))
                     .line("endpoints   ", String.join(", ", contextDetails.endpoints()))
                     .line(
                             "token file  ",
@@ -321,14 +328,16 @@ public final class ContextCommand extends GroupCommand {
             invocation.print(CommandReport.of("ContextChoice", Map.of("current_context", name))
                     .line("now using ", name)
                     .name(name));
+            ExitCode result = ExitCode.OK;
             for (String variable : List.of("RAFTKVCTL_CONTEXT", "RAFTKVCTL_ENDPOINTS")) {
                 String value = invocation.environment().getOrDefault(variable, "");
                 if (!value.isBlank() && !value.equals(name)) {
                     invocation.warn("commands in this shell still use " + value + ", because " + variable
                             + " is set; to switch: unset " + variable);
+                    result = ExitCode.PARTIAL;
                 }
             }
-            return ExitCode.OK;
+            return result;
         }
     }
 
@@ -359,6 +368,7 @@ public final class ContextCommand extends GroupCommand {
             }
             if (!absent) {
                 file.without(name).save();
+                LearnedClusterIds.of(invocation.environment()).forget(name);
             }
             invocation.print(CommandReport.of(
                             "ContextChange",

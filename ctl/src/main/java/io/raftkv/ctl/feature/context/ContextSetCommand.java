@@ -64,7 +64,7 @@ final class ContextSetCommand extends LocalSetupCommand {
     @Option(
             names = "--cluster-id",
             paramLabel = "UUID",
-            description = "Reject nodes that report a different cluster ID.")
+            description = "ID of the only cluster to accept (default: the first cluster that responds).")
     private String clusterId;
 
     @Option(names = "--prometheus", paramLabel = "URL", description = "Prometheus server that monitors the cluster.")

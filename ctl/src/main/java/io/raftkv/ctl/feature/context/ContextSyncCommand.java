@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.context;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.context.Context;
@@ -82,8 +84,8 @@ final class ContextSyncCommand extends SetupCommand {
                     throw new CtlException(
                             ExitCode.REFUSED,
                             node.id() + " and " + status.leader() + " belong to different clusters",
-                            "remove the other cluster's node: raftkvctl context set " + status.name()
-                                    + " --remove-node ID");
+                            "remove the other cluster's node: "
+                                    + command("raftkvctl context set %s --remove-node ID", status.name()));
                 });
     }
 
@@ -92,12 +94,13 @@ final class ContextSyncCommand extends SetupCommand {
                 .orElseThrow(() -> new CtlException(
                         ExitCode.USAGE,
                         "--host needs a name for the new context",
-                        "raftkvctl context sync NAME --host " + host));
+                        command("raftkvctl context sync NAME --host %s", host)));
         if (invocation.contextStore().writable().context(name).isPresent()) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "there is already a context '" + name + "'",
-                    "to update it: raftkvctl context sync " + name + "; to log in again: raftkvctl login --host NODE");
+                    "to update it: " + command("raftkvctl context sync %s", name)
+                            + "; to log in again: raftkvctl login --host NODE");
         }
         SeedHost seed = new SeedHost(invocation, host);
         Context initial = seed.context(name);

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.context;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.api.node.ConfigResponse;
@@ -141,7 +143,7 @@ final class SeedHost {
             throw new CtlException(
                     e.exitCode(),
                     "context " + saved.name() + " was saved, but the login failed: " + e.getMessage(),
-                    "raftkvctl login --context " + saved.name() + " --host " + node.id(),
+                    command("raftkvctl login --context %s --host %s", saved.name(), node.id()),
                     e);
         }
     }

@@ -108,6 +108,7 @@ public final class DoctorCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
+        invocation.tolerateOtherCluster();
         Duration time = invocation
                 .explicitTimeout()
                 .filter(given -> given.compareTo(DEADLINE) > 0)

@@ -7,7 +7,6 @@ import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.client.ExitReason;
 import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.cluster.NodeStatus;
-import io.raftkv.ctl.base.context.LearnedClusterIds;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.DataIdentity;
 import io.raftkv.ctl.base.host.ExitLogReader;
@@ -115,8 +114,8 @@ record HostInspection(
                 .orElse(facts)
                 .with(
                         "other_store",
-                        LearnedClusterIds.of(invocation.environment())
-                                .expected(invocation.context())
+                        invocation
+                                .expectedCluster()
                                 .filter(data::isOtherStandaloneStore)
                                 .isPresent())
                 .with(

@@ -59,6 +59,7 @@ final class ClusterInitCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
+        invocation.allowAnyCluster();
         FirstMember first = retry(invocation, "the nodes to start", () -> findFirstMember(invocation.client()));
         requireExpectedCluster(invocation.context(), first.status());
         if (!new ConfirmationPrompt(invocation, change).confirm(plan(first.status()))) {
@@ -73,6 +74,7 @@ final class ClusterInitCommand extends CtlCommand {
                 invocation,
                 "the members to join the initialized cluster",
                 () -> requireVoters(first.client(), members.size()));
+        invocation.adoptCluster();
         invocation.print(CommandReport.of("ClusterInitialized", new Result(clusterId, members, restored))
                 .line("initialized cluster ", clusterId, restored ? " from the restored data" : "")
                 .name(clusterId));

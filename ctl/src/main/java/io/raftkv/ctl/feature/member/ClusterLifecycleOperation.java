@@ -119,6 +119,11 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
     }
 
     @Override
+    public boolean replacesCluster(JsonNode parameters) {
+        return isShared(parameters);
+    }
+
+    @Override
     public Optional<Adoption> adoption() {
         return Optional.empty();
     }

@@ -76,6 +76,7 @@ final class NodeLogsCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) {
+        invocation.tolerateOtherCluster();
         LogQuery query = query();
         LogFilter filter = new LogFilter(query, LogFilterLevel.parse(level));
         List<NodeEntry> nodes = nodes(invocation.context());

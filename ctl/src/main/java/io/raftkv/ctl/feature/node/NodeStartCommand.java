@@ -9,7 +9,6 @@ import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.Context;
-import io.raftkv.ctl.base.context.LearnedClusterIds;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.DataIdentity;
 import io.raftkv.ctl.base.host.HostService;
@@ -50,6 +49,7 @@ final class NodeStartCommand extends SetupCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
+        invocation.tolerateOtherCluster();
         NodeEntry entry = node.entry(invocation);
         ManagedNode managed = invocation.cluster().node(entry);
         HostService service = managed.service();
@@ -101,8 +101,7 @@ final class NodeStartCommand extends SetupCommand {
     }
 
     private static void requireNoOtherStore(Invocation invocation, NodeEntry entry) {
-        Optional<String> expected =
-                LearnedClusterIds.of(invocation.environment()).expected(invocation.context());
+        Optional<String> expected = invocation.expectedCluster();
         if (expected.isPresent()
                 && DataIdentity.read(invocation.hosts().host(entry), entry.dataDirectory())
                         .isOtherStandaloneStore(expected.get())) {
@@ -114,7 +113,7 @@ final class NodeStartCommand extends SetupCommand {
     /** Returns false only if the cluster has never responded to this machine, and no host has a member's data. */
     private static boolean mayExist(Invocation invocation) {
         Context context = invocation.context();
-        return LearnedClusterIds.of(invocation.environment()).expected(context).isPresent()
+        return invocation.expectedCluster().isPresent()
                 || invocation.clusterProbe().collect().verdict() != ClusterVerdict.UNREACHABLE
                 || Parallel.map(
                                 context.nodes(),

@@ -45,6 +45,7 @@ final class OpAbortCommand extends SingleOperationCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
+        invocation.tolerateOtherCluster();
         Optional<Operation> result = isLocal(invocation) ? abortOwn(invocation) : abortShared(invocation);
         if (result.isEmpty()) {
             return ExitCode.OK;

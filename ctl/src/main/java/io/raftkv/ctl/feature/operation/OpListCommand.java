@@ -36,6 +36,7 @@ final class OpListCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
+        invocation.tolerateOtherCluster();
         List<StoredOperation> journals =
                 OperationRunner.store(invocation.environment()).list();
         OperationCatalog catalog = new OperationCatalog(invocation);

@@ -37,6 +37,7 @@ final class OpResumeCommand extends SingleOperationCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
+        invocation.tolerateOtherCluster();
         (isLocal(invocation) ? resumeOwn(invocation) : resumeShared(invocation)).ifPresent(invocation::print);
         return ExitCode.OK;
     }

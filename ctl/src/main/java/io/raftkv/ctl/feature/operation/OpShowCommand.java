@@ -22,6 +22,7 @@ import picocli.CommandLine.Command;
 final class OpShowCommand extends SingleOperationCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
+        invocation.tolerateOtherCluster();
         invocation.print(isLocal(invocation) ? showOwn(invocation) : showShared(invocation));
         return ExitCode.OK;
     }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.playground;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -162,7 +164,7 @@ public final class PlaygroundCommand extends GroupCommand {
                     throw new CtlException(
                             ExitCode.REFUSED,
                             node.id() + " is not running",
-                            "raftkvctl playground start " + node.id() + " --name " + playground.name());
+                            command("raftkvctl playground start %s --name %s", node.id(), playground.name()));
                 }
                 try {
                     invocation.success(node.id() + " " + signal(playground, node));

@@ -5,7 +5,6 @@ import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextFile;
 import io.raftkv.ctl.base.context.ContextStore;
-import io.raftkv.ctl.base.context.LearnedClusterIds;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
@@ -22,9 +21,6 @@ final class PlaygroundContextUpdater {
     static void add(Playground playground, Invocation invocation) {
         ContextFile file = invocation.contextStore().writable();
         Optional<Context> existing = file.context(playground.name());
-        if (existing.isEmpty()) {
-            LearnedClusterIds.of(invocation.environment()).forget(playground.name());
-        }
         List<NodeEntry> nodes = playground.nodes().stream()
                 .map(node -> NodeEntry.local(
                         node.id(),

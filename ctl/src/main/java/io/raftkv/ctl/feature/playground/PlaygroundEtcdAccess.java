@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.playground;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Role;
 import io.raftkv.api.access.CreateTokenRequest;
@@ -99,7 +101,7 @@ record PlaygroundEtcdAccess(List<String> endpoints, String caFile, String certif
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "playground '" + playground.name() + "' is running, but was created without --etcd",
-                        "raftkvctl etcd enable --context " + playground.name());
+                        command("raftkvctl etcd enable --context %s", playground.name()));
             }
             RevisionHistoryEnabler.withDefaults(client).enable();
             Optional<Path> certificate = Optional.of(certificateOf(playground)).filter(Files::exists);

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.playground;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.StateDirectoryLocator;
 import io.raftkv.ctl.base.output.CtlException;
@@ -54,7 +56,7 @@ final class PlaygroundSelectionOptions {
                 .orElseThrow(() -> new CtlException(
                         ExitCode.NOT_FOUND,
                         "there is no playground '" + name() + "' in " + directory(environment),
-                        "raftkvctl playground start --name " + name()));
+                        command("raftkvctl playground start --name %s", name())));
     }
 
     /** Links a playground outside the state directory so that it can be found by name. */

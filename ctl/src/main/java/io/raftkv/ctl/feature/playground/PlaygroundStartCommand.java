@@ -1,7 +1,10 @@
 package io.raftkv.ctl.feature.playground;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.AgentBinaryInfo;
+import io.raftkv.ctl.base.context.LearnedClusterIds;
 import io.raftkv.ctl.base.host.AgentBinaryLocator;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -128,6 +131,7 @@ final class PlaygroundStartCommand extends CtlCommand {
             playground.bootstrap();
             startAndAwait(playground, playground.nodes(), invocation)
                     .awaitAllVoting(playground.nodes().get(0));
+            LearnedClusterIds.of(environment).forget(playground.name()); // that of an earlier playground
             PlaygroundContextUpdater.add(playground, invocation);
             if (access != null && access.isSecured()) {
                 logIn(securedSetup);
@@ -154,14 +158,14 @@ final class PlaygroundStartCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "playground '" + playground.name() + "' already exists and is not " + access,
-                    "raftkvctl playground stop --name " + playground.name() + ", or choose another --name");
+                    command("raftkvctl playground stop --name %s", playground.name()) + ", or choose another --name");
         }
         if (nodes != null && nodes != playground.nodes().size()) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "playground '" + playground.name() + "' already exists and has "
                             + playground.nodes().size() + " nodes",
-                    "raftkvctl playground stop --name " + playground.name() + ", or choose another --name");
+                    command("raftkvctl playground stop --name %s", playground.name()) + ", or choose another --name");
         }
         List<PlaygroundNode> selected = only.isEmpty()
                 ? playground.nodes()

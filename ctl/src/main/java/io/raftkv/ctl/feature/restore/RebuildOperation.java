@@ -83,6 +83,11 @@ public final class RebuildOperation implements OperationKind {
     }
 
     @Override
+    public boolean replacesCluster(JsonNode parameters) {
+        return isShared(parameters);
+    }
+
+    @Override
     public Optional<Adoption> adoption() {
         return Optional.of(new RebuildAdoption(invocation.context(), invocation.cluster(), Optional.empty(), false));
     }

@@ -139,6 +139,7 @@ final class RecoverClusterCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation original) throws IOException {
+        original.tolerateOtherCluster();
         if (original.globalOptions()
                 .token(Context.LOCAL, original.environment())
                 .isPresent()) {

@@ -85,6 +85,7 @@ public final class RecoverCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
+            invocation.tolerateOtherCluster();
             PreparedQuorumRecovery recovery = PreparedQuorumRecovery.prepare(
                     invocation,
                     new DataLossConsent(lost, accepted, Optional.ofNullable(keptEpoch), acceptIncomplete),

@@ -68,6 +68,7 @@ final class RecoverFenceCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
+        invocation.tolerateOtherCluster();
         ClusterStatus status = invocation.clusterProbe().collectWithRetry();
         if (!status.hasLeader() || status.clusterId() == null || status.epoch() == null) {
             throw new CtlException(

@@ -73,6 +73,11 @@ public final class RestoreOperation implements OperationKind {
     }
 
     @Override
+    public boolean replacesCluster(JsonNode parameters) {
+        return isShared(parameters);
+    }
+
+    @Override
     public Optional<Adoption> adoption() {
         return Optional.of(new RestoreAdoption(
                 invocation.context(),

@@ -33,6 +33,7 @@ public final class HealthCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) {
+        invocation.tolerateOtherCluster();
         ClusterProbe survey = invocation.clusterProbe();
         Optional<Deadline> deadline = invocation.explicitTimeout().map(Deadline::in);
         boolean repeated = watching.watch() || exitWhenHealthy;

@@ -35,6 +35,7 @@ public final class StatusCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) {
+        invocation.tolerateOtherCluster();
         ClusterProbe survey = invocation.clusterProbe();
         Notices notices = null;
         while (watching.watch() && !Thread.currentThread().isInterrupted()) {

@@ -54,6 +54,7 @@ final class SupportBundleCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
+        invocation.tolerateOtherCluster();
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         Instant from = TimeRange.parse(since, null, Duration.ZERO, now, ZoneId.systemDefault())
                 .since();

@@ -50,6 +50,7 @@ public final class TimelineCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) {
+        invocation.tolerateOtherCluster();
         Instant now = Instant.now();
         ZoneId zone = ZoneId.systemDefault();
         TimeRange timeRange = TimeRange.parse(since, until, DEFAULT_PERIOD, now, zone);

@@ -103,7 +103,11 @@ final class TlsAddCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         checkUsage();
         CertificateAuthority authority = ContextCaLoader.load(invocation);
-        return out == null ? installOnHost(invocation, authority) : writeToFile(invocation, authority);
+        if (out != null) {
+            return writeToFile(invocation, authority);
+        }
+        invocation.latestStatus().requireOwnCluster(); // The host may serve another cluster by now.
+        return installOnHost(invocation, authority);
     }
 
     private void checkUsage() {

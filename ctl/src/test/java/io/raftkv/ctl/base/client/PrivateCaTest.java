@@ -60,6 +60,7 @@ final class PrivateCaTest {
         server.setHttpsConfigurator(new HttpsConfigurator(context(keyStore)));
         server.createContext("/keys/k", exchange -> {
             byte[] value = "over TLS".getBytes(StandardCharsets.UTF_8);
+            exchange.getResponseHeaders().set("X-Raftkv-Cluster", "c1/1");
             exchange.getResponseHeaders().set("ETag", "\"1\"");
             exchange.sendResponseHeaders(200, value.length);
             exchange.getResponseBody().write(value);

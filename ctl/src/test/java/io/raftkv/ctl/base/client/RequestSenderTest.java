@@ -2,16 +2,19 @@ package io.raftkv.ctl.base.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,35 +51,74 @@ final class RequestSenderTest {
         assertThat(cluster.node(1).requests()).containsOnlyOnce("PUT /keys/k");
     }
 
-    @Test
-    void shouldReportUnknownWriteOutcomeOnProxyError() throws Exception {
-        for (int status : new int[] {502, 503, 504, 520}) {
-            HttpServer proxy = proxy(status);
-            try {
-                CtlRun run = CtlRun.with(home)
-                        .endpoints(url(proxy) + "," + cluster.endpoints())
-                        .run("kv", "put", "k", "v");
-
-                assertThat(run.code()).isEqualTo(ExitCode.TIMEOUT);
-                assertThat(run.err()).contains(url(proxy)).contains("check before you retry");
-                assertThat(cluster.keyCount()).isZero();
-            } finally {
-                proxy.stop(0);
-            }
-        }
-    }
-
+    /** The proxy passes the probe on to an agent, and then responds to the write itself. */
     @ParameterizedTest
-    @ValueSource(ints = {502, 503, 504, 520})
-    void shouldRetryReadOnAnotherEndpointAfterProxyError(int status) throws Exception {
-        CtlRun.with(home).endpoints(cluster.endpoints()).run("kv", "put", "k", "v");
+    @ValueSource(ints = {200, 302, 404, 502, 503, 504, 520})
+    void shouldReportUnknownWriteOutcomeIfNoAgentRespondsToTheWrite(int status) throws Exception {
         HttpServer proxy = proxy(status);
+        proxy.createContext("/version", exchange -> respondAsCluster(exchange, cluster.clusterId()));
         try {
             CtlRun run = CtlRun.with(home)
                     .endpoints(url(proxy) + "," + cluster.endpoints())
-                    .run("kv", "get", "k");
+                    .run("kv", "put", "k", "v");
 
-            assertThat(run.out()).as(run.err()).isEqualTo("v");
+            assertThat(run.code()).isEqualTo(ExitCode.TIMEOUT);
+            assertThat(run.err()).contains(url(proxy)).contains("check before you retry");
+            assertThat(cluster.keyCount()).isZero();
+        } finally {
+            proxy.stop(0);
+        }
+    }
+
+    @Test
+    void shouldReportUnknownWriteOutcomeIfAProxyDeliversItToAnotherCluster() throws Exception {
+        HttpServer proxy = proxy(200);
+        proxy.createContext("/version", exchange -> respondAsCluster(exchange, "first"));
+        proxy.createContext("/keys", exchange -> respondAsCluster(exchange, "second"));
+        try {
+            CtlRun run = CtlRun.with(home).endpoints(url(proxy)).run("kv", "put", "k", "v");
+
+            assertThat(run.code()).isEqualTo(ExitCode.TIMEOUT);
+            assertThat(run.err()).contains("second", "may still have taken effect");
+        } finally {
+            proxy.stop(0);
+        }
+    }
+
+    @Test
+    void shouldWriteThroughAProxyThatClosesEveryConnection() throws Exception {
+        HttpServer proxy = proxy(200);
+        for (String path : List.of("/version", "/keys")) {
+            proxy.createContext(path, exchange -> {
+                exchange.getResponseHeaders().set("Connection", "close");
+                respondAsCluster(exchange, cluster.clusterId());
+            });
+        }
+        try {
+            CtlRun run = CtlRun.with(home).endpoints(url(proxy)).run("kv", "put", "k", "v");
+
+            assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
+        } finally {
+            proxy.stop(0);
+        }
+    }
+
+    private static void respondAsCluster(HttpExchange exchange, String clusterId) throws IOException {
+        exchange.getRequestBody().readAllBytes();
+        exchange.getResponseHeaders().set("X-Raftkv-Cluster", clusterId + "/1");
+        exchange.sendResponseHeaders(200, -1);
+        exchange.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 302, 404, 502, 503, 504, 520})
+    void shouldUseTheNextEndpointIfTheFirstIsNotAnAgent(int status) throws Exception {
+        HttpServer proxy = proxy(status);
+        try {
+            CtlRun.Setup ctl = CtlRun.with(home).endpoints(url(proxy) + "," + cluster.endpoints());
+
+            assertThat(ctl.run("kv", "put", "k", "v").code()).isEqualTo(ExitCode.OK);
+            assertThat(ctl.run("kv", "get", "k").out()).isEqualTo("v");
         } finally {
             proxy.stop(0);
         }
@@ -99,13 +141,27 @@ final class RequestSenderTest {
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldTimeOutWhenPeerDoesNotRead() throws Exception {
-        try (ServerSocket nonReadingPeer = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+        CountDownLatch finished = new CountDownLatch(1);
+        HttpServer peer = proxy(200);
+        peer.createContext("/version", exchange -> respondAsCluster(exchange, cluster.clusterId()));
+        peer.createContext("/keys", exchange -> {
+            try {
+                finished.await();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        try {
             CtlRun run = CtlRun.with(home)
-                    .endpoints("http://127.0.0.1:" + nonReadingPeer.getLocalPort())
+                    .endpoints(url(peer))
                     .input(new byte[32 << 20])
-                    .run("kv", "put", "k", "-", "--timeout", "300ms");
+                    .run("kv", "put", "k", "-", "--timeout", "1s");
 
             assertThat(run.code()).isEqualTo(ExitCode.TIMEOUT);
+            assertThat(run.err()).contains("may still have taken effect");
+        } finally {
+            finished.countDown();
+            peer.stop(0);
         }
     }
 

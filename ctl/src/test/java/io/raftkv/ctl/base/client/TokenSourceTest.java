@@ -25,6 +25,7 @@ final class TokenSourceTest {
                     ? "{'revision':2,'changes':[{'op':'delete','key':'a','revision':2}]}\n"
                     : "{'revision':1}\n{'end':'UNAUTHENTICATED','error':'expired'}\n";
             Files.writeString(file, first ? "second" : "third");
+            exchange.getResponseHeaders().set("X-Raftkv-Cluster", "c1/1");
             exchange.sendResponseHeaders(first ? 401 : 200, 0);
             exchange.getResponseBody().write(lines.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
             exchange.close();

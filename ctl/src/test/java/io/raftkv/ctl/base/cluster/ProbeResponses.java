@@ -40,6 +40,6 @@ public final class ProbeResponses {
     }
 
     public ClusterStatus status(Context context) {
-        return new ClusterStatusAssembler(context, probes).collect(endpoint -> Map.of());
+        return new ClusterStatusAssembler(context, probes, probe -> true).collect(endpoint -> Map.of());
     }
 }

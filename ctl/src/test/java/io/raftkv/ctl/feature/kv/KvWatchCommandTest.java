@@ -183,7 +183,10 @@ final class KvWatchCommandTest {
     private void startNode(String... responses) throws IOException {
         Queue<String> script = new ConcurrentLinkedQueue<>(List.of(responses));
         HttpServer node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        node.createContext("/watch", exchange -> respond(exchange, script.poll()));
+        node.createContext("/watch", exchange -> {
+            exchange.getResponseHeaders().set("X-Raftkv-Cluster", "c1/1");
+            respond(exchange, script.poll());
+        });
         node.start();
         nodes.add(node);
     }

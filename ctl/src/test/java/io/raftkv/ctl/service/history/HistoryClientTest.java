@@ -31,6 +31,7 @@ final class HistoryClientTest {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 5);
         server.createContext("/admin/history", exchange -> {
             try (exchange) {
+                exchange.getResponseHeaders().set("X-Raftkv-Cluster", "c1/1");
                 Instant until =
                         Instant.parse(exchange.getRequestURI().getQuery().replaceFirst(".*until=", ""));
                 List<HistoryEvent> events = event.time().isBefore(until) ? List.of(event) : List.of();
