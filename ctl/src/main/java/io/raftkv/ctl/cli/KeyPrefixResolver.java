@@ -1,5 +1,7 @@
 package io.raftkv.ctl.cli;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.Optional;
@@ -40,8 +42,13 @@ public final class KeyPrefixResolver {
     /** Warns about a key that looks like a prefix, for commands that accept both. */
     public static void warnIfPrefix(Invocation invocation, String key) {
         if (key.endsWith("/") || key.endsWith("/*")) {
-            invocation.warn("'" + key + "' names a single key; for all keys below it, use --prefix '"
-                    + key.substring(0, key.lastIndexOf('/') + 1) + "'");
+            invocation.warn("'" + key + "' names a single key; for all keys below it, use "
+                    + option(key.substring(0, key.lastIndexOf('/') + 1)));
         }
+    }
+
+    /** Returns the option that selects a prefix. A separate word that begins with a dash would be another option. */
+    public static String option(String prefix) {
+        return command(prefix.startsWith("-") ? "--prefix=%s" : "--prefix %s", prefix);
     }
 }

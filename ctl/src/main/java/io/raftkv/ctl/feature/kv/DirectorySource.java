@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
@@ -19,10 +20,8 @@ import java.util.regex.Pattern;
 
 /**
  * Reads records from a directory tree. Each key is the prefix plus a file's relative path, and its value is the file's
- * content. Links and special files are skipped, but the root may be a link.
- *
- * <p>Skipping a file would make {@code --prune} delete the file's key. With that option, a link to a file in the tree is
- * therefore followed, and other links and special files are refused.
+ * content. A link to a file in the tree is followed, other links and special files are refused, and the root may be a
+ * link.
  */
 final class DirectorySource implements RecordSource {
     private static final Pattern IGNORED_FILES =
@@ -42,9 +41,11 @@ final class DirectorySource implements RecordSource {
     /**
      * @param include a glob that a file's name or relative path must match, or empty for all files
      * @param prune whether the keys that have no file will be deleted
+     * @param skipLinks whether to skip a file instead of refusing it, unless {@code prune} would delete its key
      * @throws CtlException if any file cannot be imported, before anything is written
      */
-    public DirectorySource(Path directory, String prefix, Optional<KeyGlob> include, boolean prune) throws IOException {
+    public DirectorySource(Path directory, String prefix, Optional<KeyGlob> include, boolean prune, boolean skipLinks)
+            throws IOException {
         Path root = directory.toRealPath();
         if (!Files.isDirectory(root)) {
             throw new NotDirectoryException(directory.toString());
@@ -61,7 +62,7 @@ final class DirectorySource implements RecordSource {
                 String name = file.getFileName().toString();
                 boolean included = include.isEmpty() || include.get().matches(relative);
                 // A linked directory may contain included files, even if its own name does not match.
-                if (prune ? name.equals(GIT) || !(included || Files.isDirectory(file)) : !included) {
+                if ((prune && name.equals(GIT)) || !(included || Files.isDirectory(file))) {
                     return FileVisitResult.CONTINUE;
                 }
                 if ((prune || include.isEmpty()) && IGNORED_FILES.matcher(name).matches()) {
@@ -69,11 +70,15 @@ final class DirectorySource implements RecordSource {
                             + (prune ? "" : "; use --include to import it"));
                 } else if (attributes.isRegularFile()) {
                     add(file, prefix + FileNameDecoder.relativeName(root, file), attributes.size());
-                } else if (prune && !name.startsWith(EMACS_LOCK_PREFIX)) {
-                    Path target = linkTarget(root, file);
-                    add(target, prefix + FileNameDecoder.relativeName(root, file), Files.size(target));
                 } else {
-                    skipped.add(relative + ": not a regular file");
+                    Optional<Path> target = name.startsWith(EMACS_LOCK_PREFIX)
+                            ? Optional.empty()
+                            : linkTarget(root, file, prune, skipLinks);
+                    if (target.isPresent()) {
+                        add(target.get(), prefix + FileNameDecoder.relativeName(root, file), Files.size(target.get()));
+                    } else {
+                        skipped.add(relative + ": not a regular file");
+                    }
                 }
                 return FileVisitResult.CONTINUE;
             }
@@ -88,24 +93,28 @@ final class DirectorySource implements RecordSource {
     }
 
     /** Refuses a target outside the tree, with which a commit could publish any file of the machine that imports it. */
-    private static Path linkTarget(Path root, Path file) throws IOException {
+    private static Optional<Path> linkTarget(Path root, Path file, boolean prune, boolean skipLinks)
+            throws IOException {
         String problem = "is not a regular file";
         if (Files.isSymbolicLink(file)) {
             problem = "is a symbolic link to " + Files.readSymbolicLink(file) + ", which ";
             if (Files.isRegularFile(file)) {
                 Path target = file.toRealPath();
                 if (target.startsWith(root) && !("/" + root.relativize(target)).contains("/" + GIT + "/")) {
-                    return target;
+                    return Optional.of(target);
                 }
                 problem += "is outside the imported files";
             } else {
                 problem += Files.exists(file) ? "is not a regular file" : "does not exist";
             }
         }
-        throw new CtlException(
-                ExitCode.USAGE,
-                file + " " + problem,
-                "nothing was written; remove it, or import a copy of the tree without links (cp -rL)");
+        if (skipLinks && !prune) {
+            return Optional.empty();
+        }
+        String remedy = "nothing was written; remove it, or import a copy of the tree without links (cp -rL)";
+        throw prune
+                ? new CtlException(ExitCode.USAGE, file + " " + problem, remedy)
+                : Hazard.INCOMPLETE.refusal(ExitCode.USAGE, file + " " + problem, remedy);
     }
 
     private static void check(Path file, long bytes) {

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.kv;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.feature.kv.ExpiryFormat.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,6 +9,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import io.raftkv.util.Check;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Decodes a file's JSON records in the format of the store that exported them. etcd and Consul exports use base64
@@ -29,7 +32,7 @@ public final class ExportDecoder {
     /** The character that Consul exports in place of a non-text byte. */
     private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
-    /** Fields that are imported, have their own warning, or hold only a store's metadata. */
+    /** Fields that are imported, have their own check, or hold only a store's metadata. */
     private static final Set<String> KNOWN_FIELDS = Set.of(
             "key",
             "value",
@@ -49,15 +52,16 @@ public final class ExportDecoder {
             "modifyindex");
 
     private static final int IGNORED_FIELDS_MAX = 10;
+    private static final Pattern TTL_FIELD = Pattern.compile("(?i:(?<![a-z])ttl|expir)|Ttl|TTL");
 
     private final Set<String> ignoredFields = new LinkedHashSet<>();
     private final String name;
     private final ImportFileOptions options;
     private final Set<SourceStoreKind> candidateFormats = EnumSet.of(SourceStoreKind.ETCD, SourceStoreKind.CONSUL);
+    private String ttlField;
     private boolean fromEtcd;
     private long withValue;
-    private long withLease;
-    private long withForeignSession;
+    private long leased;
     private long sessionKeys;
     private long withInvalidFlags;
     private long withReplacedKey;
@@ -88,10 +92,12 @@ public final class ExportDecoder {
         }
         KeyRecord item = store.read(record);
         record.fieldNames().forEachRemaining(field -> {
-            if (!KNOWN_FIELDS.contains(field)
-                    && record.hasNonNull(field)
-                    && ignoredFields.size() < IGNORED_FIELDS_MAX) {
-                ignoredFields.add(field);
+            if (!KNOWN_FIELDS.contains(field) && record.hasNonNull(field)) {
+                if (TTL_FIELD.matcher(field).find()) {
+                    ttlField = field;
+                } else if (ignoredFields.size() < IGNORED_FIELDS_MAX) {
+                    ignoredFields.add(field);
+                }
             }
         });
         withValue += item.value().length > 0 ? 1 : 0;
@@ -106,7 +112,16 @@ public final class ExportDecoder {
             sessionKeys++;
             return Optional.empty();
         }
-        return Optional.of(item.life().equals(KeyTtl.PERMANENT) ? applyLeaseTtl(item, record) : item);
+        // A file that was decoded after its export still has these fields, so the declared store is irrelevant.
+        boolean isLeased = record.path("lease").asLong(0) != 0
+                || !record.path(KeyRecord.SESSION).asText("").isEmpty();
+        if (!isLeased || !item.life().equals(KeyTtl.PERMANENT)) {
+            return Optional.of(item);
+        }
+        leased++;
+        return options.skipLeased()
+                ? Optional.empty()
+                : Optional.of(new KeyRecord(item.key(), item.value(), item.revision(), options.leased(), item.flags()));
     }
 
     /** Converts a known field's name to lower case, and leaves other names as they are for warnings. */
@@ -115,89 +130,94 @@ public final class ExportDecoder {
         return KNOWN_FIELDS.contains(name) ? name : written;
     }
 
-    /**
-     * Applies the requested TTL to a key with a lease or session. This is independent of the declared store, because a
-     * file that was decoded after its export still has these fields.
-     */
-    private KeyRecord applyLeaseTtl(KeyRecord item, JsonNode record) {
-        if (record.path("lease").asLong(0) != 0) {
-            withLease++;
-        } else if (!record.path(KeyRecord.SESSION).asText("").isEmpty()) {
-            withForeignSession++;
-        } else {
-            return item;
-        }
-        return new KeyRecord(item.key(), item.value(), item.revision(), options.leased(), item.flags());
-    }
-
     /** @param rest the etcd response's fields other than its records */
     void endEtcdResponse(JsonNode rest, long records) {
         Check.argument(!rest.has("key"), "the object has both a key and an etcd response's field 'kvs'");
-        omittedByLimit = rest.path("more").asBoolean(false) ? rest.path("count").asLong(0) - records : 0;
+        omittedByLimit = rest.path("more").asBoolean(false)
+                ? Math.max(1, rest.path("count").asLong(0) - records)
+                : 0;
     }
 
     /**
      * Checks the file after its last record.
      *
-     * @throws CtlException if the values are missing or the format is ambiguous
+     * @throws CtlException if the format is ambiguous, or the import would not preserve the source's keys
      */
     void finish() {
-        if (fromEtcd && withValue == 0 && !options.allowEmptyValues()) {
-            throw new CtlException(
+        if (fromEtcd && withValue == 0 && !options.accepted().contains(Hazard.EMPTY_VALUES)) {
+            throw Hazard.EMPTY_VALUES.refusal(
                     ExitCode.USAGE,
                     name + ": no key has a value; the export may have been created with etcdctl get --keys-only",
-                    SourceStoreKind.ETCD.exportAdvice() + "; if all values really are empty, add --allow-empty-values");
+                    SourceStoreKind.ETCD.exportAdvice());
         }
-        if (options.store().isPresent() || (withValue == 0 && !fromEtcd)) {
-            return;
-        }
-        for (SourceStoreKind other : candidateFormats) {
+        if (options.store().isEmpty() && (withValue > 0 || fromEtcd) && !candidateFormats.isEmpty()) {
+            SourceStoreKind other = candidateFormats.iterator().next();
             throw new CtlException(
                     ExitCode.USAGE,
                     name + ": the format is ambiguous: the values may be plain text, or base64 as exported by " + other,
-                    "--from=" + other + " to decode the values, or --from=raftkv to import them unchanged");
+                    command("--from=%s to decode the values, or --from=raftkv to import them unchanged", other));
+        }
+        checkCompleteness();
+        if (leased > 0 && !hasLeaseOption()) {
+            options.refuseUnlessAccepted(
+                    Hazard.LOST_TTL,
+                    name + ": " + keys(leased, "has", "have")
+                            + " an etcd lease or a Consul session, and would never expire",
+                    "add --skip-leased to omit these keys, or --lease-ttl TIME to give them a TTL");
+        }
+        if (ttlField != null) {
+            options.refuseUnlessAccepted(
+                    Hazard.LOST_TTL,
+                    name + ": the field " + ttlField + " is unknown, so its keys would never expire",
+                    "to set a TTL, write " + KeyRecord.TTL + " in milliseconds");
         }
     }
 
-    /**
-     * Returns warnings about data that is not imported or is missing from the export. The list is complete after the
-     * last record.
-     */
-    List<String> warnings() {
-        List<String> warnings = new ArrayList<>();
-        if (options.leased().equals(KeyTtl.PERMANENT)) {
-            String remedy = " are not imported, so nothing will expire; use --lease-ttl TIME to give these keys a TTL";
-            if (withLease > 0) {
-                warnings.add(keys(withLease, "has", "have") + " a lease: leases" + remedy);
+    private void checkCompleteness() {
+        if (omittedByLimit > 0) {
+            String problem =
+                    keys(omittedByLimit, "is", "are") + " missing from the export, which was created with --limit";
+            if (options.prune()) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        problem + "; --prune would delete the missing keys",
+                        SourceStoreKind.ETCD.exportAdvice());
             }
-            if (withForeignSession > 0) {
-                warnings.add(keys(withForeignSession, "has", "have") + " a Consul session: sessions" + remedy);
-            }
-        } else if (withLease + withForeignSession == 0) {
-            warnings.add("--lease-ttl has no effect: no key in " + name + " has an etcd lease or a Consul session"
-                    + (options.store().equals(Optional.of(SourceStoreKind.CONSUL))
-                            ? "; consul kv export omits sessions, but GET /v1/kv/?recurse includes them"
-                            : ""));
-        }
-        if (sessionKeys > 0) {
-            warnings.add(keys(sessionKeys, "belongs to a session and is", "belong to sessions and are") + " skipped");
-        }
-        if (!ignoredFields.isEmpty()) {
-            warnings.add("these fields are not imported: " + String.join(", ", ignoredFields) + "; to set a TTL, write "
-                    + KeyRecord.TTL + " in milliseconds");
+            options.refuseUnlessAccepted(Hazard.INCOMPLETE, problem, SourceStoreKind.ETCD.exportAdvice());
         }
         if (withInvalidFlags > 0) {
-            warnings.add(keys(withInvalidFlags, "has", "have")
-                    + " invalid flags, which are not imported: flags must be " + KeyFlags.RANGE);
+            options.refuseUnlessAccepted(
+                    Hazard.INCOMPLETE,
+                    keys(withInvalidFlags, "has", "have") + " invalid flags, which cannot be imported",
+                    "correct the flags, which must be " + KeyFlags.RANGE);
         }
         if (withReplacedKey > 0) {
-            warnings.add(
+            options.refuseUnlessAccepted(
+                    Hazard.INCOMPLETE,
                     keys(withReplacedKey, "has", "have") + " the character U+FFFD in the name, which Consul exports in"
-                            + " place of bytes that are not text");
+                            + " place of bytes that are not text",
+                    "rename these keys in Consul, and export again");
         }
-        if (omittedByLimit > 0) {
+    }
+
+    private boolean hasLeaseOption() {
+        return options.skipLeased() || !options.leased().equals(KeyTtl.PERMANENT);
+    }
+
+    /** Returns warnings about input that is not imported. The list is complete after the last record. */
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        if (leased == 0 && hasLeaseOption() && options.store().equals(Optional.of(SourceStoreKind.CONSUL))) {
+            warnings.add("no key in " + name + " has a session: consul kv export omits sessions, but"
+                    + " GET /v1/kv/?recurse includes them");
+        }
+        long skipped = sessionKeys + (options.skipLeased() ? leased : 0);
+        if (skipped > 0) {
             warnings.add(
-                    keys(omittedByLimit, "is", "are") + " missing from the export, which was created with --limit");
+                    keys(skipped, "has a lease or session and is", "have a lease or session and are") + " skipped");
+        }
+        if (!ignoredFields.isEmpty()) {
+            warnings.add("these fields are not imported: " + String.join(", ", ignoredFields));
         }
         return warnings;
     }

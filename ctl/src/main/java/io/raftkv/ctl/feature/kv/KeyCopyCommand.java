@@ -8,12 +8,12 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.keys.AgentKeyState;
 import io.raftkv.ctl.service.keys.KeyCursor;
-import io.raftkv.ctl.service.keys.KeyDiffKind;
 import io.raftkv.ctl.service.keys.KeyListPreview;
 import io.raftkv.ctl.service.keys.KeyPair;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import io.raftkv.ctl.service.keys.KeyState;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -24,8 +24,12 @@ import picocli.CommandLine.Parameters;
 
 /** The base class of {@code kv copy} and {@code kv move}. */
 abstract class KeyCopyCommand extends CtlCommand {
-    private static final String HELP = "Keys keep their flags and remaining TTL. If a target exists with other content,"
-            + " nothing is written unless you pass --overwrite. Exits with code 4 if the source does not exist.";
+    private static final String HELP = "Keys keep their flags and remaining TTL. If a target has another value, flags"
+            + " or TTL, nothing is written unless you pass --overwrite. Exits with code 4 if the source does not exist.";
+    /** A copy expires after its source by the time between reading and writing it. */
+    private static final long COPY_DELAY_MILLIS_MAX = 60_000;
+    /** TTLs are rounded to seconds, and two keys are read at different times. */
+    private static final long TTL_ERROR_MILLIS_MAX = 2_000;
 
     @Parameters(index = "0", paramLabel = "SOURCE", description = "The existing key or prefix.")
     private String source;
@@ -36,8 +40,11 @@ abstract class KeyCopyCommand extends CtlCommand {
     @Option(names = "--prefix", description = "Treat SOURCE and DESTINATION as prefixes, which must not overlap.")
     private boolean prefix;
 
-    @Option(names = "--overwrite", description = "Overwrite target keys that have other content.")
+    @Option(names = "--overwrite", description = "Overwrite target keys that have another value, flags or TTL.")
     private boolean overwrite;
+
+    @Option(names = "--accept-incomplete", description = "Split an atomic change if the agent rejects it as too large.")
+    private boolean acceptIncomplete;
 
     @Mixin
     private ChangeOptions change;
@@ -61,8 +68,8 @@ abstract class KeyCopyCommand extends CtlCommand {
             name = "move",
             description = {
                 "Rename a key, or all keys with a prefix.",
-                "Sources are deleted only after their copies are written, so an interrupted move loses no key and is"
-                        + " safe to repeat. If only the target exists, the command warns and succeeds.",
+                "A source is deleted only while its copy exists, so an interrupted or concurrent move loses no key."
+                        + " A move is safe to repeat. If only the target exists, the command warns and succeeds.",
                 HELP,
                 KeyUpdate.HELP
             },
@@ -98,7 +105,7 @@ abstract class KeyCopyCommand extends CtlCommand {
         }
         String title = (move ? "Move " : "Copy ") + source + " to " + target;
         return update.confirm(change, title, List.of(), prefix && (move || overwrite))
-                ? update.write(Optional::empty)
+                ? update.write(acceptIncomplete, Optional::empty)
                 : ExitCode.OK;
     }
 
@@ -127,14 +134,25 @@ abstract class KeyCopyCommand extends CtlCommand {
         Optional<KeyRecord> original = pair.after().map(copy -> renamed(copy, target, source));
         if (KeyUpdate.isHeld(original) || KeyUpdate.isHeld(pair.before())) {
             update.addConflict(KeyUpdate.isHeld(original) ? original.get().key() : pair.key());
-        } else if (!overwrite && pair.difference().equals(Optional.of(KeyDiffKind.CHANGED))) {
+        } else if (!overwrite && pair.before().isPresent() && !isCopied(pair)) {
             occupied = occupied.with(pair.key());
         } else {
-            update.add(pair.before(), pair.after());
-            if (move) {
-                update.add(original, Optional.empty());
-            }
+            boolean resetsTtl = overwrite && original.get().life().ttl().isPresent();
+            update.addCopy(pair, isCopied(pair) && !resetsTtl, original.filter(any -> move));
         }
+    }
+
+    /** Returns whether the target could be the result of an earlier run. */
+    private static boolean isCopied(KeyPair pair) {
+        if (pair.difference().isPresent()) {
+            return false;
+        }
+        long laterMillis = ttlMillis(pair.before()) - ttlMillis(pair.after());
+        return laterMillis >= -TTL_ERROR_MILLIS_MAX && laterMillis <= COPY_DELAY_MILLIS_MAX;
+    }
+
+    private static long ttlMillis(Optional<KeyRecord> key) {
+        return key.flatMap(record -> record.life().ttl()).orElse(Duration.ZERO).toMillis();
     }
 
     private static KeyRecord renamed(KeyRecord key, String from, String to) {

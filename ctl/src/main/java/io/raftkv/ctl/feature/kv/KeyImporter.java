@@ -1,29 +1,27 @@
 package io.raftkv.ctl.feature.kv;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.Json;
-import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
-import io.raftkv.ctl.base.client.KeyTtl;
-import io.raftkv.ctl.base.client.WriteCondition;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.ProgressBar;
-import io.raftkv.ctl.service.keys.LosslessUtf8;
+import io.raftkv.ctl.service.keys.KeyPair;
+import io.raftkv.ctl.service.keys.KeyRecord;
+import io.raftkv.ctl.service.keys.KeyWrite;
 import io.raftkv.util.DaemonThreads;
 import io.raftkv.util.ErrorMessages;
-import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
@@ -33,9 +31,14 @@ import java.util.concurrent.Semaphore;
 /**
  * Writes every record from a source to the cluster. If the agent rejects a single value, the failure is recorded and
  * the import continues. A cluster error stops the import, which is safe to repeat.
+ *
+ * <p>Overwriting a key that a session holds would release its lock. Each batch therefore reads its keys first, and is
+ * conditional on their revisions.
  */
 final class KeyImporter implements Closeable {
     private static final int BATCHES_IN_FLIGHT_MAX = 4;
+    /** The limit for a key that other clients keep changing between its read and its write. */
+    private static final int ATTEMPTS_MAX = 20;
     /** The memory limit for detecting duplicate keys. At the limit, the import waits for its pending writes. */
     private static final long PENDING_KEY_BYTES_MAX = 4L << 20;
 
@@ -52,6 +55,7 @@ final class KeyImporter implements Closeable {
     private final List<ImportSummary.Failed> failed = new ArrayList<>();
     private long written;
     private long skippedExisting;
+    private long held;
     private long bytes;
     private CtlException fatalError;
 
@@ -66,31 +70,29 @@ final class KeyImporter implements Closeable {
         this.onlyAbsent = onlyAbsent;
     }
 
-    public ImportSummary run(RecordSource all) throws IOException {
+    public ImportSummary run(RecordSource source) {
         long start = System.nanoTime();
-        RecordSource source = onlyAbsent ? new ExistingKeyFilter(all, client, this::skipExisting) : all;
-        PutBatch batch = new PutBatch(onlyAbsent);
+        List<TransferRecord> batch = new ArrayList<>();
+        long batchBytes = 0;
         for (TransferRecord next = read(source); next != null && !isStopped(); next = read(source)) {
             Bytes key = Bytes.wrap(next.key());
-            if (pendingKeys.contains(key) || pendingKeyBytes > PENDING_KEY_BYTES_MAX) {
-                // Flush first, so that duplicate keys are written in input order.
+            // Pending writes finish first, so that duplicate keys are written in input order.
+            boolean drain = pendingKeys.contains(key) || pendingKeyBytes > PENDING_KEY_BYTES_MAX;
+            long size = 2L * next.key().length + next.value().length;
+            if (drain || batch.size() == KeyWrite.BATCH_MAX || batchBytes + size > KeyWrite.BATCH_BYTES_MAX) {
                 send(batch);
-                batch = new PutBatch(onlyAbsent);
+                batch = new ArrayList<>();
+                batchBytes = 0;
+            }
+            if (drain) {
                 awaitAll();
                 pendingKeys.clear();
                 pendingKeyBytes = 0;
             }
             pendingKeys.add(key);
             pendingKeyBytes += next.key().length;
-            if (PutBatch.isTooLargeToBatch(next)) {
-                sendUnbatched(next);
-                continue;
-            }
-            batch.add(next, flagsOf(next));
-            if (batch.isFull()) {
-                send(batch);
-                batch = new PutBatch(onlyAbsent);
-            }
+            batch.add(next);
+            batchBytes += size;
         }
         send(batch);
         awaitAll();
@@ -125,6 +127,11 @@ final class KeyImporter implements Closeable {
         return written;
     }
 
+    /** Returns the number of failed keys that a session holds. */
+    public synchronized long held() {
+        return held;
+    }
+
     private synchronized boolean isStopped() {
         return fatalError != null;
     }
@@ -134,61 +141,78 @@ final class KeyImporter implements Closeable {
         progress.advance(item.value().length);
     }
 
-    private void send(PutBatch batch) throws IOException {
+    private synchronized void skipHeld(TransferRecord item) {
+        held++;
+        recordFailure(item, "left alone, because a session holds the key");
+    }
+
+    private void send(List<TransferRecord> batch) {
         if (batch.isEmpty() || isStopped()) {
             return;
         }
-        byte[] body = batch.finish();
         inFlight.acquireUninterruptibly();
         threads.execute(() -> {
             try {
-                client.batch(body);
-                recordSuccess(batch.records());
-            } catch (AgentException e) {
-                if (e.concernsOneKey() || e.errorCode() == ErrorCode.CONDITION_FAILED) {
-                    batch.records().forEach(this::put); // retry individually to identify the failing keys
-                } else {
-                    stop(batch.records(), e);
-                }
-            } catch (CtlException e) {
-                stop(batch.records(), e);
+                write(batch, 1);
+            } catch (RuntimeException e) {
+                stop(batch, new CtlException(ExitCode.FAILURE, ErrorMessages.of(e), null, e));
             } finally {
                 inFlight.release();
             }
         });
     }
 
-    private void sendUnbatched(TransferRecord item) {
-        inFlight.acquireUninterruptibly();
-        threads.execute(() -> {
-            try {
-                put(item);
-            } finally {
-                inFlight.release();
-            }
-        });
-    }
-
-    private void put(TransferRecord item) {
+    /** Splits a rejected batch until the failing keys are identified. */
+    private void write(List<TransferRecord> batch, int attempt) {
+        List<TransferRecord> remaining = batch;
         try {
-            WriteCondition condition = onlyAbsent ? WriteCondition.IF_ABSENT : WriteCondition.ALWAYS;
-            client.put(item.key(), item.value(), condition, item.ttl(), flagsOf(item));
-            recordSuccess(List.of(item));
+            Map<TransferRecord, KeyWrite> writes = plan(batch);
+            remaining = List.copyOf(writes.keySet());
+            if (remaining.size() == 1) {
+                writes.get(remaining.get(0)).sendPut(client);
+            } else if (!remaining.isEmpty()) {
+                KeyWrite.sendBatch(client, List.copyOf(writes.values()));
+            }
+            recordSuccess(remaining);
         } catch (AgentException e) {
-            if (e.errorCode() == ErrorCode.CONDITION_FAILED) {
-                skipExisting(item);
-            } else if (e.concernsOneKey()) {
-                recordFailure(item, e);
+            boolean conflict = e.errorCode() == ErrorCode.CONDITION_FAILED;
+            if (!conflict && !e.concernsOneKey()) {
+                stop(remaining, e);
+            } else if (remaining.size() > 1) {
+                write(remaining.subList(0, remaining.size() / 2), 1);
+                write(remaining.subList(remaining.size() / 2, remaining.size()), 1);
+            } else if (conflict && attempt < ATTEMPTS_MAX) {
+                write(remaining, attempt + 1);
             } else {
-                stop(List.of(item), e);
+                recordFailure(remaining.get(0), conflict ? "another client keeps changing the key" : e.getMessage());
             }
         } catch (CtlException e) {
-            stop(List.of(item), e);
+            stop(remaining, e);
         }
     }
 
-    private long flagsOf(TransferRecord item) {
-        return withFlags ? item.flags() : 0;
+    /** Reads the live keys, and returns the writes for the records that are not skipped. */
+    private Map<TransferRecord, KeyWrite> plan(List<TransferRecord> batch) {
+        List<JsonNode> liveKeys = client.readAll(
+                        batch.stream().map(TransferRecord::key).toList(), false)
+                .keys();
+        Map<TransferRecord, KeyWrite> writes = new LinkedHashMap<>();
+        for (int i = 0; i < batch.size(); i++) {
+            TransferRecord item = batch.get(i);
+            KeyRecord wanted = item.toKeyRecord(withFlags);
+            Optional<KeyRecord> live =
+                    Optional.of(liveKeys.get(i)).filter(JsonNode::isObject).map(KeyRecord::parse);
+            if (live.isEmpty() || !(onlyAbsent || KeyUpdate.isHeld(live))) {
+                long revision = live.map(KeyRecord::revision).orElse(0L);
+                writes.put(item, new KeyWrite(false, wanted.withRevision(revision), Optional.empty()));
+            } else if (onlyAbsent
+                    || new KeyPair(live, Optional.of(wanted)).difference().isEmpty()) {
+                skipExisting(item);
+            } else {
+                skipHeld(item);
+            }
+        }
+        return writes;
     }
 
     private void awaitAll() {
@@ -204,13 +228,13 @@ final class KeyImporter implements Closeable {
         progress.advance(size);
     }
 
-    private synchronized void recordFailure(TransferRecord item, CtlException reason) {
+    private synchronized void recordFailure(TransferRecord item, String reason) {
         String key = new String(item.key(), StandardCharsets.UTF_8);
-        failed.add(new ImportSummary.Failed(key, item.origin(), reason.getMessage()));
+        failed.add(new ImportSummary.Failed(key, item.origin(), reason));
     }
 
     private synchronized void stop(List<TransferRecord> records, CtlException reason) {
-        records.forEach(item -> recordFailure(item, reason));
+        records.forEach(item -> recordFailure(item, reason.getMessage()));
         if (fatalError == null) {
             fatalError = reason;
         }
@@ -219,87 +243,5 @@ final class KeyImporter implements Closeable {
     @Override
     public void close() {
         threads.shutdownNow();
-    }
-
-    /** A batch of puts, serialized incrementally as the body of {@code POST /batch} so that its size is known. */
-    static final class PutBatch {
-        static final int OPERATIONS_MAX = 200;
-        /** Well below the agent's {@code limits.max_request_size} of 1 MiB. */
-        static final int BYTES_MAX = 400 * 1024;
-
-        private final List<TransferRecord> records = new ArrayList<>();
-        private final ByteArrayOutputStream body = new ByteArrayOutputStream(BYTES_MAX / 4);
-        private final JsonGenerator json;
-        private final boolean onlyAbsent;
-
-        /** @param onlyAbsent whether the whole batch fails if any of its keys exists */
-        PutBatch(boolean onlyAbsent) throws IOException {
-            this.onlyAbsent = onlyAbsent;
-            json = Json.mapper().getFactory().createGenerator(body);
-            json.writeStartObject();
-            json.writeArrayFieldStart("operations");
-        }
-
-        static boolean isTooLargeToBatch(TransferRecord item) {
-            return item.value().length > BYTES_MAX / 2;
-        }
-
-        void add(TransferRecord item, long flags) throws IOException {
-            json.writeStartObject();
-            json.writeStringField("op", "put");
-            write("key", "key_encoding", item.key());
-            write("value", "encoding", item.value());
-            if (flags != 0) {
-                json.writeStringField(KeyFlags.NAME, KeyFlags.format(flags));
-            }
-            if (item.ttl().isPresent()) {
-                json.writeStringField("ttl", KeyTtl.format(item.ttl().get()));
-            }
-            json.writeEndObject();
-            records.add(item);
-        }
-
-        private void write(String field, String encodingField, byte[] bytes) throws IOException {
-            Optional<String> text = LosslessUtf8.decode(bytes);
-            json.writeStringField(
-                    field, text.orElseGet(() -> Base64.getEncoder().encodeToString(bytes)));
-            if (text.isEmpty()) {
-                json.writeStringField(encodingField, "base64");
-            }
-        }
-
-        boolean isFull() throws IOException {
-            if (records.size() >= OPERATIONS_MAX) {
-                return true;
-            }
-            json.flush();
-            return body.size() >= BYTES_MAX;
-        }
-
-        boolean isEmpty() {
-            return records.isEmpty();
-        }
-
-        List<TransferRecord> records() {
-            return records;
-        }
-
-        /** Completes and returns the body. No more puts can be added. */
-        byte[] finish() throws IOException {
-            json.writeEndArray();
-            if (onlyAbsent) {
-                json.writeArrayFieldStart("conditions");
-                for (TransferRecord each : records) {
-                    json.writeStartObject();
-                    write("key", "key_encoding", each.key());
-                    json.writeNumberField("revision", 0);
-                    json.writeEndObject();
-                }
-                json.writeEndArray();
-            }
-            json.writeEndObject();
-            json.close();
-            return body.toByteArray();
-        }
     }
 }

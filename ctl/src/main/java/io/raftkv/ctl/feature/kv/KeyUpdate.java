@@ -7,6 +7,7 @@ import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.OutputFormat;
 import io.raftkv.ctl.base.output.ProgressBar;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
 
 /**
  * Plans, writes and reports the changes of {@code kv import --prune}, {@code kv copy} and {@code kv move}. Unless the
- * changes fit one batch, keys are deleted only after all puts have succeeded, so that a renamed key cannot be lost.
+ * changes fit one batch, keys are pruned only after all puts have succeeded, so that a renamed file cannot be lost.
  */
 final class KeyUpdate {
     static final String HELP =
@@ -98,6 +99,17 @@ final class KeyUpdate {
         }
     }
 
+    /** Plans a copy over a live key, and the deletion of its source if the source is moved. */
+    void addCopy(KeyPair target, boolean upToDate, Optional<KeyRecord> movedSource) {
+        if (upToDate) {
+            unchanged++;
+            movedSource.ifPresent(
+                    source -> writes.deleteMoved(source, target.before().orElseThrow()));
+        } else {
+            writes.put(target.before(), target.after().orElseThrow(), movedSource);
+        }
+    }
+
     void addConflict(byte[] key) {
         conflicts = conflicts.with(key);
     }
@@ -129,14 +141,17 @@ final class KeyUpdate {
         return format != OutputFormat.JSON && format != OutputFormat.YAML && prompt.confirm(plan);
     }
 
-    /** @param undoCommand called after the writes, if there were any */
-    ExitCode write(Supplier<Optional<String>> undoCommand) throws IOException {
+    /**
+     * @param maySplit whether a change that was planned as atomic may be split if the agent rejects its batch
+     * @param undoCommand called after the writes, if there were any
+     */
+    ExitCode write(boolean maySplit, Supplier<Optional<String>> undoCommand) throws IOException {
         Supplier<String> state = () -> written + " of " + count() + " planned keys were written";
         KeyWriteResult result;
         try (ProgressBar progress = invocation.output().waiting("write " + count() + " keys");
                 InterruptHook ignored = InterruptHook.withMessage(
                         invocation.output(), () -> "interrupted: at least " + state.get() + "; " + REPEAT)) {
-            result = send(invocation.client(), progress);
+            result = send(invocation.client(), progress, maySplit);
         } catch (CtlException e) {
             throw written.get() == 0
                     ? e
@@ -165,7 +180,7 @@ final class KeyUpdate {
         return complete ? ExitCode.OK : result.count() == 0 ? ExitCode.REFUSED : ExitCode.PARTIAL;
     }
 
-    private KeyWriteResult send(AgentClient client, ProgressBar progress) throws IOException {
+    private KeyWriteResult send(AgentClient client, ProgressBar progress, boolean maySplit) throws IOException {
         if (atomic && count() > 1) {
             try {
                 return writes.writeAtomically(client);
@@ -173,7 +188,11 @@ final class KeyUpdate {
                 if (e.errorCode() != ErrorCode.TOO_LARGE) {
                     throw e;
                 }
-                invocation.warn("the change is not atomic, because the agent rejected the batch: " + e.getMessage());
+                if (!maySplit) {
+                    throw Hazard.INCOMPLETE.refusal(
+                            "nothing was written, because the change cannot be atomic: " + e.getMessage(),
+                            "change fewer keys at a time");
+                }
                 atomic = false;
             }
         }

@@ -116,6 +116,9 @@ final class KvDeleteCommand extends CtlCommand {
         }
         PrefixDeleter deletion = new PrefixDeleter(invocation.client(), invocation.output(), prefix);
         long count = deletion.count();
+        if (count == 0 && prefix.endsWith("*")) {
+            throw new CtlException(ExitCode.USAGE, "nothing was deleted, because * is not a wildcard", "remove the *");
+        }
         String matching = "with the prefix '" + prefix + "'";
         Plan plan = new Plan(
                 "Delete " + ExpiryFormat.keys(count, matching, matching) + " in "

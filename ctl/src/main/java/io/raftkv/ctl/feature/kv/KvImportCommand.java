@@ -5,6 +5,7 @@ import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.InterruptHook;
@@ -22,8 +23,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,18 +43,19 @@ import picocli.CommandLine.Parameters;
                     + " --write-out=json'. For Consul, import the output of 'consul kv export' with '--from=consul'.",
             "The field 'ttl_ms' or 'expires_in_ms' (in CSV, the column 'ttl_ms') sets a key's TTL. The TTL starts"
                     + " when the key is imported and is at least one second. Keys that are attached to a RaftKV"
-                    + " session are skipped.",
-            "The JSON field 'flags' is imported if the Consul API is enabled ('raftkvctl consul enable'). Otherwise,"
-                    + " the keys are imported without flags, and a warning is printed. Vault and other programs that"
-                    + " use Consul's locks need the flags.",
+                    + " session are skipped. Keys with an etcd lease or a Consul session need --skip-leased,"
+                    + " --lease-ttl or --drop-ttl.",
+            "The JSON field 'flags' needs the Consul API ('raftkvctl consul enable'). With --dir, symbolic links must"
+                    + " lead to files in the directory.",
             "The format of the whole input is validated before anything is written. --dry-run also lists"
                     + " keys that exceed the cluster's size limits, and exits with code 3 if there are any."
                     + " Without the admin role, it can only warn about keys that exceed the default limits.",
-            "An import is safe to repeat, because it sets each key to the same value again.",
+            "An import is safe to repeat, because it sets each key to the same value again. A key that a session"
+                    + " holds is left alone, and counts as failed if it differs from the input.",
             "With --prune, the keys under --prefix become equal to the source, which must not be empty. A key is written"
                     + " only if its value, flags or presence of a TTL differ. Keys that a session holds, or that"
                     + " --include does not match, are never deleted. With --dir, '.git' and editors' backup files are"
-                    + " skipped, and symbolic links must lead to files in the directory.",
+                    + " skipped.",
             KeyUpdate.HELP,
             "Exits with code 3 if only some keys were imported. Exits with code 6 if an agent is too old to support"
                     + " the TTLs in the input."
@@ -60,7 +65,7 @@ import picocli.CommandLine.Parameters;
             "raftkvctl kv import --dir ./config --prefix config/ --dry-run",
             "raftkvctl kv import --dir ./config --prefix config/ --prune --dry-run --diff",
             "raftkvctl kv import etcd-export.json --from etcd --lease-ttl 5m",
-            "raftkvctl kv import etcd-export.json --strip-prefix /"
+            "raftkvctl kv import etcd-export.json --skip-leased --strip-prefix /"
         })
 final class KvImportCommand extends SetupCommand {
     private static final int FAILURES_SHOWN_MAX = 10;
@@ -106,9 +111,23 @@ final class KvImportCommand extends SetupCommand {
     @Option(
             names = "--lease-ttl",
             paramLabel = "TIME",
-            description = "TTL for keys that have an etcd lease or a Consul session (default: no expiry)."
+            description = "TTL for keys that have an etcd lease or a Consul session."
                     + " Allow enough time for the applications to rewrite the keys that they still use.")
     private String leaseTtl;
+
+    @Option(
+            names = "--skip-leased",
+            description = "Skip keys that have an etcd lease or a Consul session, such as locks.")
+    private boolean skipLeased;
+
+    @Option(names = "--drop-ttl", description = "Import keys whose expiry is unknown as permanent keys.")
+    private boolean dropTtl;
+
+    @Option(
+            names = "--accept-incomplete",
+            description = "Continue without the flags, keys or links that cannot be imported, and split an atomic"
+                    + " change if the agent rejects it as too large.")
+    private boolean acceptIncomplete;
 
     @Option(
             names = "--strip-prefix",
@@ -117,7 +136,7 @@ final class KvImportCommand extends SetupCommand {
                     + " etcd keys.")
     private String stripPrefix = "";
 
-    @Option(names = "--skip-existing", description = "Skip keys that already exist, e.g. after an interruption.")
+    @Option(names = "--skip-existing", description = "Skip keys that already exist, whatever their values.")
     private boolean skipExisting;
 
     @Option(
@@ -134,8 +153,11 @@ final class KvImportCommand extends SetupCommand {
         if (diff && !(prune && change.dryRun())) {
             throw new CtlException(ExitCode.USAGE, "--diff needs --prune and --dry-run");
         }
-        if (prune && skipExisting) {
-            throw new CtlException(ExitCode.USAGE, "--skip-existing cannot be combined with --prune");
+        if (prune && (skipExisting || skipLeased)) {
+            throw new CtlException(ExitCode.USAGE, "--skip-existing and --skip-leased cannot be combined with --prune");
+        }
+        if (skipLeased && leaseTtl != null) {
+            throw new CtlException(ExitCode.USAGE, "--skip-leased cannot be combined with --lease-ttl");
         }
         if (prune) {
             KeyArgument.requireDelimitedPrefix(prefix);
@@ -171,10 +193,11 @@ final class KvImportCommand extends SetupCommand {
                     return ExitCode.OK;
                 }
                 ttlCheck.requireSupport();
-                return pruning.write(update);
+                return pruning.write(update, acceptIncomplete);
             }
             List<String> consequences = new ArrayList<>();
-            consequences.add("existing keys are " + (skipExisting ? "skipped" : "overwritten"));
+            consequences.add(
+                    "existing keys are " + (skipExisting ? "skipped" : "overwritten, unless a session holds them"));
             if (expiring.count() > 0) {
                 consequences.add(
                         ExpiryFormat.keys(expiring.count(), "gets", "get") + " a TTL, counted from the import");
@@ -194,26 +217,23 @@ final class KvImportCommand extends SetupCommand {
                     InterruptHook ignored = InterruptHook.withMessage(
                             invocation.output(),
                             () -> "interrupted after " + importer.written()
-                                    + " keys; to continue, repeat the command with --skip-existing")) {
+                                    + " keys; to continue, repeat the command")) {
                 ImportSummary summary = importer.run(source);
                 progress.close();
-                return reportResult(invocation, summary, importer.fatalError());
+                return reportResult(invocation, summary, importer);
             }
         }
     }
 
-    /** Returns whether there are flags that the cluster will store, and warns about flags that it will not store. */
+    /** Returns whether there are flags that the cluster will store. */
     private boolean checkFlags(Invocation invocation, long flaggedKeys) {
         if (flaggedKeys == 0) {
             return false;
         }
         String subject = ExpiryFormat.keys(flaggedKeys, "has", "have") + " flags: ";
+        Optional<String> missingStep;
         try {
-            Optional<String> missingStep = FlagsSupportCheck.missingStep(invocation.client());
-            missingStep.ifPresent(step -> invocation.warn(subject
-                    + "flags are not imported, because the Consul API is not enabled. Vault and other programs that"
-                    + " use Consul's locks need them: " + step + ", then import without --skip-existing"));
-            return missingStep.isEmpty();
+            missingStep = FlagsSupportCheck.missingStep(invocation.client());
         } catch (CtlException e) {
             if (!change.dryRun()) {
                 throw e;
@@ -222,6 +242,12 @@ final class KvImportCommand extends SetupCommand {
             invocation.warn(subject + "cannot check whether the cluster stores flags: " + e.getMessage());
             return false;
         }
+        if (missingStep.isPresent() && !acceptIncomplete) {
+            throw Hazard.INCOMPLETE.refusal(
+                    subject + "the cluster cannot store them, because the Consul API is not enabled",
+                    missingStep.get() + "; Vault and other programs that use Consul's locks need the flags");
+        }
+        return missingStep.isEmpty();
     }
 
     /** Completes a dry run by listing the records that the cluster would reject. */
@@ -258,17 +284,26 @@ final class KvImportCommand extends SetupCommand {
                 String option = from != null ? "--from" : leaseTtl != null ? "--lease-ttl" : "--strip-prefix";
                 throw new CtlException(ExitCode.USAGE, option + " cannot be combined with --dir");
             }
-            return new DirectorySource(directory, prefix, glob(), prune);
+            return new DirectorySource(directory, prefix, glob(), prune, acceptIncomplete);
         }
         if (include != null || (!prefix.isEmpty() && !prune)) {
             throw new CtlException(
                     ExitCode.USAGE, "--prefix and --include need --dir", prune ? "remove --include" : null);
         }
+        Set<Hazard> accepted = EnumSet.noneOf(Hazard.class);
+        Map.of(Hazard.EMPTY_VALUES, allowEmptyValues, Hazard.LOST_TTL, dropTtl, Hazard.INCOMPLETE, acceptIncomplete)
+                .forEach((hazard, given) -> {
+                    if (given) {
+                        accepted.add(hazard);
+                    }
+                });
         ImportFileOptions fileOptions = new ImportFileOptions(
                 Optional.ofNullable(from),
                 TtlSupportCheck.parseTtlOption("--lease-ttl", leaseTtl),
+                skipLeased,
                 stripPrefix,
-                allowEmptyValues);
+                prune,
+                accepted);
         if (file == null || UserPath.isStandardInput(Path.of(file))) {
             if (file == null && invocation.output().console().inTerminal()) {
                 throw new CtlException(
@@ -293,7 +328,8 @@ final class KvImportCommand extends SetupCommand {
                 + HumanSize.format(source.totalBytes());
     }
 
-    private static ExitCode reportResult(Invocation invocation, ImportSummary summary, CtlException fatalError) {
+    private static ExitCode reportResult(Invocation invocation, ImportSummary summary, KeyImporter importer) {
+        CtlException fatalError = importer.fatalError();
         summary.skipped().forEach(reason -> invocation.warn("skipped " + reason));
         summary.failed().stream()
                 .limit(FAILURES_SHOWN_MAX)
@@ -311,10 +347,11 @@ final class KvImportCommand extends SetupCommand {
             throw new CtlException(
                     ExitCode.PARTIAL,
                     "the import stopped after " + summary.written() + " keys: " + fatalError.getMessage(),
-                    "repeat the command: it sets the same values again, or skips existing keys with --skip-existing",
+                    "repeat the command: it sets the same values again",
                     fatalError);
         }
-        return summary.failed().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+        boolean refused = summary.written() == 0 && importer.held() > 0;
+        return summary.failed().isEmpty() ? ExitCode.OK : refused ? ExitCode.REFUSED : ExitCode.PARTIAL;
     }
 
     private static CommandReport report(ImportSummary summary) {

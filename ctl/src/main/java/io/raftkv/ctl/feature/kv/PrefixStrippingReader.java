@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.ctl.base.output.Hazard;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,13 +10,14 @@ import java.util.List;
 /** Removes a prefix from the keys of an import file. Keys without the prefix are left unchanged. */
 final class PrefixStrippingReader implements ImportRecordReader {
     private final ImportRecordReader records;
+    private final ImportFileOptions options;
     private final Bytes prefix;
     private long withoutPrefix;
-    private boolean skippedPrefixKey;
 
-    PrefixStrippingReader(ImportRecordReader records, String prefix) {
+    PrefixStrippingReader(ImportRecordReader records, ImportFileOptions options) {
         this.records = records;
-        this.prefix = Bytes.utf8(prefix);
+        this.options = options;
+        this.prefix = Bytes.utf8(options.stripPrefix());
     }
 
     @Override
@@ -29,7 +31,12 @@ final class PrefixStrippingReader implements ImportRecordReader {
             if (key.length > prefix.length()) {
                 return next.withKey(Arrays.copyOfRange(key, prefix.length(), key.length));
             }
-            skippedPrefixKey = true; // usually a Consul folder key
+            if (next.value().length > 0) { // a Consul folder key has no value
+                options.refuseUnlessAccepted(
+                        Hazard.INCOMPLETE,
+                        next.origin() + ": the key has a value, but --strip-prefix leaves its name empty",
+                        "strip a shorter prefix");
+            }
         }
         return null;
     }
@@ -40,9 +47,6 @@ final class PrefixStrippingReader implements ImportRecordReader {
         if (withoutPrefix > 0) {
             warnings.add(ExpiryFormat.keys(withoutPrefix, "does", "do") + " not begin with '" + prefix.toUtf8()
                     + "' and will be imported unchanged");
-        }
-        if (skippedPrefixKey) {
-            warnings.add("the key '" + prefix.toUtf8() + "' is skipped, because --strip-prefix leaves its name empty");
         }
         return warnings;
     }

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.command.Bytes;
-import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.keys.AgentKeyState;
@@ -52,10 +51,7 @@ record PruningImport(Invocation invocation, String prefix, Optional<KeyGlob> inc
                 throw new CtlException(ExitCode.USAGE, violation.get(), "raise the limit, or remove the key");
             }
             violation.ifPresent(invocation::warn);
-            KeyTtl ttl = next.ttl().isEmpty()
-                    ? KeyTtl.PERMANENT
-                    : new KeyTtl.Timed(next.ttl().get().toMillis());
-            wanted.put(key, new KeyRecord(next.key(), next.value(), 0, ttl, withFlags ? next.flags() : 0));
+            wanted.put(key, next.toKeyRecord(withFlags));
         }
         return new KeyUpdate(invocation, withDiff, update -> compare(wanted, update));
     }
@@ -75,7 +71,7 @@ record PruningImport(Invocation invocation, String prefix, Optional<KeyGlob> inc
     }
 
     /** Writes the changes between two reads of the log index, which {@code kv undo} needs. */
-    ExitCode write(KeyUpdate update) throws IOException {
+    ExitCode write(KeyUpdate update, boolean maySplit) throws IOException {
         Optional<LogIndexProbe> index = update.count() == 0
                 ? Optional.empty()
                 : forUndo(() -> new LogIndexProbe(invocation, Optional.empty(), Optional.of(prefix)));
@@ -83,8 +79,10 @@ record PruningImport(Invocation invocation, String prefix, Optional<KeyGlob> inc
         SuggestedCommands commands = new SuggestedCommands(
                 new KeySelection(List.of(), List.of(prefix)),
                 invocation.globalOptions().connectionArguments());
-        return update.write(() -> before.flatMap(start ->
-                forUndo(() -> commands.undo(start + 1, index.orElseThrow().read()))));
+        return update.write(
+                maySplit,
+                () -> before.flatMap(start -> forUndo(
+                        () -> commands.undo(start + 1, index.orElseThrow().read()))));
     }
 
     private <T> Optional<T> forUndo(Supplier<T> request) {

@@ -1,14 +1,15 @@
 package io.raftkv.ctl.feature.kv;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.output.Cell;
-import io.raftkv.ctl.base.output.ShellCommand;
+import io.raftkv.ctl.cli.KeyPrefixResolver;
 import io.raftkv.ctl.service.keys.KeySelection;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * Builds command lines for a selection of keys, quoted for a shell.
@@ -22,13 +23,13 @@ record SuggestedCommands(KeySelection selection, List<String> options) {
 
     String undo(long firstIndex, long lastIndex) {
         return line(
-                "kv undo",
+                "raftkvctl kv undo",
                 List.of("--since-index", Long.toString(firstIndex), "--until-index", Long.toString(lastIndex)));
     }
 
     /** Returns empty if a key needs base64, which {@code restore keys} does not accept. */
     Optional<String> restoreKeys(List<String> arguments) {
-        return needsBase64() ? Optional.empty() : Optional.of(line("restore keys", arguments));
+        return needsBase64() ? Optional.empty() : Optional.of(line("raftkvctl restore keys", arguments));
     }
 
     /** Returns whether a key cannot be copied from a terminal, because it is binary or has control characters. */
@@ -37,26 +38,20 @@ record SuggestedCommands(KeySelection selection, List<String> options) {
                 .anyMatch(key -> !Bytes.utf8(Cell.of(key.toUtf8()).text()).equals(key));
     }
 
-    private String line(String command, List<String> commandOptions) {
+    private String line(String program, List<String> commandOptions) {
         boolean base64 = needsBase64();
         List<String> keys = selection.keys().stream()
                 .map(key -> base64 ? Base64.getEncoder().encodeToString(key.unsafeArray()) : key.toUtf8())
                 .toList();
         boolean needsSeparator = keys.stream().anyMatch(key -> key.startsWith("-"));
-        List<String> arguments = new ArrayList<>(needsSeparator ? List.of() : keys);
-        if (base64) {
-            arguments.add("--key-base64");
-        }
-        for (String prefix : selection.prefixes()) {
-            arguments.addAll(prefix.startsWith("-") ? List.of("--prefix=" + prefix) : List.of("--prefix", prefix));
-        }
-        arguments.addAll(commandOptions);
-        arguments.addAll(options);
-        if (needsSeparator) {
-            arguments.add("--");
-            arguments.addAll(keys);
-        }
-        return "raftkvctl " + command + " "
-                + arguments.stream().map(ShellCommand::quote).collect(Collectors.joining(" "));
+        List<String> parts = new ArrayList<>(List.of(program));
+        parts.add(command("%s", needsSeparator ? List.of() : keys));
+        parts.add(base64 ? "--key-base64" : "");
+        selection.prefixes().forEach(prefix -> parts.add(KeyPrefixResolver.option(prefix)));
+        parts.add(command("%s", commandOptions));
+        parts.add(command("%s", options));
+        parts.add(needsSeparator ? command("-- %s", keys) : "");
+        parts.removeIf(String::isEmpty);
+        return String.join(" ", parts);
     }
 }

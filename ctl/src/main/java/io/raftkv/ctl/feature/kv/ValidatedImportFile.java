@@ -1,8 +1,11 @@
 package io.raftkv.ctl.feature.kv;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.disk.TextEncodingException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -50,7 +53,7 @@ final class ValidatedImportFile implements RecordSource {
     /** @throws CtlException naming the first line that cannot be imported */
     static ValidatedImportFile open(Path path, ImportFileOptions options) throws IOException {
         if (Files.isDirectory(path)) {
-            throw new CtlException(ExitCode.USAGE, path + " is a directory", "--dir " + path);
+            throw new CtlException(ExitCode.USAGE, path + " is a directory", command("--dir %s", path));
         }
         if (Files.isRegularFile(path)) {
             return validate(path.toString(), FileChannel.open(path, StandardOpenOption.READ), options);
@@ -95,6 +98,12 @@ final class ValidatedImportFile implements RecordSource {
                 ttlKeys = ttlKeys.with(next);
                 flaggedKeys += next.flags() == 0 ? 0 : 1;
             }
+            if (repeated.count > 0 && !options.stripPrefix().isEmpty()) {
+                options.refuseUnlessAccepted(
+                        Hazard.INCOMPLETE,
+                        "after --strip-prefix, only one value would remain of the " + repeated.messages.get(0),
+                        "remove one of the records, or strip another prefix");
+            }
             List<String> warnings = new ArrayList<>(all.warnings());
             warnings.addAll(repeated.describe());
             return new ValidatedImportFile(
@@ -111,7 +120,7 @@ final class ValidatedImportFile implements RecordSource {
     private static ImportRecordReader fromStart(String name, FileChannel file, ImportFileOptions options)
             throws IOException {
         ImportRecordReader records = ImportRecordReader.of(name, Channels.newInputStream(file.position(0)), options);
-        return options.stripPrefix().isEmpty() ? records : new PrefixStrippingReader(records, options.stripPrefix());
+        return options.stripPrefix().isEmpty() ? records : new PrefixStrippingReader(records, options);
     }
 
     /**

@@ -121,6 +121,14 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life, lo
                 .orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(key));
     }
 
+    public KeyRecord withRevision(long other) {
+        return new KeyRecord(key, value, other, life, flags);
+    }
+
+    KeyRecord withoutValue() {
+        return new KeyRecord(key, new byte[0], revision, KeyTtl.PERMANENT);
+    }
+
     public boolean isOfSession() {
         return life instanceof KeyTtl.OfSession;
     }

@@ -1,15 +1,12 @@
 package io.raftkv.ctl.service.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
-import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.KeyTtl;
-import io.raftkv.ctl.base.client.WriteCondition;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -23,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -37,9 +35,8 @@ import java.util.function.Predicate;
  * only while it is held. Otherwise, it is restored without its former holder.
  */
 public final class KeyWritePlan {
-    private static final int BATCH_MAX = 200;
-    /** Well below the agent's {@code limits.max_request_size} of 1 MiB. */
-    private static final int BATCH_BYTES_MAX = 400 << 10;
+    private static final String KIND = "kind";
+    private static final String COUNTERPART = "counterpart";
 
     private final Path file;
     private final Map<KeyDiffKind, KeyListPreview> changed = new EnumMap<>(KeyDiffKind.class);
@@ -84,33 +81,61 @@ public final class KeyWritePlan {
         }
         long revision = pair.after().map(KeyRecord::revision).orElse(0L);
         pair.difference()
-                .ifPresent(kind -> add(kind, pair.before().or(pair::after).orElseThrow(), revision));
+                .ifPresent(kind -> add(
+                        kind, pair.before().or(pair::after).orElseThrow().withRevision(revision), Optional.empty()));
     }
 
     /**
-     * Records a change.
+     * Plans a put, even if the live key is equal.
      *
-     * @param revision the key's current revision, or 0 if it does not exist
+     * @param movedSource a live key that is deleted only while the new key exists unchanged
      */
-    private void add(KeyDiffKind kind, KeyRecord record, long revision) {
-        KeyTtl keyTtl = kind == KeyDiffKind.CREATED ? KeyTtl.PERMANENT : record.life();
-        if (keyTtl.ttl().isPresent()) {
+    public void put(Optional<KeyRecord> live, KeyRecord wanted, Optional<KeyRecord> movedSource) {
+        KeyRecord record = wanted.withRevision(live.map(KeyRecord::revision).orElse(0L));
+        add(live.isPresent() ? KeyDiffKind.CHANGED : KeyDiffKind.DELETED, record, movedSource);
+        movedSource.ifPresent(source -> markChanged(KeyDiffKind.CREATED, source));
+    }
+
+    /** Plans a delete that takes effect only while the source's live copy exists unchanged. */
+    public void deleteMoved(KeyRecord source, KeyRecord copy) {
+        add(KeyDiffKind.CREATED, source, Optional.of(copy));
+    }
+
+    /** Spools the arguments of a {@link KeyWrite}. */
+    private void add(KeyDiffKind kind, KeyRecord record, Optional<KeyRecord> counterpart) {
+        if (kind != KeyDiffKind.CREATED && record.life().ttl().isPresent()) {
             firstKeyWithTtl.putIfAbsent(kind, record.key());
         }
-        long flags = kind == KeyDiffKind.CREATED ? 0 : record.flags();
-        if (flags != 0) {
+        if (kind != KeyDiffKind.CREATED && record.flags() != 0) {
             kindsWithFlags.add(kind);
         }
-        ObjectNode line = new KeyRecord(record.key(), record.value(), revision, keyTtl, flags).toJson();
+        ObjectNode line = record.toJson().put(KIND, kind.name());
+        counterpart.ifPresent(
+                other -> line.set(COUNTERPART, other.withoutValue().toJson()));
         try {
-            String text = line.put("kind", kind.name()).toString();
+            String text = line.toString();
             spooledChars += text.length();
             writer.write(text);
             writer.write('\n');
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        markChanged(kind, record);
+    }
+
+    private void markChanged(KeyDiffKind kind, KeyRecord record) {
         changed.put(kind, changed(kind).with(record.key()));
+    }
+
+    private static KeyDiffKind kindOf(JsonNode line) {
+        return KeyDiffKind.valueOf(line.path(KIND).asText());
+    }
+
+    private static KeyWrite parse(JsonNode line) {
+        return new KeyWrite(
+                kindOf(line) == KeyDiffKind.CREATED,
+                KeyRecord.parse(line),
+                Optional.ofNullable(line.get(COUNTERPART)).map(KeyRecord::parse));
     }
 
     /** Returns the number of writes of the given kinds. */
@@ -148,20 +173,20 @@ public final class KeyWritePlan {
     public KeyWriteResult write(AgentClient cluster, Predicate<KeyDiffKind> filter, LongConsumer beforeEach)
             throws IOException {
         ChangeWriter changeWriter = new ChangeWriter(cluster, beforeEach);
-        List<Change> batch = new ArrayList<>();
+        List<KeyWrite> batch = new ArrayList<>();
         long bytes = 0;
         try (BufferedReader lines = Files.newBufferedReader(file)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                Change change = Change.parse(line);
-                if (!filter.test(change.kind())) {
+                JsonNode change = Json.mapper().readTree(line);
+                if (!filter.test(kindOf(change))) {
                     continue;
                 }
-                if (batch.size() == BATCH_MAX || bytes + line.length() > BATCH_BYTES_MAX) {
+                if (batch.size() == KeyWrite.BATCH_MAX || bytes + line.length() > KeyWrite.BATCH_BYTES_MAX) {
                     changeWriter.write(batch);
                     batch.clear();
                     bytes = 0;
                 }
-                batch.add(change);
+                batch.add(parse(change));
                 bytes += line.length();
             }
         }
@@ -170,7 +195,7 @@ public final class KeyWritePlan {
     }
 
     public boolean fitsOneBatch() {
-        return count(kind -> true) <= BATCH_MAX && spooledChars <= BATCH_BYTES_MAX;
+        return count(kind -> true) <= KeyWrite.BATCH_MAX && spooledChars <= KeyWrite.BATCH_BYTES_MAX;
     }
 
     /**
@@ -179,62 +204,22 @@ public final class KeyWritePlan {
      * @throws AgentException with {@code TOO_LARGE} if the agent does not accept the changes as one batch
      */
     public KeyWriteResult writeAtomically(AgentClient cluster) throws IOException {
-        List<Change> changes = new ArrayList<>();
+        List<KeyWrite> changes = new ArrayList<>();
         for (String line : Files.readAllLines(file)) {
-            changes.add(Change.parse(line));
+            changes.add(parse(Json.mapper().readTree(line)));
         }
-        if (new ChangeWriter(cluster, written -> {}).succeeds(() -> cluster.batch(batchOf(changes)))) {
-            return new KeyWriteResult(changes.size(), KeyListPreview.NONE);
+        if (new ChangeWriter(cluster, written -> {}).succeeds(() -> KeyWrite.sendBatch(cluster, changes))) {
+            return new KeyWriteResult(count(kind -> true), KeyListPreview.NONE);
         }
         KeyListPreview outdated = KeyListPreview.NONE;
-        for (Change change : changes) { // the agent reports only the first conflict
-            Optional<KeyRecord> live =
-                    new AgentKeyState(cluster).get(change.record().key());
-            if (live.map(KeyRecord::revision).orElse(0L) != change.record().revision()) {
-                outdated = outdated.with(change.record().key());
+        // The agent reports only the first conflict.
+        for (KeyRecord planned : changes.stream().flatMap(KeyWrite::keys).toList()) {
+            Optional<KeyRecord> live = new AgentKeyState(cluster).get(planned.key());
+            if (live.map(KeyRecord::revision).orElse(0L) != planned.revision()) {
+                outdated = outdated.with(planned.key());
             }
         }
         return new KeyWriteResult(0, outdated);
-    }
-
-    private static byte[] batchOf(List<Change> changes) {
-        ObjectNode body = Json.mapper().createObjectNode();
-        ArrayNode operations = body.putArray("operations");
-        ArrayNode conditions = body.putArray("conditions");
-        changes.forEach(change -> change.add(operations, conditions));
-        return Json.bytes(body);
-    }
-
-    /**
-     * One conditional write.
-     *
-     * @param record the key with its value, flags and remaining TTL in the earlier state, and its current revision
-     */
-    private record Change(KeyDiffKind kind, KeyRecord record) {
-        static Change parse(String line) throws IOException {
-            JsonNode json = Json.mapper().readTree(line);
-            return new Change(KeyDiffKind.valueOf(json.path("kind").asText()), KeyRecord.parse(json));
-        }
-
-        WriteCondition condition() {
-            return record.revision() == 0 ? WriteCondition.IF_ABSENT : WriteCondition.ifRevision(record.revision());
-        }
-
-        void add(ArrayNode operations, ArrayNode conditions) {
-            ObjectNode condition = record.toJson().retain("key", "key_encoding", "value", "encoding", "revision");
-            ObjectNode operation = condition.deepCopy();
-            operation.remove("revision");
-            if (kind == KeyDiffKind.CREATED) {
-                operation.remove(List.of("value", "encoding"));
-            }
-            record.life().ttl().ifPresent(ttl -> operation.put("ttl", KeyTtl.format(ttl)));
-            if (record.flags() != 0) {
-                operation.put(KeyFlags.NAME, KeyFlags.format(record.flags()));
-            }
-            operations.add(operation.put("op", kind == KeyDiffKind.CREATED ? "delete" : "put"));
-            condition.remove(List.of("value", "encoding"));
-            conditions.add(condition);
-        }
     }
 
     private static final class ChangeWriter {
@@ -249,36 +234,33 @@ public final class KeyWritePlan {
         }
 
         /** Writes the changes as one batch, or individually if any key has changed in the meantime or the batch is too large. */
-        void write(List<Change> changes) throws IOException {
+        void write(List<KeyWrite> changes) {
             if (changes.size() > 1 && batchSucceeds(changes)) {
-                count += changes.size();
-                return;
-            }
-            for (Change change : changes) {
-                KeyRecord record = change.record();
-                boolean written = succeeds(() -> {
-                    if (change.kind() == KeyDiffKind.CREATED) {
-                        cluster.delete(record.key(), change.condition());
-                    } else {
-                        cluster.put(
-                                record.key(),
-                                record.value(),
-                                change.condition(),
-                                record.life().ttl(),
-                                record.flags());
-                    }
-                });
-                if (written) {
-                    count++;
-                } else {
-                    skipped = skipped.with(record.key());
-                }
+                count += changes.stream().mapToInt(KeyWrite::changedKeys).sum();
+            } else {
+                changes.forEach(this::writeAlone);
             }
         }
 
-        private boolean batchSucceeds(List<Change> changes) throws IOException {
+        private void writeAlone(KeyWrite change) {
+            AtomicLong revision = new AtomicLong();
+            Runnable request = change.deletes()
+                    ? () -> KeyWrite.sendBatch(cluster, List.of(change))
+                    : () -> revision.set(change.sendPut(cluster));
+            if (!succeeds(request)) {
+                skipped = skipped.with(change.record().key());
+                return;
+            }
+            count++;
+            if (!change.deletes()) {
+                KeyRecord copy = change.record().withRevision(revision.get());
+                change.counterpart().ifPresent(source -> writeAlone(new KeyWrite(true, source, Optional.of(copy))));
+            }
+        }
+
+        private boolean batchSucceeds(List<KeyWrite> changes) {
             try {
-                return succeeds(() -> cluster.batch(batchOf(changes)));
+                return succeeds(() -> KeyWrite.sendBatch(cluster, changes));
             } catch (AgentException e) {
                 if (e.errorCode() == ErrorCode.TOO_LARGE) {
                     return false;
@@ -287,14 +269,10 @@ public final class KeyWritePlan {
             }
         }
 
-        private interface Request {
-            void send() throws IOException;
-        }
-
-        private boolean succeeds(Request request) throws IOException {
+        private boolean succeeds(Runnable request) {
             beforeEach.accept(count);
             try {
-                request.send();
+                request.run();
                 return true;
             } catch (AgentException e) {
                 if (e.errorCode() == ErrorCode.CONDITION_FAILED) {

@@ -146,7 +146,7 @@ final class ExpiringKeysTest {
     void shouldSkipSessionKeysOnImport() {
         CtlRun run = runWithStdin("{'key':'lock','value':'1','session':'58'}\n" + PLAIN, "kv import");
 
-        assertThat(run.err()).contains("1 key belongs to a session and is skipped");
+        assertThat(run.err()).contains("1 key has a lease or session and is skipped");
         assertThat(cluster.value("lock")).isNull();
         assertThat(cluster.value("plain")).isEqualTo("1");
     }
@@ -159,8 +159,17 @@ final class ExpiringKeysTest {
                 "[{'LockIndex':1,'Key':'a','Flags':0,'Value':'MQ==','CreateIndex':1,'Session':'adf4238a-882b'},"
                         + "{'LockIndex':0,'Key':'b','Flags':0,'Value':'MQ==','CreateIndex':1}]"
             })
-    void shouldExpireImportedLeasedKeysOnlyWithLeaseTtlOption(String export) {
-        assertThat(runWithStdin(export, "kv import").err()).contains("nothing will expire; use --lease-ttl TIME");
+    void shouldImportLeasedKeysOnlyAsAnOptionSays(String export) {
+        CtlRun refused = runWithStdin(export, "kv import --yes --accept-incomplete");
+        assertThat(refused.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(refused.err()).contains("1 key has an etcd lease", "--skip-leased", "--lease-ttl", "--drop-ttl");
+        assertThat(cluster.keyCount()).isZero();
+
+        assertThat(runWithStdin(export, "kv import --skip-leased").code()).isEqualTo(ExitCode.OK);
+        assertThat(cluster.value("a")).isNull();
+        assertThat(cluster.value("b")).isEqualTo("1");
+
+        assertThat(runWithStdin(export, "kv import --drop-ttl").code()).isEqualTo(ExitCode.OK);
         assertThat(cluster.life("a")).isEqualTo(KeyTtl.PERMANENT);
 
         assertThat(runWithStdin(export, "kv import --lease-ttl 10m").err()).doesNotContain("warning");

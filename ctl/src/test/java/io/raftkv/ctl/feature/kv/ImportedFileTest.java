@@ -122,14 +122,11 @@ final class ImportedFileTest {
     /** The input file is real output from etcdctl 3.4. */
     @Test
     void shouldImportEtcdExport() throws Exception {
-        CtlRun run = run("kv", "import", input("17-etcd.json"));
+        CtlRun run = run("kv", "import", input("17-etcd.json"), "--drop-ttl");
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
         assertThat(run.out()).contains("imported 4 keys");
-        assertThat(run.err())
-                .isEqualTo(
-                        "warning: 1 key has a lease: leases are not imported, so nothing will expire; use --lease-ttl"
-                                + " TIME to give these keys a TTL\n");
+        assertThat(run.err()).isEmpty();
         assertThat(cluster.value("/a/b/")).isEqualTo("hello");
         assertThat(cluster.value("empty")).isEmpty();
         CtlRun binary = run("kv", "get", "--key-base64", "a/4=", "-o", "json");
@@ -143,7 +140,7 @@ final class ImportedFileTest {
         Files.write(file, new byte[] {(byte) 0xFF, (byte) 0xFE});
         Files.write(file, text, StandardOpenOption.APPEND);
 
-        assertThat(run("kv", "import", file.toString()).code()).isEqualTo(ExitCode.OK);
+        assertThat(run("kv", "import", file.toString(), "--skip-leased").code()).isEqualTo(ExitCode.OK);
         assertThat(cluster.value("/a/b/")).isEqualTo("hello");
     }
 
@@ -173,7 +170,8 @@ final class ImportedFileTest {
         assertThat(limitedExport.err()).contains("6 keys are missing from the export, which was created with --limit");
         assertThat(withoutValues.err())
                 .contains("no key has a value; the export may have been created with etcdctl get --keys-only");
-        assertThat(cluster.value("a")).isEqualTo("1");
+        assertThat(limitedExport.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(cluster.keyCount()).isZero();
     }
 
     @Test
@@ -200,6 +198,7 @@ final class ImportedFileTest {
     /** An export whose values were already decoded looks almost the same as one with Base64 values. */
     @Test
     void shouldRequireExplicitFormatWhenValueEncodingIsAmbiguous() throws Exception {
+        cluster.enableConsul();
         CtlRun ambiguous = run("kv", "import", input("18-consul.json"));
 
         assertThat(ambiguous.code()).isEqualTo(ExitCode.USAGE);
@@ -338,10 +337,45 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldReportIgnoredFields() {
-        String record = "{\"key\":\"a\",\"value\":\"1\",\"ttlMs\":9000,\"ttl_seconds\":9}";
+    void shouldRefuseAnUnknownTtlFieldAndReportOtherUnknownFields() {
+        String record = "{\"key\":\"a\",\"value\":\"1\",\"%s\":9000}";
 
-        assertThat(runWithStdin(record, "kv", "import").err()).contains("not imported: ttlMs, ttl_seconds", "ttl_ms");
+        for (String field : List.of("ttlMs", "ttl_seconds", "leaseTTL", "Expires")) {
+            assertThat(runWithStdin(record.formatted(field), "kv", "import").err())
+                    .contains(field, "ttl_ms", "--drop-ttl");
+        }
+        assertThat(cluster.keyCount()).isZero();
+        assertThat(runWithStdin(record.formatted("throttle"), "kv", "import").err())
+                .contains("not imported: throttle");
+        assertThat(cluster.value("a")).isEqualTo("1");
+    }
+
+    @Test
+    void shouldRefuseAKeyNameThatConsulDamaged() {
+        String export = "[{\"key\":\"a\\uFFFD\",\"flags\":0,\"value\":\"MQ==\"}]";
+
+        assertThat(runWithStdin(export, "kv", "import", "--from=consul").err())
+                .contains("U+FFFD", "--accept-incomplete");
+        assertThat(cluster.keyCount()).isZero();
+    }
+
+    @Test
+    void shouldFollowLinksInTheTreeAndSkipOthersOnlyIfAsked() throws Exception {
+        Path tree = Files.createDirectory(home.resolve("tree"));
+        Files.createSymbolicLink(tree.resolve("inside"), Files.writeString(tree.resolve("a"), "1"));
+        Path outside =
+                Files.createSymbolicLink(tree.resolve("outside"), Files.writeString(home.resolve("secret"), "2"));
+
+        assertThat(run("kv", "import", "--dir", tree.toString()).err()).contains("is outside", "--accept-incomplete");
+        assertThat(cluster.keyCount()).isZero();
+        assertThat(run("kv", "import", "--dir", tree.toString(), "--accept-incomplete")
+                        .err())
+                .contains("skipped outside");
+        assertThat(cluster.value("outside")).isNull();
+        assertThat(cluster.value("inside")).isEqualTo("1");
+
+        Files.delete(outside);
+        assertThat(run("kv", "import", "--dir", tree.toString()).out()).startsWith("imported 2 keys");
     }
 
     @Test

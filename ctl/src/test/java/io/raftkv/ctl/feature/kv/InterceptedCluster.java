@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.kv.BatchGetRequest;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.KeyTtl;
@@ -43,19 +44,32 @@ final class InterceptedCluster implements AutoCloseable {
         KILLED_AFTER
     }
 
-    final FakeCluster fake = FakeCluster.of(1);
-    final AgentClient client =
-            AgentClient.of(Context.of("fake", List.of(fake.endpoints())), Optional.empty(), Duration.ofSeconds(10));
+    final FakeCluster fake;
+    final AgentClient client;
 
+    private final boolean ownsFake;
     private final HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50);
     private final Path home;
     private volatile Function<String, Fate> interceptor = request -> Fate.SERVED;
     private volatile boolean killed;
 
     InterceptedCluster(Path home) throws IOException {
+        this(home, FakeCluster.of(1), true);
+    }
+
+    private InterceptedCluster(Path home, FakeCluster fake, boolean ownsFake) throws IOException {
         this.home = home;
+        this.fake = fake;
+        this.ownsFake = ownsFake;
+        client =
+                AgentClient.of(Context.of("fake", List.of(fake.endpoints())), Optional.empty(), Duration.ofSeconds(10));
         proxy.createContext("/", this::forward);
         proxy.start();
+    }
+
+    /** Returns a proxy to the same cluster, for a concurrent command. */
+    InterceptedCluster anotherProxy(Path otherHome) throws IOException {
+        return new InterceptedCluster(otherHome, fake, false);
     }
 
     /** @param next receives the method and path of each request for keys, before the request is served */
@@ -122,7 +136,7 @@ final class InterceptedCluster implements AutoCloseable {
 
     List<String> writes() {
         return fake.node(1).requests().stream()
-                .filter(request -> !request.startsWith("GET"))
+                .filter(request -> !request.startsWith("GET") && !request.contains(BatchGetRequest.PATH))
                 .toList();
     }
 
@@ -130,10 +144,11 @@ final class InterceptedCluster implements AutoCloseable {
         try (exchange) {
             byte[] body = exchange.getRequestBody().readAllBytes();
             String path = exchange.getRequestURI().getRawPath();
+            String method = path.equals(BatchGetRequest.PATH) ? "GET" : exchange.getRequestMethod();
             Fate fate = killed
                     ? Fate.KILLED_BEFORE
-                    : path.startsWith("/keys") || path.equals("/batch")
-                            ? interceptor.apply(exchange.getRequestMethod() + " " + path)
+                    : path.startsWith("/keys") || path.startsWith("/batch")
+                            ? interceptor.apply(method + " " + path)
                             : Fate.SERVED;
             killed = fate == Fate.KILLED_BEFORE || fate == Fate.KILLED_AFTER;
             if (fate == Fate.KILLED_BEFORE) {
@@ -174,6 +189,8 @@ final class InterceptedCluster implements AutoCloseable {
     public void close() {
         proxy.stop(0);
         client.close();
-        fake.close();
+        if (ownsFake) {
+            fake.close();
+        }
     }
 }

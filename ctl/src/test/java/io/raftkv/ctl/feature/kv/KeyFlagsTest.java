@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands that copy keys preserve their Consul flags (an unsigned 64-bit number), or warn that they cannot. */
+/** Commands that copy keys preserve their Consul flags (an unsigned 64-bit number), or say that they cannot. */
 final class KeyFlagsTest {
     private static final String FLAGS_MAX = "18446744073709551615";
 
@@ -59,28 +59,32 @@ final class KeyFlagsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldImportAllKeysAndWarnIfTheClusterCannotStoreFlags(boolean tooOld) {
+    void shouldDropFlagsThatTheClusterCannotStoreOnlyIfAsked(boolean tooOld) {
         if (tooOld) {
             cluster.withoutTtl();
         }
 
-        CtlRun run = runWithStdin("{'key':'a','value':'1'}{'key':'b','value':'2','flags':'7'}", "kv import");
+        String keys = "{'key':'a','value':'1'}{'key':'b','value':'2','flags':'7'}";
 
-        assertThat(run.code()).isEqualTo(ExitCode.OK);
-        assertThat(run.err()).contains("1 key has flags: flags are not imported", "raftkvctl consul enable");
+        CtlRun run = runWithStdin(keys, "kv import --yes");
+
+        assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.err()).contains("1 key has flags", "raftkvctl consul enable", "--accept-incomplete");
         assertThat(run.err().contains("upgrade")).isEqualTo(tooOld);
+        assertThat(cluster.keyCount()).isZero();
+        assertThat(runWithStdin(keys, "kv import --accept-incomplete").code()).isEqualTo(ExitCode.OK);
         assertThat(cluster.keyCount()).isEqualTo(2);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"-1", "18446744073709551616", "3.3047402535644723e18", "'beta'", "[1]"})
-    void shouldWarnAboutInvalidFlagsInsteadOfGuessing(String flags) {
+    void shouldRefuseInvalidFlagsInsteadOfGuessing(String flags) {
         cluster.enableConsul();
 
         assertThat(runWithStdin("{'key':'a','value':'1','flags':" + flags + "}", "kv import")
                         .err())
                 .contains("1 key has invalid flags");
-        assertThat(cluster.flags("a")).isZero();
+        assertThat(cluster.keyCount()).isZero();
     }
 
     @Test
@@ -104,14 +108,20 @@ final class KeyFlagsTest {
     }
 
     @Test
-    void shouldStripPrefixAndReportEmptyUnchangedAndCollidingKeys() {
+    void shouldStripPrefixAndRefuseToLoseAValue() {
         cluster.enableConsul();
         String keys = "{'key':'app/','value':''}{'key':'app/app/a','value':'1','flags':7}"
                 + "{'key':'app/b','value':'2'}{'key':'b','value':'3'}";
 
-        CtlRun run = runWithStdin(keys, "kv import --strip-prefix app/");
+        assertThat(runWithStdin(keys, "kv import --strip-prefix app/").err()).contains("duplicate key b");
+        assertThat(runWithStdin("{'key':'app/','value':'1'}", "kv import --strip-prefix app/")
+                        .code())
+                .isEqualTo(ExitCode.REFUSED);
+        assertThat(cluster.keyCount()).isZero();
 
-        assertThat(run.err()).contains("'app/' is skipped", "1 key does not begin with 'app/'", "duplicate key b");
+        CtlRun run = runWithStdin(keys, "kv import --strip-prefix app/ --accept-incomplete");
+
+        assertThat(run.err()).contains("1 key does not begin with 'app/'", "duplicate key b");
         assertThat(runWithStdin("", "kv list").outLines()).containsExactly("app/a", "b");
         assertThat(cluster.flags("app/a")).isEqualTo(7);
         assertThat(runWithStdin("", "kv import --strip-prefix a --dir " + home).code())

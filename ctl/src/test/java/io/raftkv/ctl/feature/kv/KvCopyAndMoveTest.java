@@ -7,6 +7,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.client.KeyTtl;
+import io.raftkv.ctl.base.client.WriteCondition;
 import io.raftkv.ctl.testing.CtlRun;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -90,6 +91,56 @@ final class KvCopyAndMoveTest {
 
         assertThat(cluster.run("kv move a/1 b").out()).contains("1 conflicting key: " + key);
         assertThat(cluster.values()).containsKey("a/1").containsEntry(key, "theirs");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,1", "3,1", "300,1", "3,300000"})
+    void shouldKeepTheKeysIfAnOppositeMoveRemovesTheirEqualCopies(int keys, int valueBytes) {
+        for (int i = 0; i < keys; i++) {
+            cluster.put("old/" + i, "x".repeat(valueBytes));
+            cluster.put("new/" + i, "x".repeat(valueBytes));
+        }
+        cluster.beforeFirstWrite(() -> CtlRun.with(home)
+                .endpoints(cluster.fake.endpoints())
+                .run("kv", "move", "--prefix", "new/", "old/", "--yes"));
+
+        assertThat(cluster.run("kv move --prefix old/ new/ --yes").code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(cluster.revisions()).hasSize(BEFORE.size() + keys).containsKey("old/0");
+    }
+
+    @Test
+    void shouldKeepALargeSourceWhoseNewCopyIsDeleted() {
+        cluster.put("a/1", "x".repeat(900_000));
+        cluster.intercept(request -> {
+            if (!request.startsWith("GET") && cluster.fake.value("b") != null) {
+                cluster.client.delete(new byte[] {'b'}, WriteCondition.ALWAYS);
+            }
+            return InterceptedCluster.Fate.SERVED;
+        });
+
+        assertThat(cluster.run("kv move a/1 b").code()).isEqualTo(ExitCode.PARTIAL);
+        assertThat(cluster.revisions()).containsKey("a/1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"move,3600,10", "copy,3600,10", "move,10,3600", "copy,10,3600"})
+    void shouldReplaceTheTtlOfAnEqualTargetOnlyIfAsked(String verb, int sourceSeconds, int targetSeconds) {
+        cluster.put("x", "same", new KeyTtl.Timed(sourceSeconds * 1000L));
+        cluster.put("y", "same", new KeyTtl.Timed(targetSeconds * 1000L));
+
+        assertThat(cluster.run("kv " + verb + " x y").code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(cluster.writes()).isEmpty();
+        assertThat(cluster.run("kv " + verb + " x y --overwrite").code()).isEqualTo(ExitCode.OK);
+        assertThat(cluster.fake.life("y")).isEqualTo(new KeyTtl.Timed(sourceSeconds * 1000L));
+    }
+
+    @Test
+    void shouldAcceptTheCopyThatAnEarlierRunWrote() {
+        cluster.put("x", "same", new KeyTtl.Timed(600_000));
+        cluster.put("y", "same", new KeyTtl.Timed(605_000));
+
+        assertThat(cluster.run("kv copy x y").out()).startsWith("nothing was written");
+        assertThat(cluster.run("kv move x y").outLines()).contains("deleted 1 old key: x");
     }
 
     @Test

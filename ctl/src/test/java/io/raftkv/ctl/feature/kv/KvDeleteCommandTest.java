@@ -47,7 +47,8 @@ final class KvDeleteCommandTest {
 
         assertThat(absent.code()).isEqualTo(ExitCode.OK);
         assertThat(absent.outLines()).containsExactly("app/  no such key existed");
-        assertThat(absent.err()).contains("--prefix 'app/'");
+        assertThat(absent.err()).contains("--prefix app/\n");
+        assertThat(delete("-- -a;b/").err()).contains("--prefix='-a;b/'");
         assertThat(delete("app").outLines()).containsExactly("app  deleted");
         assertThat(cluster.keyCount()).isEqualTo(3);
     }
@@ -71,7 +72,15 @@ final class KvDeleteCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--prefix", "--prefix=", "app --prefix app/", "--prefix app/ --if-revision 1", "--quiet"})
+    @ValueSource(
+            strings = {
+                "--prefix",
+                "--prefix=",
+                "app --prefix app/",
+                "--prefix app/ --if-revision 1",
+                "--quiet",
+                "--prefix app/*"
+            })
     void shouldRefuseAnEmptyOrAmbiguousSelection(String form) {
         assertThat(delete(form + " --yes").code()).isEqualTo(ExitCode.USAGE);
         assertThat(cluster.keyCount()).isEqualTo(4);

@@ -187,9 +187,9 @@ final class KvTransferCommandTest {
 
         assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
         assertThat(run.out()).startsWith("imported 1000 keys, 2002 already existed");
-        assertThat(cluster.node(1).requests().stream().filter(request -> request.startsWith("GET")))
-                .hasSizeLessThan(20)
-                .allMatch(request -> request.contains("start=k"));
+        assertThat(cluster.node(1).requests())
+                .hasSizeLessThan(30)
+                .noneMatch(request -> request.startsWith("GET /keys"));
         assertThat(cluster.value("k19999")).isEqualTo("o");
         assertThat(cluster.value("k20999")).isEqualTo("new");
         assertThat(setup().run("kv", "get", "--key-base64", "/w==").out()).isEqualTo("o");

@@ -159,12 +159,15 @@ final class PruningImportTest {
     }
 
     @Test
-    void shouldWarnIfTheAgentDoesNotAcceptAnAtomicBatch() throws IOException {
+    void shouldSplitAnAtomicChangeThatTheAgentRejectsOnlyIfAsked() throws IOException {
+        Map<String, Long> before = cluster.revisions();
+        cluster.beforeFirstWrite(() -> cluster.fake.node(1).failNext(ErrorCode.TOO_LARGE));
+        assertThat(sync("--yes").err()).contains("cannot be atomic", "--accept-incomplete");
+        assertThat(cluster.revisions()).isEqualTo(before);
         cluster.beforeFirstWrite(() -> cluster.fake.node(1).failNext(ErrorCode.TOO_LARGE));
 
-        CtlRun run = sync("--yes -o json");
+        CtlRun run = sync("--yes -o json --accept-incomplete");
 
-        assertThat(run.err()).contains("is not atomic, because the agent");
         assertThat(json(run).get("atomic")).hasToString("false");
         assertThat(cluster.values()).containsOnlyKeys("app/same", "app/old", "app/new", "apple/x");
     }
@@ -219,6 +222,7 @@ final class PruningImportTest {
         "--prefix app/ --include *.none,no file in",
         "--prefix app/ --include [,not a valid glob",
         "--prefix app/ --skip-existing,cannot be combined",
+        "--prefix app/ --skip-leased,cannot be combined",
         "--prefix app/ --diff,needs --prune and --dry-run"
     })
     void shouldRefuseDangerousOptions(String options, String cause) {
@@ -241,6 +245,18 @@ final class PruningImportTest {
         assertThat(syncFile(csv).out()).contains("changed 1 existing key: app/old", "deleted 1 old key: app/gone");
         assertThat(cluster.fake.life("app/old")).isEqualTo(new KeyTtl.Timed(60_000));
         assertThat(syncFile(csv).out()).startsWith("nothing was written");
+    }
+
+    @Test
+    void shouldNeverPruneWithAnExportThatWasCutShort() {
+        String export = "{'kvs':[{'key':'YXBwL2E=','value':'MQ==','mod_revision':2}],'more':true,'count':3}";
+
+        CtlRun run = cluster.setup()
+                .input(export.replace('\'', '"'))
+                .run("kv import --prune --prefix app/ --yes --accept-incomplete".split(" "));
+
+        assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(cluster.writes()).isEmpty();
     }
 
     private void assertRefused(CtlRun run, String cause) {
