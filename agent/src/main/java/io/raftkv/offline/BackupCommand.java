@@ -4,6 +4,7 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupInvalidException;
+import io.raftkv.backup.BackupManifest;
 import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
@@ -41,6 +42,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import picocli.CommandLine.Command;
@@ -54,16 +56,16 @@ import picocli.CommandLine.Parameters;
         description = {
             "Back up a stopped node.",
             "The backup contains the newest intact snapshot (or a new one built from the WAL) and the"
-                    + " WAL after it. For a cluster member, only entries known to be committed are included. For a"
-                    + " standalone node, all entries are included. Every key is read before the archive is"
-                    + " written. The data directory is not modified."
+                    + " whole WAL after it. A cluster member's last entries are unconfirmed, and a follower may lag"
+                    + " behind the leader. Every key is read before the archive is written. The data directory is"
+                    + " not modified."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:backup written; with --dry-run: it can be written",
-            "6:no entry is known to be committed, or the archive already exists",
+            "6:the archive already exists",
             "9:an agent is using the directory",
-            "11:the log is corrupt, or there is neither an intact snapshot nor a log that starts at entry 1"
+            "11:the log is corrupt, or it continues neither an intact snapshot nor the empty state"
         },
         footerHeading = "%nExamples:%n",
         footer = {"  raftkv-agent offline backup /var/lib/raftkv /var/backups/node1.tar.gz"})
@@ -73,9 +75,7 @@ final class BackupCommand extends OfflineSubcommand {
     @Mixin
     private WorkDirOption workDirectory;
 
-    @Option(
-            names = "--whole-log",
-            description = "Include every entry of a cluster member's log; some may never have been committed.")
+    @Option(names = "--whole-log", description = "Has no effect: the backup always has the whole log.")
     private boolean wholeLog;
 
     @Option(names = "--dry-run", description = "Show what would be backed up, and write nothing.")
@@ -94,19 +94,12 @@ final class BackupCommand extends OfflineSubcommand {
 
     /** @param sizeBytes an upper bound on the uncompressed size */
     private record BackupSummary(
-            String dataDir,
-            String clusterId,
-            long lastIndex,
-            long leftOut,
-            boolean alone,
-            long sizeBytes,
-            String words) {
+            String dataDir, String clusterId, long lastIndex, boolean alone, long sizeBytes, String words) {
         static BackupSummary of(OfflineBackupPlan plan) {
             return new BackupSummary(
                     plan.reading().path().toString(),
                     plan.reading().clusterId().map(Object::toString).orElse(null),
                     plan.lastIndex(),
-                    plan.leftOut(),
                     plan.alone(),
                     plan.sizeBytes(),
                     plan.describe());
@@ -124,7 +117,7 @@ final class BackupCommand extends OfflineSubcommand {
     AgentExitCode run() throws IOException {
         try (LockedDataDirectory stopped = LockedDataDirectory.openForReading(disk, directory)) {
             DataDirectoryReport report = stopped.inspect(disk);
-            warnIfCorrupt(report);
+
             return backUp(report);
         } catch (FileAlreadyExistsException e) {
             throw new OfflineException(AgentExitCode.REFUSED, archive + " already exists", "choose another file name");
@@ -137,7 +130,7 @@ final class BackupCommand extends OfflineSubcommand {
     }
 
     private AgentExitCode backUp(DataDirectoryReport report) throws IOException {
-        OfflineBackupPlan plan = OfflineBackupPlan.of(disk, report, wholeLog);
+        OfflineBackupPlan plan = OfflineBackupPlan.of(disk, report);
         BackupSummary backup = BackupSummary.of(plan);
         if (dryRun) {
             print("OfflineBackup", backup, backup.lines());
@@ -161,54 +154,40 @@ final class BackupCommand extends OfflineSubcommand {
     }
 
     /**
-     * Selects the contents of a stopped node's backup: the newest intact snapshot and the log after it. For a cluster
-     * member, only entries known to be committed are included, because the other members may have overwritten later
-     * ones.
+     * Selects the contents of a stopped node's backup: the newest intact snapshot and the whole log after it. A member
+     * does not store its commit index, so any entry that it omitted could be an acknowledged write.
      *
      * @param alone whether the node was the only voter, so that its entire log is committed
      * @param base the snapshot to start from, or the beginning of the log if there is none
-     * @param lastIndex the index of the last included entry
-     * @param leftOut the number of later entries on this node
+     * @param lastIndex the index of the node's last entry
      */
-    record OfflineBackupPlan(
-            DataDirectoryReport reading, boolean alone, ReplayBase base, long lastIndex, long leftOut) {
-        private record Candidate(ReplayBase base, long last) {
-            static final Comparator<Candidate> BEST = Comparator.comparingLong(Candidate::last)
-                    .thenComparing(candidate -> candidate.base().index())
-                    .reversed();
-        }
-
-        /** @param wholeLog whether to include entries that are not known to be committed */
-        static OfflineBackupPlan of(Disk disk, DataDirectoryReport report, boolean wholeLog) throws IOException {
+    record OfflineBackupPlan(DataDirectoryReport reading, boolean alone, ReplayBase base, long lastIndex) {
+        static OfflineBackupPlan of(Disk disk, DataDirectoryReport report) throws IOException {
             requireIntactLog(report);
-            RecoverableRange recoverableRange = RecoverableRange.of(report);
-            long limit = wholeLog ? Long.MAX_VALUE : recoverableRange.knownCommitted();
-            List<Candidate> candidates = recoverableRange.lastIndexByBase().entrySet().stream()
-                    .map(each -> new Candidate(each.getKey(), Math.min(each.getValue(), limit)))
-                    .filter(candidate -> candidate.last() > 0)
-                    .sorted(Candidate.BEST)
+            RecoverableRange range = RecoverableRange.of(report);
+            long last = Math.max(
+                    range.highest().orElse(0L),
+                    report.log().map(WalReport::lastIndex).orElse(0L));
+            List<ReplayBase> bases = range.lastIndexByBase().entrySet().stream()
+                    .filter(reach -> last > 0 && reach.getValue() == last)
+                    .map(Map.Entry::getKey)
+                    .sorted(Comparator.comparingLong(ReplayBase::index).reversed())
                     .toList();
-            for (Candidate candidate : candidates) {
-                if (isIntact(disk, candidate.base())) {
-                    long highest = recoverableRange.highest().orElse(0L);
-                    return new OfflineBackupPlan(
-                            report,
-                            report.isLoneVoter(),
-                            candidate.base(),
-                            candidate.last(),
-                            highest - candidate.last());
+            for (ReplayBase base : bases) {
+                if (isIntact(disk, base)) {
+                    return new OfflineBackupPlan(report, report.isLoneVoter(), base, last);
                 }
             }
-            if (candidates.isEmpty() && recoverableRange.highest().orElse(0L) > 0) {
-                throw new OfflineException(
-                        AgentExitCode.REFUSED,
-                        report.path()
-                                + " belongs to a member that never created a snapshot. Only the other members know"
-                                + " which entries of its log are committed",
-                        "back up the running cluster, or add --whole-log to include every entry");
-            }
-            throw RebuiltState.corruptionError(
-                    report, report.path() + " has no intact snapshot, and its log does not start at entry 1");
+            throw new OfflineException(
+                    AgentExitCode.DAMAGED,
+                    report.path()
+                            + " has no intact snapshot that its log continues, and the log does not start at entry 1",
+                    "back up another member, or " + repairRemedy(report));
+        }
+
+        private static String repairRemedy(DataDirectoryReport report) {
+            return "raftkv-agent offline repair --to DIR " + report.path()
+                    + " to copy what is still readable into DIR, then back up DIR";
         }
 
         /**
@@ -230,8 +209,7 @@ final class BackupCommand extends OfflineSubcommand {
                 throw new OfflineException(
                         AgentExitCode.DAMAGED,
                         "the log is corrupt: " + corruption.get().describe(),
-                        "raftkv-agent offline repair --to DIR " + report.path()
-                                + " to copy what is still readable into DIR, then back up DIR");
+                        repairRemedy(report));
             }
         }
 
@@ -251,13 +229,8 @@ final class BackupCommand extends OfflineSubcommand {
 
         /** Describes how much of the node's data the backup covers. */
         String describe() {
-            String end = "up to index " + lastIndex;
-            if (leftOut > 0) {
-                return end + ", the last entry known to be committed; " + leftOut
-                        + " later entries are left out, because only the other members know whether they are committed"
-                        + " (--whole-log includes them)";
-            }
-            return end + (alone ? ", all entries: the node ran standalone" : ", all of the node's entries");
+            return "up to index " + lastIndex + ", all of the node's entries: "
+                    + (alone ? "the node ran standalone" : BackupManifest.UNCONFIRMED_TAIL);
         }
     }
 
@@ -266,7 +239,6 @@ final class BackupCommand extends OfflineSubcommand {
      * is built in a temporary directory that is deleted on close.
      */
     record OfflineBackupFiles(BackupSource source, Optional<TemporaryDirectory> built) implements AutoCloseable {
-        private static final String CREATED_BY = "raftkv-agent offline backup";
 
         /**
          * Prepares the files and verifies every key in the state to back up.
@@ -316,14 +288,15 @@ final class BackupCommand extends OfflineSubcommand {
             UUID clusterId = report.clusterId()
                     .orElseThrow(() -> RebuiltState.corruptionError(
                             report, report.path() + " does not record which cluster it belongs to"));
-            return new SnapshotOrigin(clusterId, header.epoch(), CREATED_BY, state -> members);
+            return new SnapshotOrigin(clusterId, header.epoch(), BackupManifest.CREATED_OFFLINE, state -> members);
         }
 
         private static BackupSource source(OfflineBackupPlan plan, Path snapshot, StateHeader end, Lineage lineage) {
             ArchivedStateSummary state = new ArchivedStateSummary(
                     end.applied().index(), end.keyCount(), end.hash().toHex());
+            String creator = BackupManifest.CREATED_OFFLINE + (plan.alone() ? " of a standalone node" : "");
             return new BackupSource(
-                    new BackupStart.Snapshot(snapshot), plan.reading().path(), state, CREATED_BY, lineage, null, null);
+                    new BackupStart.Snapshot(snapshot), plan.reading().path(), state, creator, lineage, null, null);
         }
 
         @Override

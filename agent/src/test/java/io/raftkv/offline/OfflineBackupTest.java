@@ -1,5 +1,6 @@
 package io.raftkv.offline;
 
+import java.util.List;
 import static io.raftkv.offline.StoppedNodeFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -55,23 +56,17 @@ class OfflineBackupTest {
         return Json.mapper().readTree(run("hash", "-o", "json", target).out());
     }
 
-    /** Without the other members, only the entries up to the newest snapshot are known to be committed. */
     @Test
-    void shouldBackUpOnlyEntriesKnownToBeCommitted() throws Exception {
+    void shouldBackUpEveryStoredWriteAndSayThatTheTailIsUnconfirmed() throws Exception {
         Map<String, String> before = StoppedNodeFixture.fileDigests(node.data);
 
         VerifiedBackup backup = backUp(node.data);
 
-        assertThat(backup.last().index()).isEqualTo(node.secondSnapshotIndex);
         assertThat(StoppedNodeFixture.fileDigests(node.data)).isEqualTo(before);
-        assertThat(run("backup", "--dry-run", node.data).out())
-                .contains((node.lastIndex - node.secondSnapshotIndex) + " later entries are left out");
-    }
-
-    @Test
-    void shouldRestoreToTheSameStateHashWithTheWholeLog() throws Exception {
-        VerifiedBackup backup = backUp("--whole-log", node.data);
-
+        assertThat(run("backup", "--dry-run", node.data).out()).contains("tail is unconfirmed", "a follower may lag");
+        assertThat(backup.manifest().orElseThrow().createdBy())
+                .as("the value by which catalogs recognize an unconfirmed tail")
+                .isEqualTo("raftkv-agent offline backup");
         assertThat(backup.last().index()).isEqualTo(node.lastIndex);
         assertThat(backup.state().orElseThrow().stateHash()).isEqualTo(node.stateHash);
         assertThat(restoreAndHash(backup).path("state_hash").asText()).isEqualTo(node.stateHash);
@@ -86,6 +81,22 @@ class OfflineBackupTest {
 
         assertThat(backup.snapshot().orElseThrow().index()).isEqualTo(node.firstSnapshotIndex);
         assertThat(restoreAndHash(backup).path("state_hash").asText()).isEqualTo(node.stateHash);
+    }
+
+    @Test
+    void shouldRefuseAnOlderSnapshotThatTheLogDoesNotContinue() throws Exception {
+        Path copy = node.copyTo(temporary.resolve("damaged"));
+        StoppedNodeFixture.flipBit(node.newestTableOf(copy, node.secondSnapshotIndex), 100);
+        List<Path> segments = StoppedNodeFixture.segments(copy);
+for (Path segment : segments.subList(0, segments.size() - 1)) {
+            Files.delete(segment);
+        }
+
+        CommandOutput result = run("backup", "--whole-log", copy, temporary.resolve("backup.tar.gz"));
+
+        assertThat(result.exitCode()).as(result.out()).isEqualTo(AgentExitCode.DAMAGED.value());
+        assertThat(result.err()).contains("no intact snapshot that its log continues");
+        assertThat(temporary.resolve("backup.tar.gz")).doesNotExist();
     }
 
     /** The entries before the corruption yield only an outdated state, even if a later snapshot is intact. */
@@ -107,11 +118,8 @@ class OfflineBackupTest {
         new LocalDisk().deleteTree(copy.resolve("snapshots"));
         Path work = java.nio.file.Files.createDirectory(temporary.resolve("work"));
 
-        CommandOutput refused = run("backup", "--work-dir", work, copy, temporary.resolve("no.tar.gz"));
-        VerifiedBackup backup = backUp("--work-dir", work, "--whole-log", copy);
+        VerifiedBackup backup = backUp("--work-dir", work, copy);
 
-        assertThat(refused.exitCode()).isEqualTo(AgentExitCode.REFUSED.value());
-        assertThat(refused.err()).contains("never created a snapshot", "--whole-log");
         assertThat(backup.snapshot().orElseThrow().index()).isEqualTo(node.lastIndex);
         assertThat(backup.snapshot().orElseThrow().members()).hasSize(3);
         assertThat(restoreAndHash(backup).path("state_hash").asText()).isEqualTo(node.stateHash);

@@ -61,6 +61,15 @@ public record BackupManifest(
 
     public static final String FILE_NAME = "MANIFEST.json";
 
+    /**
+     * The {@link #createdBy} value that marks an offline backup of a cluster member. Unlike a new field, it is also
+     * written by a 1.6.0 agent, and survives when raftkvctl 1.6.0 rewrites a catalog entry.
+     */
+    public static final String CREATED_OFFLINE = "raftkv-agent offline backup";
+
+    public static final String UNCONFIRMED_TAIL =
+            "the log's tail is unconfirmed, so it may have writes that were never acknowledged, and a follower may lag behind the leader";
+
     public static final int FORMAT_VERSION_FIRST = 1;
     /** Bounds the total size so that adding to it cannot overflow. */
     private static final long CONTENT_BYTES_MAX = 1L << 60;

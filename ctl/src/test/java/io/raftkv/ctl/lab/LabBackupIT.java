@@ -48,8 +48,6 @@ final class LabBackupIT {
     void shouldBackUpStoppedNodeOverSshAndDrillBackup() throws Exception {
         Path archive = directory.resolve("offline.tar.gz");
         operator.expect(ExitCode.LOCKED, "backup", "create", "--offline", "--node", "node3", archive.toString());
-        // An offline backup omits entries that are not known to be committed, and a snapshot proves that they are.
-        operator.succeed("snapshot", "create", "--node", "node3");
         operator.succeed("node", "stop", "node3", "--yes");
         try {
             operator.succeed("backup", "create", "--offline", "--node", "node3", archive.toString());

@@ -225,7 +225,7 @@ public final class BackupCreateCommand extends CtlCommand {
         }
         OfflineBackupFetcher origin = stopped.origin(invocation, node);
         sourceName = stopped.sourceName(node);
-        String words = origin.preview().words();
+        String words = "up to index " + origin.preview().lastIndex() + ", all of the node's entries";
         invocation.info("Source " + sourceName + " (stopped), " + words);
         Plan plan = stopped.plan(sourceName, words, destination);
         return confirmAndCreate(invocation, destination, plan, Optional.empty(), () -> origin);
@@ -406,10 +406,7 @@ public final class BackupCreateCommand extends CtlCommand {
                 })
         private String offline;
 
-        @Option(
-                names = "--whole-log",
-                description =
-                        "With --offline: include a cluster member's log entries that may not have been committed.")
+        @Option(names = "--whole-log", description = "Has no effect: an offline backup always has the whole log.")
         private boolean wholeLog;
 
         @Option(
@@ -449,14 +446,14 @@ public final class BackupCreateCommand extends CtlCommand {
             return new OfflineBackupFetcher(
                     dataDirectoryLocation.agent(),
                     dataDirectoryLocation.directory(),
-                    wholeLog,
+                    true,
                     Optional.ofNullable(workDirectory).map(Path::toString));
         }
 
         /**
          * Builds the plan for an offline backup.
          *
-         * @param extent describes where the backup ends and what it omits
+         * @param extent describes where the backup ends
          */
         Plan plan(String source, String extent, BackupDestination destination) {
             return new Plan(

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.backup.ArchivedStateSummary;
+import io.raftkv.backup.BackupManifest;
 import io.raftkv.backup.VerifiedBackup;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -88,13 +89,14 @@ final class BackupResultFormatter {
 
     static String describe(CatalogEntry entry) {
         return describe(
-                entry.keyCount(), entry.effectiveStateIndex(), entry.last().index());
+                entry.keyCount(), entry.effectiveStateIndex(), entry.last().index(), entry.createdBy());
     }
 
-    private static String describe(long keyCount, long stateIndex, long lastIndex) {
+    private static String describe(long keyCount, long stateIndex, long lastIndex, String createdBy) {
         long logEntries = lastIndex - stateIndex;
         return keyCount + " keys at index " + stateIndex
-                + (logEntries == 0 ? "" : ", then " + logEntries + " log entries");
+                + (logEntries == 0 ? "" : ", then " + logEntries + " log entries")
+                + (BackupManifest.CREATED_OFFLINE.equals(createdBy) ? "; " + BackupManifest.UNCONFIRMED_TAIL : "");
     }
 
     static CommandReport verified(VerifiedBackup verified) {
@@ -113,7 +115,11 @@ final class BackupResultFormatter {
 
     private static String describe(VerifiedBackup verified) {
         ArchivedStateSummary state = verified.knownState();
-        return describe(state.keyCount(), state.index(), verified.last().index());
+        return describe(
+                state.keyCount(),
+                state.index(),
+                verified.last().index(),
+                contents(verified).madeBy());
     }
 
     private static Contents contents(VerifiedBackup verified) {

@@ -53,6 +53,7 @@ record BranchStatus(Repository repository, BranchTree tree, List<String> cluster
         return tree.histories().stream()
                 .flatMap(history -> history.tip().stream())
                 .filter(tip -> clusters.contains(tip.clusterId())
+                        && live.filter(tip::isOverwrittenAt).isEmpty()
                         && !history(tip.clusterId()).tip().equals(Optional.of(tip)))
                 .toList();
     }

@@ -1,6 +1,9 @@
 package io.raftkv.ctl.service.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.backup.BackupContent;
@@ -27,14 +30,14 @@ public final class OfflineBackupFetcher implements BackupFetcher {
      * The data that an offline backup would contain.
      *
      * @param sizeBytes an upper bound on the uncompressed size
-     * @param words describes where the backup ends and what it omits
+     * @param leftOut reported only by a 1.6.0 agent
      */
-    public record Preview(long lastIndex, long leftOut, long sizeBytes, String words) {}
+    public record Preview(long lastIndex, Long leftOut, long sizeBytes) {}
 
     /**
      * Creates an origin.
      *
-     * @param wholeLog whether to include entries that are not known to be committed
+     * @param wholeLog must be true, or a 1.6.0 agent omits the entries after its last snapshot
      * @param workDirectory the directory on that host in which to rebuild the state, or empty for the system's
      *     temporary directory
      */
@@ -49,15 +52,33 @@ public final class OfflineBackupFetcher implements BackupFetcher {
     /**
      * Inspects the data directory without writing anything.
      *
-     * @throws CtlException with {@link ExitCode#LOCKED} if an agent is using the directory
+     * @throws CtlException with {@link ExitCode#LOCKED} if an agent is using the directory, or {@link ExitCode#DAMAGED} if the
+     *     backup would not reach the end of the log
      */
     public Preview preview() {
+        Preview preview = readJson(arguments("--dry-run", "-o", "json"), Preview.class);
+        // A 1.6.0 agent succeeds with an older snapshot alone if the newest snapshot is corrupt.
+        if (preview.leftOut() != null && (preview.leftOut() > 0 || lastStoredIndex() > preview.lastIndex())) {
+            throw new CtlException(
+                    ExitCode.DAMAGED,
+                    directory + " has no intact snapshot that its log continues",
+                    command("back up another member, or raftkv-agent offline repair --to DIR %s", directory)
+                            + " to copy what is still readable into DIR, then back up DIR");
+        }
+        return preview;
+    }
+
+    private long lastStoredIndex() {
+        return readJson(List.of("inspect", "-o", "json", "--", directory), JsonNode.class)
+                .at("/wal/last_index")
+                .asLong();
+    }
+
+    private <T> T readJson(List<String> arguments, Class<T> type) {
         StringBuilder stdout = new StringBuilder();
-        agent.run(
-                arguments("--dry-run", "-o", "json"),
-                line -> stdout.append(line).append('\n'));
+        agent.run(arguments, line -> stdout.append(line).append('\n'));
         try {
-            return Json.mapper().readValue(stdout.toString(), Preview.class);
+            return Json.mapper().readValue(stdout.toString(), type);
         } catch (JsonProcessingException e) {
             throw new CtlException(
                     ExitCode.FAILURE,

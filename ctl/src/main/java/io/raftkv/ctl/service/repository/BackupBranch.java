@@ -31,8 +31,41 @@ public final class BackupBranch {
         ids = entries.stream().map(CatalogEntry::id).collect(Collectors.toSet());
     }
 
-    /** Links each backup to the nearest backup that leads to it, and returns the paths of that tree, newest first. */
+    /** Returns the branches, newest first. A backup whose unconfirmed tail was overwritten belongs to no branch. */
     static List<BackupBranch> split(List<CatalogEntry> entries) {
+        List<BackupBranch> paths = paths(entries);
+        Set<String> overwritten = paths.stream()
+                .filter(path -> paths.stream().anyMatch(other -> path.isOverwrittenBy(other.tip())))
+                .map(path -> path.tip().id())
+                .collect(Collectors.toSet());
+        return overwritten.isEmpty()
+                ? paths
+                : split(entries.stream()
+                        .filter(entry -> !overwritten.contains(entry.id()))
+                        .toList());
+    }
+
+    /**
+     * A backup from before the tail was written shows a reverted data directory instead. Between two unconfirmed tails,
+     * the higher term wins, as in an election (Raft paper, section 5.4.1).
+     */
+    private boolean isOverwrittenBy(CatalogEntry other) {
+        return isOverwrittenAt(other.end())
+                && other.createdMillis() > Math.min(tip().lastStampMillis(), tip().createdMillis())
+                && (!other.hasUnconfirmedTail()
+                        || other.last().term() > tip().last().term());
+    }
+
+    /** Returns whether this branch leads to the point, except for unconfirmed tails at its end. */
+    boolean isOverwrittenAt(HistoryPoint point) {
+        return tip().isOverwrittenAt(point)
+                && entries.stream()
+                        .takeWhile(entry -> !entry.end().leadsTo(point))
+                        .allMatch(entry -> entry.isOverwrittenAt(point));
+    }
+
+    /** Links each backup to the nearest backup that leads to it, and returns the paths of that tree, newest first. */
+    private static List<BackupBranch> paths(List<CatalogEntry> entries) {
         Deque<CatalogEntry> newestFirst = new ArrayDeque<>();
         Map<String, CatalogEntry> previousById = new HashMap<>();
         for (CatalogEntry entry : entries.stream().sorted(ORDER).toList()) {

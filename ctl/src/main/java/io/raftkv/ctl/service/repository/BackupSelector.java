@@ -95,21 +95,29 @@ public record BackupSelector(
                 : tree.protecting(named.clusterId(), live).branches().stream()
                         .filter(each -> each.contains(named))
                         .findFirst()
-                        .or(() -> own.stream().findFirst().flatMap(each -> each.upTo(named.end())));
+                        .or(() -> own.stream().findFirst().flatMap(each -> each.upTo(named.end())))
+                        .or(() -> Optional.of(new BackupBranch(List.of(named))));
         return BackupChainResolver.of(
                         available, new BackupHistory(branch.stream().toList()))
                 .chooseWith(named.id(), target, location)
                 .chain();
     }
 
-    /** Describes the cluster's histories that do not contain the selected backup, for a plan. */
+    /** Describes the cluster's histories and overwritten backups that the selected backup is not part of, for a plan. */
     public List<String> notesOnOtherBranches(CatalogEntry selected) {
-        return tree.histories().stream()
+        Stream<String> overwritten = available.stream()
+                .filter(entry -> entry.lastStampMillis() > selected.lastStampMillis()
+                        && entry.clusterId().equals(selected.clusterId())
+                        && (tree.containing(entry).isEmpty()
+                                || live.filter(entry::isOverwrittenAt).isPresent()))
+                .map(entry ->
+                        entry.describe() + " is not used, because the cluster has discarded its unconfirmed tail");
+        Stream<String> forks = tree.histories().stream()
                 .filter(history -> !history.contains(selected))
                 .flatMap(history -> history.tip().stream())
                 .filter(tip -> tip.clusterId().equals(selected.clusterId()))
-                .map(tip -> "another branch of this cluster is not used; its newest backup is " + tip.describe())
-                .toList();
+                .map(tip -> "another branch of this cluster is not used; its newest backup is " + tip.describe());
+        return Stream.concat(forks, overwritten).toList();
     }
 
     private CtlException choiceNeeded(String clusterId, RestoreTarget target) {

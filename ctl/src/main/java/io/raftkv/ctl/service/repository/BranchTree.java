@@ -95,7 +95,11 @@ public final class BranchTree {
                 .filter(branch -> point.leadsTo(branch.tip().end()))
                 .toList();
         return ahead.isEmpty()
-                ? backupsUpTo(point).filter(branches::contains).stream().toList()
+                ? backupsUpTo(point).stream()
+                        .flatMap(past -> branches.stream()
+                                .filter(branch -> branch.equals(past)
+                                        || (branch.contains(past.tip()) && branch.isOverwrittenAt(point))))
+                        .toList()
                 : ahead;
     }
 
@@ -145,7 +149,9 @@ public final class BranchTree {
         }
         HistoryPoint point = live.get();
         if (branches(clusterId).stream().anyMatch(branch -> branch.epoch() == point.epoch())) {
-            return only(branchesAt(point)).map(this::presumedHistory);
+            return only(branchesAt(point))
+                    .flatMap(branch -> branch.isOverwrittenAt(point) ? branch.upTo(point) : Optional.of(branch))
+                    .map(this::presumedHistory);
         }
         // The cluster was restored, and has had no backup since.
 

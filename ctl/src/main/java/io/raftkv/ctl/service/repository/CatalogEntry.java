@@ -190,6 +190,30 @@ public record CatalogEntry(
         return PLAIN_TAR.equals(createdBy);
     }
 
+    /** Returns whether the backup is a copy of a member's log, whose last entries may never have been committed. */
+    public boolean hasUnconfirmedTail() {
+        return BackupManifest.CREATED_OFFLINE.equals(createdBy) || (isPlainTar() && !last.equals(snapshot));
+    }
+
+    /**
+     * Returns whether a log that has reached the point differs from this backup only in the unconfirmed tail. Raft
+     * overwrites neither a snapshot, nor entries with others of the same term. Points omit the entries without commands.
+     */
+    public boolean isOverwrittenAt(HistoryPoint point) {
+        if (!hasUnconfirmedTail() || point.position().index() == 0 || end().leadsTo(point)) {
+            return false;
+        }
+        // If the node had no snapshot, the backup has built one from the whole log.
+        long committed = last.equals(snapshot) ? 0 : snapshot.index();
+        return point.epoch() == epoch
+                && point.clusterId().equals(clusterId)
+                && point.position().index() >= committed
+                && !point.lineage().contradicts(end().lineage().upTo(committed))
+                && (point.leadsTo(end())
+                        ? point.stampMillis() < lastStampMillis
+                        : point.position().term() != last.term());
+    }
+
     /** Returns whether both entries describe the same backup, which may have been re-encrypted. */
     public boolean describesSameBackup(CatalogEntry other) {
         return sha256.equals(other.sha256)

@@ -17,16 +17,17 @@ public record ParentBackupSelection(Optional<BackupChain> chain, String reason, 
             "the cluster's history has diverged from its last backup, for example because a data directory was reverted";
 
     /**
-     * Selects the chain regardless of its age and length.
+     * Selects the chain regardless of its age and length. A backup with an unconfirmed tail is never extended.
      *
      * @param entries the entries whose archives exist
      * @param live the cluster's current state
      */
     public static ParentBackupSelection of(List<CatalogEntry> entries, HistoryPoint live) {
-        BranchTree tree = BranchTree.of(entries, List.of());
+        BranchTree tree = BranchTree.of(
+                entries.stream().filter(entry -> !entry.hasUnconfirmedTail()).toList(), List.of());
         Optional<BackupBranch> branch = tree.branchesAt(live).stream().findFirst();
         if (branch.isEmpty()) {
-            return none(noBranchReason(tree.branches(live.clusterId()), live), List.of());
+            return none(noBranchReason(tree.branches(live.clusterId()), entries, live), List.of());
         }
         List<CatalogEntry> own = branch.get().entries();
         BackupChainResolver chains = BackupChainResolver.of(entries);
@@ -54,9 +55,11 @@ public record ParentBackupSelection(Optional<BackupChain> chain, String reason, 
         return Optional.of(reason).filter(FORKED::equals);
     }
 
-    private static String noBranchReason(List<BackupBranch> branches, HistoryPoint live) {
+    private static String noBranchReason(List<BackupBranch> branches, List<CatalogEntry> entries, HistoryPoint live) {
         if (branches.isEmpty()) {
-            return "there is no backup of this cluster yet";
+            return entries.stream().anyMatch(entry -> entry.clusterId().equals(live.clusterId()))
+                    ? "an offline backup cannot be extended"
+                    : "there is no backup of this cluster yet";
         }
         return branches.stream().allMatch(branch -> branch.epoch() < live.epoch())
                 ? "the cluster has started a new epoch since its last backup"

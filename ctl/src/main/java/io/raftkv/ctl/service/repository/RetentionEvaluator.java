@@ -83,7 +83,7 @@ final class RetentionEvaluator {
         Set<String> superseded = superseded(present, histories, MergePolicy.GRACE_PERIOD);
         List<CatalogEntry> counted =
                 present.stream().filter(entry -> !entry.undoesRestore()).toList();
-        histories.forEach(history -> evaluateHistory(history.filter(counted), chains, superseded, policy, reasons));
+        sequences(histories, counted).forEach(each -> evaluateHistory(each, chains, superseded, policy, reasons));
         keepForks(histories, reasons);
         pinned.forEach(
                 (id, reason) -> reasons.getOrDefault(id, new ArrayList<>()).add(reason));
@@ -94,6 +94,23 @@ final class RetentionEvaluator {
         return newestFirst(entries).stream()
                 .map(entry -> decision(entry, reasons.get(entry.id())))
                 .toList();
+    }
+
+    /**
+     * Returns the sequences to which the rules apply, each newest first. A history also counts without its unconfirmed
+     * backups, which must not displace a confirmed one. An overwritten backup expires by its age among its cluster's.
+     */
+    private static Stream<List<CatalogEntry>> sequences(List<BackupHistory> histories, List<CatalogEntry> counted) {
+        List<CatalogEntry> confirmed =
+                counted.stream().filter(entry -> !entry.hasUnconfirmedTail()).toList();
+        Stream<List<CatalogEntry>> byAge = counted.stream()
+                .filter(entry -> histories.stream().noneMatch(history -> history.contains(entry)))
+                .map(overwritten -> newestFirst(counted).stream()
+                        .filter(entry -> entry.clusterId().equals(overwritten.clusterId()))
+                        .toList());
+        return Stream.concat(
+                histories.stream().flatMap(history -> Stream.of(history.filter(counted), history.filter(confirmed))),
+                byAge);
     }
 
     /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.ArchiveTimes;
+import io.raftkv.backup.BackupManifest;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.command.LogPosition;
 import io.raftkv.ctl.service.repository.BackupChain;
@@ -54,10 +55,40 @@ final class ModelRepository {
             Integer mergeLevel,
             long skewMillis,
             UnaryOperator<CatalogEntry> purpose) {
+        return store(
+                end,
+                parent,
+                mergeLevel,
+                skewMillis,
+                purpose,
+                parent == null ? end.point.position() : parent.last(),
+                "model");
+    }
+
+    /** Stores an offline backup of a member whose log continues the snapshot. */
+    CatalogEntry storeOffline(ModelEntry snapshot, ModelEntry end, long skewMillis) {
+        return store(
+                end,
+                null,
+                null,
+                skewMillis,
+                UnaryOperator.identity(),
+                snapshot.point.position(),
+                BackupManifest.CREATED_OFFLINE);
+    }
+
+    private CatalogEntry store(
+            ModelEntry end,
+            CatalogEntry parent,
+            Integer mergeLevel,
+            long skewMillis,
+            UnaryOperator<CatalogEntry> purpose,
+            LogPosition follows,
+            String createdBy) {
         long millis = tick();
         String id = "b-" + now.toString().replace("-", "").replace(":", "");
         HistoryPoint point = end.point;
-        LogPosition follows = parent == null ? point.position() : parent.last();
+
         CatalogEntry entry = new CatalogEntry(
                 id,
                 id + ".tar.gz",
@@ -76,7 +107,7 @@ final class ModelRepository {
                 end.index(),
                 1,
                 millis,
-                "model",
+                createdBy,
                 BackupCheckResult.good(millis, VerificationLevel.CONTENTS),
                 null,
                 null,
