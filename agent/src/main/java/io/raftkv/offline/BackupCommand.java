@@ -116,9 +116,7 @@ final class BackupCommand extends OfflineSubcommand {
     @Override
     AgentExitCode run() throws IOException {
         try (LockedDataDirectory stopped = LockedDataDirectory.openForReading(disk, directory)) {
-            DataDirectoryReport report = stopped.inspect(disk);
-
-            return backUp(report);
+            return backUp(stopped.inspect(disk));
         } catch (FileAlreadyExistsException e) {
             throw new OfflineException(AgentExitCode.REFUSED, archive + " already exists", "choose another file name");
         } catch (SnapshotInvalidException | WalCorruptException | BackupInvalidException e) {

@@ -1,6 +1,5 @@
 package io.raftkv.offline;
 
-import java.util.List;
 import static io.raftkv.offline.StoppedNodeFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +15,7 @@ import io.raftkv.offline.StoppedNodeFixture.CommandOutput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
@@ -88,7 +88,7 @@ class OfflineBackupTest {
         Path copy = node.copyTo(temporary.resolve("damaged"));
         StoppedNodeFixture.flipBit(node.newestTableOf(copy, node.secondSnapshotIndex), 100);
         List<Path> segments = StoppedNodeFixture.segments(copy);
-for (Path segment : segments.subList(0, segments.size() - 1)) {
+        for (Path segment : segments.subList(0, segments.size() - 1)) {
             Files.delete(segment);
         }
 

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.output.CtlException;
@@ -46,6 +48,6 @@ final class BackupBranchCommand extends GroupCommand {
     }
 
     static String listCommand(Repository repository) {
-        return "raftkvctl backup branch list --repo " + repository.location();
+        return command("raftkvctl backup branch list --repo %s", repository.location());
     }
 }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.Column;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -103,12 +105,12 @@ final class BackupBranchListCommand extends CtlCommand {
                 .forEach(branch -> report.line(branch.newest() + ": " + branch.began() + ", and " + branch.ended()));
         invocation.print(report);
         if (tree.hasFork(Set.of())) {
-            invocation.info(
-                    "If a branch is the cluster's past, let it expire: raftkvctl backup branch retire ID --repo "
-                            + opened.location());
-            invocation.info(
-                    "If it is a rehearsal or an aborted restore, delete it: raftkvctl backup branch remove ID --repo "
-                            + opened.location());
+            invocation.info(command(
+                    "If a branch is the cluster's past, let it expire: raftkvctl backup branch retire ID --repo %s",
+                    opened.location()));
+            invocation.info(command(
+                    "If it is a rehearsal or an aborted restore, delete it: raftkvctl backup branch remove ID --repo %s",
+                    opened.location()));
         }
         return ExitCode.OK;
     }

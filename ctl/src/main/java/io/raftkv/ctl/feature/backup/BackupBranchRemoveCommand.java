@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.journal.Plan;
@@ -88,7 +90,7 @@ final class BackupBranchRemoveCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "no other branch of this cluster has a verified backup; nothing was deleted",
-                    "raftkvctl backup create --repo " + opened.location());
+                    command("raftkvctl backup create --repo %s", opened.location()));
         }
         return tree.exclusiveTo(branch);
     }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.journal.Plan;
@@ -103,7 +105,7 @@ final class BackupBranchRetireCommand extends CtlCommand {
                 ? new CtlException(
                         ExitCode.REFUSED,
                         "the running cluster's branch has no backup yet",
-                        "raftkvctl backup create --repo " + opened.location())
+                        command("raftkvctl backup create --repo %s", opened.location()))
                 : new CtlException(
                         ExitCode.USAGE, "no running cluster shows which branch is current", "add --successor ID");
     }

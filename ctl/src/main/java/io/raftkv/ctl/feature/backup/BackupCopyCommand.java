@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupKey;
@@ -310,7 +312,7 @@ public final class BackupCopyCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
                     source.location() + " has no matching backup that can be restored",
-                    "raftkvctl repo check --repo " + source.location());
+                    command("raftkvctl repo check --repo %s", source.location()));
         }
         return backupsToCopy;
     }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.BackupPositionClient;
 import io.raftkv.ctl.base.client.BackupRequestOptions;
@@ -292,10 +294,11 @@ public final class BackupCreateCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.USAGE,
                     "'" + given + "' is a repository, not a file",
-                    "--repo " + given + (given.contains("/") ? "" : "; or ./" + given + " for a file of that name"));
+                    command("--repo %s", given)
+                            + (given.contains("/") ? "" : command("; or %s for a file of that name", "./" + given)));
         }
         if (given.endsWith("/") && !Files.isDirectory(path)) {
-            throw new CtlException(ExitCode.USAGE, "there is no directory " + path, "mkdir " + path);
+            throw new CtlException(ExitCode.USAGE, "there is no directory " + path, command("mkdir %s", path));
         }
         return path;
     }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupKey;
@@ -70,8 +72,7 @@ final class BackupDrillCommand extends CtlCommand {
             arity = "0..1",
             paramLabel = "ID|FILE",
             completionCandidates = BackupIdCompletions.class,
-            description =
-                    "A backup ID from a repository, 'latest' (the default: the newest usable backup), or a" + " file.")
+            description = "A backup ID from a repository, 'latest', or a file (default: the newest usable backup).")
     private String what;
 
     @Option(
@@ -160,8 +161,9 @@ final class BackupDrillCommand extends CtlCommand {
                                 output.warnUnlessQuiet("this key has a different value in the live cluster: " + key));
                 throw new UnrestorableException(
                         different + " of " + result.values().sampled()
-                                + " sampled values differ from the live cluster, at the same revision (--seed "
-                                + result.values().seed() + ")");
+                                + command(
+                                        " sampled values differ from the live cluster, at the same revision (--seed %s)",
+                                        result.values().seed()));
             }
             subject.recordSuccess(output);
             return result;
@@ -248,13 +250,7 @@ final class BackupDrillCommand extends CtlCommand {
                 ? DrillTarget.randomMoment(
                         opened, selector, owner, invocation.pinnedCluster(), key, seed, invocation.output())
                 : DrillTarget.cataloged(
-                        opened,
-                        selector,
-                        owner,
-                        what == null ? Repository.LATEST : what,
-                        invocation.pinnedCluster(),
-                        key,
-                        invocation.output());
+                        opened, selector, owner, what, invocation.pinnedCluster(), key, invocation.output());
         subject.entries().forEach(entry -> keyFile.requireEncryptedEntry(location, entry));
         return subject;
     }
@@ -306,7 +302,7 @@ final class BackupDrillCommand extends CtlCommand {
         }
 
         private static String describe(ValueComparisonResult values) {
-            String sampled = values.sampled() + " values sampled (--seed " + values.seed() + ")";
+            String sampled = values.sampled() + command(" values sampled (--seed %s)", values.seed());
             int compared = values.same() + values.changedSince();
             if (compared == 0 && values.notCompared() != null) {
                 return sampled + ", not compared with the live cluster: " + values.notCompared();

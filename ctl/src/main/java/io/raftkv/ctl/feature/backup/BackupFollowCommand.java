@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.BackupRequestOptions;
 import io.raftkv.ctl.base.context.NamedRepository;
@@ -139,8 +141,9 @@ final class BackupFollowCommand extends CtlCommand {
         invocation.info((uploaded.orElse(false)
                         ? "Stopped. All changes until the stop are backed up."
                         : "Stopped. The latest changes may not be backed up.")
-                + " The cluster reports a backup lag until you start again, or run: raftkvctl backup release "
-                + location.name());
+                + command(
+                        " The cluster reports a backup lag until you start again, or run: raftkvctl backup release %s",
+                        location.name()));
     }
 
     private static Plan plan(Invocation invocation, RepositoryStorage storage, FollowSettings settings) {

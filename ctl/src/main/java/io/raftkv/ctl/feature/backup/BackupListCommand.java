@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -31,13 +33,14 @@ public final class BackupListCommand extends CtlCommand {
         Repository opened = repository.open(invocation);
         Catalog catalog = opened.catalog();
         for (CorruptCatalogException damaged : catalog.damaged()) {
-            invocation.warn(damaged.getMessage() + "; raftkvctl repo check --rebuild");
+            invocation.warn(
+                    damaged.getMessage() + command("; raftkvctl repo check --rebuild --repo %s", opened.location()));
         }
         List<CatalogEntry> newestFirst = new ArrayList<>(catalog.entries());
         Collections.reverse(newestFirst);
         Map<String, String> flaws = opened.problems();
         invocation.print(CatalogEntryFormatter.of(opened.location(), newestFirst, flaws, Instant.now()));
         flaws.forEach((id, reason) -> invocation.warn(id + " cannot be restored: " + reason));
-        return ExitCode.OK;
+        return catalog.damaged().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 }

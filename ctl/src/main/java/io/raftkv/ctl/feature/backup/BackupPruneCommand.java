@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.journal.Plan;
@@ -76,9 +78,9 @@ final class BackupPruneCommand extends CtlCommand {
             if (BranchTree.read(opened).hasFork(clusters)) {
                 invocation
                         .output()
-                        .warnUnlessQuiet(
-                                "the rules apply to each branch separately, because no branch is known to have replaced the others: raftkvctl backup branch list --repo "
-                                        + opened.location());
+                        .warnUnlessQuiet(command(
+                                "the rules apply to each branch separately, because no branch is known to have replaced the others: raftkvctl backup branch list --repo %s",
+                                opened.location()));
             }
             List<String> deleted = new ArrayList<>();
             if (change.dryRun()) {

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.api.cluster.BackupPositionStatus;
@@ -17,6 +19,7 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryNameCompletions;
 import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.schedule.BackupSchedule;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.time.Duration;
@@ -91,7 +94,7 @@ final class BackupReleaseCommand extends CtlCommand {
                     .ifPresent(position -> client.delete(repository));
         } catch (IOException | CtlException e) {
             invocation.warn("the nodes may still keep the log for " + location.name() + ": " + ErrorMessages.of(e)
-                    + ". To check: raftkvctl backup release --" + cluster);
+                    + command(". To check: raftkvctl backup release %s", BackupSchedule.clusterArguments(cluster)));
         }
     }
 

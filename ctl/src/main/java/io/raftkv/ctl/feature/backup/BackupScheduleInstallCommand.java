@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NamedRepository;
@@ -8,6 +10,7 @@ import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.ExecutableSearch;
@@ -118,6 +121,9 @@ final class BackupScheduleInstallCommand extends SetupCommand {
     @Mixin
     private ChangeOptions change;
 
+    @Option(names = "--accept-incomplete", description = "With --cron: install even if no cron daemon is found.")
+    private boolean acceptIncomplete;
+
     private record Installed(String name, List<String> files, String when) {}
 
     @Override
@@ -184,7 +190,7 @@ final class BackupScheduleInstallCommand extends SetupCommand {
                 .toList();
         obsoleteFiles.forEach(name -> steps.add("remove " + directory.resolve(name)));
         if (schedule.notifiesSystemd()) {
-            steps.add("systemctl daemon-reload, enable --now " + String.join(" ", units));
+            steps.add(command("systemctl daemon-reload, enable --now %s", units));
         }
         String when = planned.get(0).when();
         Plan plan =
@@ -285,12 +291,6 @@ final class BackupScheduleInstallCommand extends SetupCommand {
      * belong to another user.
      */
     private void runPreflight(Invocation invocation, BackupSchedule backups, ScheduleCredentials access) {
-        if (schedule.cron()
-                && Stream.of("cron", "crond")
-                        .allMatch(name -> ExecutableSearch.find(name, BackupSchedule.CRON_PATH)
-                                .isEmpty())) {
-            invocation.warn("no cron daemon is installed on this machine; the schedule does not run without one");
-        }
         requireDirectory("--metrics-dir", metricsDirectory, "no metrics would be written");
         requireDirectory("--drill-dir", drill.directory, "every drill would fail");
         SchedulePreflight preflight = preflight(invocation);
@@ -307,6 +307,15 @@ final class BackupScheduleInstallCommand extends SetupCommand {
                         "list",
                         "--repo",
                         copyTarget.address().text()));
+        if (schedule.cron()
+                && !acceptIncomplete
+                && Stream.of("cron", "crond")
+                        .allMatch(name -> ExecutableSearch.find(name, BackupSchedule.CRON_PATH)
+                                .isEmpty())) {
+            throw Hazard.INCOMPLETE.refusal(
+                    "no cron daemon is installed on this machine, so the schedule would never run",
+                    "install cron or cronie, or omit --cron to use a systemd timer");
+        }
     }
 
     /**
@@ -366,8 +375,8 @@ final class BackupScheduleInstallCommand extends SetupCommand {
 
     private static List<String> commands(List<BackupSchedule> planned) {
         return planned.stream()
-                .flatMap(each -> each.commands().stream()
-                        .map(commandLine -> "runs " + String.join(" ", commandLine) + ", at " + each.when()))
+                .flatMap(each ->
+                        each.commands().stream().map(commandLine -> command("runs %s, at ", commandLine) + each.when()))
                 .toList();
     }
 
@@ -431,7 +440,7 @@ final class BackupScheduleInstallCommand extends SetupCommand {
                     .ifPresent(conflicting -> invocation.info(conflicting.address() + " already has the schedule named "
                             + owner.name() + ", so the new schedule is named " + name
                             + "; if that repository no longer exists: "
-                            + schedule.command("remove", conflicting.address().text(), schedule.cron())));
+                            + schedule.suggest("remove", conflicting.address().text(), schedule.cron())));
         }
         try {
             List<BackupSchedule> planned = new ArrayList<>();
@@ -503,7 +512,7 @@ final class BackupScheduleInstallCommand extends SetupCommand {
         if (!outcome.isSuccess()) {
             throw new CtlException(
                     ExitCode.PARTIAL,
-                    "the files were written, but " + String.join(" ", commandLine) + " failed: "
+                    command("the files were written, but %s failed: ", commandLine)
                             + outcome.errors().strip(),
                     "fix the error, then run this command again");
         }

@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
                     + " also unpacked. The result is recorded in the catalog.",
             "A FILE is always unpacked. It can also be a plain tar archive of 'snapshots/' or of a data directory."
                     + " No running cluster is required.",
-            "Exits with code 11 if the archive is not safe to restore."
+            "Exits with code 11 if the archive is not safe to restore, and 3 if a log was unusable or not replayed."
         },
         footer = {
             "raftkvctl backup verify latest --repo main --read-data --chain",
@@ -77,8 +77,7 @@ final class BackupVerifyCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         if (isInRepository()) {
-            verifyInRepository(invocation, what == null ? Repository.LATEST : what);
-            return ExitCode.OK;
+            return verifyInRepository(invocation, what == null ? Repository.LATEST : what);
         }
         Path archive = TildeExpander.of(what);
         Optional<Path> configured = RepositoryOption.keyFileFor(invocation, archive);
@@ -89,18 +88,21 @@ final class BackupVerifyCommand extends CtlCommand {
                     .verify(archive, progress.step("verify"));
         }
         invocation.print(BackupResultFormatter.verified(verified));
-        return ExitCode.OK;
+        boolean restoresOnlySnapshot =
+                verified.logEntries() == 0 && !verified.warnings().isEmpty();
+        return restoresOnlySnapshot ? ExitCode.PARTIAL : ExitCode.OK;
     }
 
     private boolean isInRepository() {
         return what == null || what.equals(Repository.LATEST) || BackupId.isReference(what) || repository.isGiven();
     }
 
-    private void verifyInRepository(Invocation invocation, String id) throws IOException {
+    private ExitCode verifyInRepository(Invocation invocation, String id) throws IOException {
         NamedRepository location = repository.location(invocation);
         Repository opened = RepositoryOption.open(invocation, location);
         CatalogEntry entry = LiveHistory.requireBackup(invocation, opened, id);
         CatalogEntry verifiedEntry = entry;
+        List<String> notReplayed = List.of();
         try (RepositoryLock lock = opened.lockShared("backup verify", invocation.output()::warnUnlessQuiet);
                 StepProgressDisplay progress = new StepProgressDisplay(invocation.output())) {
             RepositoryVerifier proof = new RepositoryVerifier(opened, lock, new LocalDisk(), Clock.systemUTC());
@@ -113,7 +115,7 @@ final class BackupVerifyCommand extends CtlCommand {
             }
             progress.close();
             if (readData && chain) {
-                new ChainReplayCheck(
+                notReplayed = new ChainReplayCheck(
                                 invocation, opened, proof, keyFile.key(invocation, location.keyFile()), workDirectory)
                         .run(backupsToVerify(opened, verifiedEntry));
             }
@@ -125,6 +127,7 @@ final class BackupVerifyCommand extends CtlCommand {
         }
         invocation.print(CatalogEntryFormatter.of(verifiedEntry, CommandReport.of("BackupVerified", verifiedEntry))
                 .name(verifiedEntry.id()));
+        return notReplayed.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
     /**

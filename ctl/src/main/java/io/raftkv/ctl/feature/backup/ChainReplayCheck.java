@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.RestorePoint;
@@ -86,7 +88,7 @@ final class ChainReplayCheck {
                 ExitCode.DAMAGED,
                 entry.id() + " and the backups that depend on it cannot be restored: "
                         + entry.verification().problem(),
-                "start a new chain: raftkvctl backup create --repo " + repository.location());
+                command("start a new chain: raftkvctl backup create --repo %s", repository.location()));
     }
 
     private boolean check(List<BackupChain> related) throws IOException {
@@ -144,8 +146,10 @@ final class ChainReplayCheck {
         } catch (UnrestorableException e) {
             warnNotReplayed(
                     chain,
-                    e.getMessage() + "; test it with raftkvctl backup drill "
-                            + chain.end().id());
+                    e.getMessage()
+                            + command(
+                                    "; test it with raftkvctl backup drill %s --repo %s",
+                                    chain.end().id(), repository.location()));
         } catch (SplicedChainException e) {
             throw e; // the manifests already show the splice
         } catch (IOException e) {

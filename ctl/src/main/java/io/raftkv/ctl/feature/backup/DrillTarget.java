@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupInvalidException.BackupUnreadableException;
@@ -73,7 +75,7 @@ final class DrillTarget {
      * Returns a target for a cataloged backup and the backups it depends on.
      *
      * @param owner the owner of the metrics files
-     * @param id a backup ID, or {@code latest} for the newest backup that the catalog considers restorable
+     * @param id a backup ID, {@code latest}, or {@code null} for the newest backup that the catalog considers restorable
      * @param cluster restricts {@code latest} to one cluster; empty for all clusters
      */
     static DrillTarget cataloged(
@@ -85,16 +87,16 @@ final class DrillTarget {
             Optional<BackupKey> key,
             Output output)
             throws IOException {
-        boolean latest = id.equals(Repository.LATEST);
+        boolean latest = id == null || id.equals(Repository.LATEST);
         CatalogEntry requested = latest ? selector.latest(cluster) : repository.require(id);
         BackupChainResolver chains =
                 latest ? selector.chains(requested.clusterId()) : BackupChainResolver.of(selector.available());
-        Optional<BackupChain> chain = latest ? chains.newest() : chains.chain(requested.id());
+        Optional<BackupChain> chain = id == null ? chains.newest() : chains.chain(requested.id());
         String flaw = chains.problem(requested.id()).orElse("its archive is missing, or its size has changed");
         BackupChain selected = chain.orElseThrow(() -> new CtlException(
                 ExitCode.DAMAGED,
                 requested.id() + " cannot be restored: " + flaw,
-                "raftkvctl repo check --repo " + repository.location()));
+                command("raftkvctl repo check --repo %s", repository.location())));
         if (!selected.end().id().equals(requested.id())) {
             output.warn(requested.id() + " cannot be restored: " + flaw + "; "
                     + selected.end().id() + " is used instead");
@@ -122,7 +124,7 @@ final class DrillTarget {
                 .orElseThrow(() -> new CtlException(
                         ExitCode.NOT_FOUND,
                         repository.location() + " has no verified backup of cluster " + clusterId,
-                        "raftkvctl repo check --repo " + repository.location()));
+                        command("raftkvctl repo check --repo %s", repository.location())));
         output.info("Testing a restore to " + moment);
         RestoreTarget target = new RestoreTarget.AtTime(moment);
         return download(

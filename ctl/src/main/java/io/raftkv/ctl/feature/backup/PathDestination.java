@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.BackupWriter;
@@ -65,11 +67,12 @@ record PathDestination(Path archive, Optional<BackupKey> key, Output output) imp
             throw new CtlException(
                     ExitCode.USAGE,
                     directory + " is an encrypted repository, and this file would not be encrypted",
-                    "--repo " + directory);
+                    command("--repo %s", directory));
         }
         output.warn(directory + " is a repository, but this file will not be in its catalog, so it will not be listed,"
-                + " pruned or used for incremental backups; to back up to the repository, use --repo "
-                + directory);
+                + command(
+                        " pruned or used for incremental backups; to back up to the repository, use --repo %s",
+                        directory));
     }
 
     @Override
@@ -85,7 +88,10 @@ record PathDestination(Path archive, Optional<BackupKey> key, Output output) imp
             BackupResult result = procedure.run(origin::prepare, unfinished.file(), progress::step);
             unfinished.publish();
             if (key.isEmpty() && ArchivePermissionCheck.isReadableByOthers(archive, archive.getParent())) {
-                output.warn(ArchivePermissionCheck.warning(archive.toString()));
+                throw new CtlException(
+                        ExitCode.PARTIAL,
+                        "the backup was written and verified, but "
+                                + ArchivePermissionCheck.warning(archive.toString()));
             }
             return BackupResultFormatter.created(archive, result, node.get());
         }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupContent;
 import io.raftkv.backup.BackupInvalidException;
@@ -52,7 +54,7 @@ record ReencryptingCopier(
                     destination.location() + " is not encrypted, so the copies would be readable without a key",
                     "copy to an encrypted repository: raftkvctl repo init DIR --encrypt --key-file FILE");
         }
-        String rotate = "raftkvctl repo key rotate --repo " + destination.location() + " --key-file FILE";
+        String rotate = command("raftkvctl repo key rotate --repo %s --key-file FILE", destination.location());
         if (Stream.concat(sourceKey.stream(), destinationKey.stream())
                 .anyMatch(
                         key -> !key.id().equals(required) && key.find(required).isPresent())) {

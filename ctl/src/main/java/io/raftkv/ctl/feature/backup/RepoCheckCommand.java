@@ -146,7 +146,7 @@ final class RepoCheckCommand extends CtlCommand {
         }
         invocation.print(report(opened, backups, findings, objectLockStatus, notReplayed));
         boolean unresolved = findings.stream().anyMatch(each -> each.problem() && !each.repaired());
-        return unresolved ? ExitCode.DAMAGED : ExitCode.OK;
+        return unresolved ? ExitCode.DAMAGED : notReplayed.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.ctl.base.context.NamedRepository;
@@ -7,8 +9,8 @@ import io.raftkv.ctl.base.context.RepositoryAddress;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -90,9 +92,13 @@ public final class RepoCommand extends GroupCommand {
 
         @Option(
                 names = "--if-not-exists",
-                description =
-                        "Keep an existing repository if it has the same key and lock period. Refuse to create a named one again.")
+                description = "Keep an existing repository if it has the same key and lock period.")
         private boolean ifNotExists;
+
+        @Option(
+                names = "--accept-data-loss",
+                description = "Create a named repository again, although its backups are missing.")
+        private boolean acceptDataLoss;
 
         private record Initialized(String path, String repositoryId, String name, String keyId, Long lockForMillis) {}
 
@@ -108,16 +114,16 @@ public final class RepoCommand extends GroupCommand {
             if (exists) {
                 requireSameSettings(Repository.open(storage).marker(), lock);
             } else {
-                checkNotMissing(invocation, address, storage);
                 address.directory()
-                        .ifPresent(directory -> requireWritable(
-                                directory, "sudo install -d -o \"$USER\" " + ShellCommand.quote(directory.toString())));
+                        .ifPresent(directory ->
+                                requireWritable(directory, command("sudo install -d -o \"$USER\" %s", directory)));
                 if (newKey) {
                     requireWritable(
                             keyPath.get(),
                             "choose a directory that you can write: --key-file ~/.config/raftkvctl/backup.key");
                 }
                 Repository.requireCreatable(storage, lock);
+                checkNotMissing(invocation, address, storage);
             }
             boolean addsName =
                     named != null && !invocation.contextStore().repositories().contains(named);
@@ -160,17 +166,11 @@ public final class RepoCommand extends GroupCommand {
         private void checkNotMissing(Invocation invocation, RepositoryAddress address, RepositoryStorage storage)
                 throws IOException {
             for (NamedRepository known : invocation.contextStore().repositories()) {
-                if (known.address().key().equals(address.key()) && !Repository.existsIn(storage)) {
-                    String missing = "the repository " + known.name() + " is missing from " + address.key()
-                            + ", so its disk may not be mounted";
-                    if (ifNotExists) {
-                        throw new CtlException(
-                                ExitCode.REFUSED,
-                                missing,
-                                "mount the repository's disk\n"
-                                        + "if its backups are lost, run raftkvctl repo init without --if-not-exists");
-                    }
-                    invocation.warn(missing + "; a new repository would have none of its backups");
+                if (!acceptDataLoss && known.address().key().equals(address.key()) && !Repository.existsIn(storage)) {
+                    throw Hazard.DATA_LOSS.refusal(
+                            "the repository " + known.name() + " is missing from " + address.key()
+                                    + ", and a new one would have none of its backups",
+                            "mount the repository's disk");
                 }
             }
         }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.ctl.base.context.ContextStore;
@@ -87,10 +89,8 @@ final class RepoKeyCommand extends GroupCommand {
                     CommandReport.of("RepositoryKey", new ShownKey(location.name(), key.id(), key.toPaperFormat()));
             key.toPaperFormat().lines().forEach(report::line);
             invocation.print(report.name(key.id()));
-            invocation
-                    .output()
-                    .warnUnlessQuiet(
-                            "to verify a copy of the key: raftkvctl repo key check FILE --repo " + location.name());
+            invocation.info(
+                    command("to verify a copy of the key: raftkvctl repo key check FILE --repo %s", location.name()));
             return ExitCode.OK;
         }
     }
@@ -124,7 +124,7 @@ final class RepoKeyCommand extends GroupCommand {
                     throw new CtlException(
                             ExitCode.KEY_NEEDED,
                             copy + " lacks the previous key " + entry.keyId() + ", which " + entry.id() + " requires",
-                            "copy all of the keys: raftkvctl repo key show --repo " + location.name());
+                            command("copy all of the keys: raftkvctl repo key show --repo %s", location.name()));
                 }
             }
             invocation.print(CommandReport.of("RepositoryKeyChecked", new CheckedKey(location.name(), expectedKeyId))

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
@@ -73,18 +75,18 @@ final class ScheduleOptions {
     Optional<String> otherSchedulerCommand(String verb, RepositoryIdentity owner) throws IOException {
         return new InstalledScheduleFinder(directory(!cron), !cron).of(owner).isEmpty()
                 ? Optional.empty()
-                : Optional.of(command(verb, owner.repoArgument(), !cron));
+                : Optional.of(suggest(verb, owner.repoArgument(), !cron));
     }
 
     /** Returns a command line to suggest to the user. */
-    String command(String verb, String repo, boolean forCron) {
-        return "raftkvctl backup schedule " + verb + " --repo " + repo + (forCron ? " --cron" : "")
-                + (directory == null ? "" : " --dir " + directory);
+    String suggest(String verb, String repo, boolean forCron) {
+        return command("raftkvctl backup schedule %s --repo %s", verb, repo)
+                + (forCron ? " --cron" : "")
+                + (directory == null ? "" : command(" --dir %s", directory));
     }
 
     CtlException notFound(String verb, RepositoryIdentity owner) throws IOException {
-        String install =
-                verb.equals("show") ? "raftkvctl backup schedule install --repo " + owner.repoArgument() : null;
+        String install = verb.equals("show") ? suggest("install", owner.repoArgument(), cron) : null;
         return new CtlException(
                 ExitCode.NOT_FOUND,
                 "there is no schedule for " + owner.repoArgument() + " in " + directory(),

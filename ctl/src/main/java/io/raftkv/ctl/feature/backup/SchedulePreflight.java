@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.host.CommandOutcome;
@@ -103,8 +105,8 @@ record SchedulePreflight(Host machine, String user, Map<String, String> environm
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the schedule would fail each time: user " + user + " cannot read " + file,
-                    "give that user access to the file and its directory (chmod go+x " + file.getParent()
-                            + "), then install the schedule again; nothing was changed");
+                    command("give that user access to the file and its directory (chmod go+x %s)", file.getParent())
+                            + ", then install the schedule again; nothing was changed");
         }
     }
 
@@ -141,7 +143,7 @@ record SchedulePreflight(Host machine, String user, Map<String, String> environm
             throw new CtlException(
                     ExitCode.USAGE,
                     "scheduled jobs run in a different working directory, so " + program + " would not be found",
-                    "--program " + file.toAbsolutePath().normalize());
+                    command("--program %s", file.toAbsolutePath().normalize()));
         }
         if (!Files.isExecutable(file) || Files.isDirectory(file)) {
             throw new CtlException(

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
 import io.raftkv.api.access.CreateTokenRequest;
@@ -194,7 +196,9 @@ record ScheduleToken(String name) {
 
     private boolean warnNotRevoked(Invocation invocation, String cluster, String reason) {
         invocation.warn("the local file for token " + name + " was deleted, but the token was not revoked: " + reason
-                + ". As an administrator: raftkvctl token revoke " + name + " --" + cluster);
+                + command(
+                        ". As an administrator: raftkvctl token revoke %s %s",
+                        name, BackupSchedule.clusterArguments(cluster)));
         return false;
     }
 }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.repository;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.output.CtlException;
@@ -97,7 +99,7 @@ public final class BackupPruner {
             throw new CtlException(
                     ExitCode.REFUSED,
                     first.name() + ": " + first.kind().description() + ", so its dependencies are unknown",
-                    "raftkvctl repo check --rebuild --repo " + repository.location());
+                    command("raftkvctl repo check --rebuild --repo %s", repository.location()));
         }
         Map<String, String> pinned = new HashMap<>();
         for (IncomingBackupMarker mark : IncomingBackup.listMarkers(repository, lock.now())) {

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.repository;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.RestoreTarget;
@@ -78,8 +80,10 @@ public record BackupSelector(
                     "no backup of " + (sameCluster ? "the current branch" : "this cluster") + " covers " + target
                             + "; backup " + other.id() + " covers it, but is from "
                             + (sameCluster ? "another branch" : "cluster " + other.clusterId()),
-                    "to use that backup, specify its ID: raftkvctl restore plan " + other.id() + option(target)
-                            + " --repo " + location,
+                    command(
+                                    "to use that backup, specify its ID: raftkvctl restore plan %s --repo %s",
+                                    other.id(), location)
+                            + option(target),
                     e);
         }
     }
@@ -140,8 +144,9 @@ public record BackupSelector(
                         + (candidates.isEmpty()
                                 ? "; no branch covers " + target
                                 : "; the candidates are " + String.join(" and ", candidates)),
-                "repeat the command with a backup ID; to compare the branches: raftkvctl backup branch list --repo "
-                        + location);
+                command(
+                        "repeat the command with a backup ID; to compare the branches: raftkvctl backup branch list --repo %s",
+                        location));
     }
 
     private boolean isRolledBack(CatalogEntry entry) {
@@ -162,8 +167,8 @@ public record BackupSelector(
 
     private static String option(RestoreTarget target) {
         if (target instanceof RestoreTarget.AtIndex at) {
-            return " --to-index " + at.wanted();
+            return command(" --to-index %s", at.wanted());
         }
-        return target instanceof RestoreTarget.AtTime ? " --to-time " + target : "";
+        return target instanceof RestoreTarget.AtTime ? command(" --to-time %s", target) : "";
     }
 }

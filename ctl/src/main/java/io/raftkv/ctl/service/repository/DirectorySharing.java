@@ -1,8 +1,9 @@
 package io.raftkv.ctl.service.repository;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.RemoteStorageException;
-import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -48,17 +49,12 @@ record DirectorySharing(Path directory) {
         }
         String group =
                 (ArchivePermissionCheck.mode(directory) & (SETGID | GROUP_READ_WRITE)) == (SETGID | GROUP_READ_WRITE)
-                        ? ShellCommand.quote(attributes.group().getName())
+                        ? attributes.group().getName()
                         : SUGGESTED_GROUP;
-        String path = ShellCommand.quote(directory + "/");
-        String commands = String.join(
-                " && ",
-                "sudo groupadd -f " + group,
-                "sudo gpasswd -a " + ShellCommand.quote(owner) + " " + group,
-                "sudo gpasswd -a " + ShellCommand.quote(user) + " " + group,
-                "sudo chgrp -R " + group + " " + path,
-                "sudo chmod 2770 " + path,
-                "sudo chmod -R g+rwX " + path);
+        String commands = command(
+                "sudo groupadd -f %1$s && sudo gpasswd -a %2$s %1$s && sudo gpasswd -a %3$s %1$s"
+                        + " && sudo chgrp -R %1$s %4$s && sudo chmod 2770 %4$s && sudo chmod -R g+rwX %4$s",
+                group, owner, user, directory + "/");
         return withRemedy(
                 denied,
                 "the repository belongs to " + owner,

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.repository;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.VerifiedBackup;
 import io.raftkv.ctl.base.output.CtlException;
@@ -88,7 +90,7 @@ public final class IncomingBackup implements AutoCloseable {
             throw new CtlException(
                     ExitCode.REFUSED,
                     repository.location() + " has an archive of " + original.id() + " that is not in its catalog",
-                    "raftkvctl repo check --rebuild --repo " + repository.location());
+                    command("raftkvctl repo check --rebuild --repo %s", repository.location()));
         }
     }
 
@@ -276,8 +278,8 @@ public final class IncomingBackup implements AutoCloseable {
                     id + " was written and verified, but it could not be added to the catalog: " + ErrorMessages.of(e)
                             + "; the backup is kept",
                     "free up disk space in " + repository.location()
-                            + "; the next backup then updates the catalog, or you can update it now: raftkvctl"
-                            + " repo check --rebuild --repo " + repository.location(),
+                            + "; the next backup then updates the catalog, or you can update it now: "
+                            + command("raftkvctl repo check --rebuild --repo %s", repository.location()),
                     e);
         }
         applyObjectLock(entry, chain);
@@ -297,7 +299,7 @@ public final class IncomingBackup implements AutoCloseable {
                     id + " was written and verified, but it could not be locked: " + ErrorMessages.of(e)
                             + "; the backup is kept",
                     e.remedy().map(remedy -> remedy + "; then lock it: ").orElse("lock it: ")
-                            + "raftkvctl repo check --rebuild --repo " + repository.location(),
+                            + command("raftkvctl repo check --rebuild --repo %s", repository.location()),
                     e);
         }
     }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.repository;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.output.CtlException;
@@ -30,7 +32,9 @@ public final class PointNotCoveredException extends CtlException {
                         + broken.map(problem -> "; the newest backup cannot be restored: " + problem)
                                 .orElse(""),
                 before.or(() -> after)
-                        .map(point -> "raftkvctl restore plan " + point.backup() + " --to-index " + point.index())
+                        .map(point -> command(
+                                "raftkvctl restore plan %s --to-index %s --repo %s",
+                                point.backup(), point.index(), location))
                         .map(nearest -> after.isPresent() || broken.isPresent()
                                 ? nearest
                                 : hintAfterLastBackup(target, location, nearest))
@@ -71,9 +75,9 @@ public final class PointNotCoveredException extends CtlException {
         if (target instanceof RestoreTarget.AtTime time && time.wanted().isAfter(Instant.now())) {
             return "that time is in the future: check the date and time zone, or restore the newest point: " + nearest;
         }
-        return "if a node is still running, back up the latest changes, then repeat this command: raftkvctl"
-                + " backup create --incremental --repo " + location + "; otherwise, restore an earlier point: "
-                + nearest;
+        return "if a node is still running, back up the latest changes, then repeat this command: "
+                + command("raftkvctl backup create --incremental --repo %s", location)
+                + "; otherwise, restore an earlier point: " + nearest;
     }
 
     public Optional<RecoveryPoint> before() {

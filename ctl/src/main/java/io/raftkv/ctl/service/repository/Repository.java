@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.repository;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.ctl.base.output.CtlException;
@@ -307,7 +309,7 @@ public final class Repository {
         Optional<CatalogEntry> exactMatch =
                 matches.stream().filter(entry -> entry.id().equals(prefix)).findFirst();
         if (exactMatch.isEmpty() && matches.size() != 1) {
-            String list = "raftkvctl backup list --repo " + location();
+            String list = command("raftkvctl backup list --repo %s", location());
             throw matches.isEmpty()
                     ? new CtlException(ExitCode.NOT_FOUND, location() + " has no backup " + id, list)
                     : new CtlException(

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.repository;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.output.CtlException;
@@ -191,8 +193,8 @@ public final class RepositoryLock implements AutoCloseable {
         return new CtlException(
                 ExitCode.LOCKED,
                 storage.location() + " is in use: " + other.holder().describe(Instant.now()),
-                "wait for that operation to finish; if its process is no longer running: raftkvctl repo"
-                        + " unlock --repo " + storage.location());
+                "wait for that operation to finish; if its process is no longer running: "
+                        + command("raftkvctl repo unlock --repo %s", storage.location()));
     }
 
     private static void backOff() {

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.repository;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
@@ -54,7 +56,7 @@ public record RepositoryMarker(
                                     ? "; if the repository was deleted, append ?as_of=TIME to the"
                                             + " address to read an earlier version"
                                     : "")
-                            + "; to create a new repository: raftkvctl repo init " + storage.location());
+                            + command("; to create a new repository: raftkvctl repo init %s", storage.location()));
         }
         return decode(storage, bytes.get());
     }
@@ -87,6 +89,6 @@ public record RepositoryMarker(
         return new CtlException(
                 ExitCode.NOT_FOUND,
                 storage.location() + " has backups, but its repository marker file is missing: " + FILE_NAME,
-                "raftkvctl repo check --rebuild --repo " + storage.location());
+                command("raftkvctl repo check --rebuild --repo %s", storage.location()));
     }
 }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.repository;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.cluster.HistoryPoint;
 import java.time.Duration;
 import java.time.Instant;
@@ -347,8 +349,8 @@ final class RetentionEvaluator {
         for (CatalogEntry entry : present) {
             if (hasTransientFailure(entry)) {
                 reasons.get(entry.id())
-                        .add("it could not be read, possibly because of a temporary error: raftkvctl"
-                                + " backup verify " + entry.id());
+                        .add("it could not be read, possibly because of a temporary error: "
+                                + command("raftkvctl backup verify %s", entry.id()));
                 unavailable.add(entry.id());
             }
         }

@@ -118,6 +118,11 @@ public record BackupSchedule(
                 .findFirst();
     }
 
+    /** Returns the option and value that select a result of {@link #parseCluster}. */
+    public static List<String> clusterArguments(String cluster) {
+        return List.of(("--" + cluster).split(" ", 2));
+    }
+
     /**
      * Returns the repository that owns a unit or crontab. Version 1.0.0 did not record the owner; in its files, a name
      * that differs from the directory's name was chosen by the operator.

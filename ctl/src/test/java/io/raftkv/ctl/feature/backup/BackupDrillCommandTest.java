@@ -137,6 +137,9 @@ final class BackupDrillCommandTest {
         assertThat(run.code()).isEqualTo(ExitCode.OK);
         assertThat(run.out()).contains("Test backup " + first);
         assertThat(run.err()).contains(second + " is corrupt", "DRY RUN: nothing changed");
+        assertThat(drill("latest", "--dry-run").code())
+                .as("a requested backup is never substituted")
+                .isEqualTo(ExitCode.DAMAGED);
         assertThat(work).isEmptyDirectory();
         assertThat(drill(second).code()).isEqualTo(ExitCode.DAMAGED);
     }

@@ -266,7 +266,16 @@ final class BackupScheduleCommandTest {
         Path program = Files.writeString(home.resolve("raftkvctl"), "#!/bin/sh\necho no access >&2; exit 19\n");
         String user = System.getProperty("user.name");
         String[] install = {
-            "backup", "schedule", "install", "--cron", "--dry-run", "--user", user, "--program", program.toString()
+            "backup",
+            "schedule",
+            "install",
+            "--cron",
+            "--accept-incomplete",
+            "--dry-run",
+            "--user",
+            user,
+            "--program",
+            program.toString()
         };
 
         assertThat(run(install).code()).isEqualTo(ExitCode.NOT_FOUND);
@@ -435,7 +444,15 @@ final class BackupScheduleCommandTest {
             run("context", "add", "prod", "--replace", "--endpoints", agent.url(), "--token-file", token + "");
             agent.failNext(ErrorCode.UNKNOWN_PATH);
 
-            CtlRun plan = run("backup", "schedule", "install", "--cron", "--program", "/bin/true", "--dry-run");
+            CtlRun plan = run(
+                    "backup",
+                    "schedule",
+                    "install",
+                    "--cron",
+                    "--accept-incomplete",
+                    "--program",
+                    "/bin/true",
+                    "--dry-run");
 
             assertThat(plan.code()).as(plan.err()).isEqualTo(ExitCode.OK);
             assertThat(plan.out()).doesNotContain("token");

@@ -123,7 +123,13 @@ final class IncrementalBackupTest {
                 .contains("2 archives")
                 .contains("from index 60, 1970-01-01T00:00:01.060Z")
                 .contains("to   index 130, 1970-01-01T00:00:01.130Z");
-        succeed("backup", "verify", "latest", "--chain", "--read-data");
+        succeed("backup", "verify", "latest", "--chain");
+        CtlRun withoutAgent = CtlRun.with(home)
+                .environment("RAFTKV_AGENT", "/none")
+                .run("backup", "verify", "latest", "--chain", "--read-data");
+        assertThat(withoutAgent.code()).isEqualTo(ExitCode.PARTIAL);
+        assertThat(withoutAgent.out()).contains("unpacked and compared");
+        assertThat(withoutAgent.err()).contains("was not replayed");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.ctl.testing.FakeCluster;
 import io.raftkv.disk.LocalDisk;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -81,10 +82,82 @@ final class RepositoryCommandTest {
         assertThat(repeated.err()).contains("mount the repository's disk");
         assertThat(repo).doesNotExist();
 
-        CtlRun requested = run("repo", "init", repo.toString(), "--name", "main");
+        CtlRun confirmed = run("repo", "init", repo.toString(), "--name", "main", "--yes");
 
-        assertThat(requested.code()).isEqualTo(ExitCode.OK);
-        assertThat(requested.err()).contains("the repository main is missing");
+        assertThat(confirmed.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(confirmed.err()).contains("the repository main is missing", "--accept-data-loss");
+        assertThat(repo).doesNotExist();
+        init("--accept-data-loss");
+    }
+
+    @Test
+    void shouldPrintRemediesThatAShellParsesIntoTheRepositoryPath() throws Exception {
+        repo = home.resolve("my backups;x");
+        String path = repo.toString();
+        assertThat(remedyWords(run("backup", "list", "--repo", path))).containsExactly("repo", "init", path);
+        init();
+        String id = backUp();
+        assertThat(remedyWords(run("backup", "show", "b-19990101T000000Z", "--repo", path)))
+                .containsExactly("backup", "list", "--repo", path);
+        assertThat(remedyWords(run("backup", "branch", "remove", id, "--repo", path, "--yes")))
+                .endsWith("--repo", path);
+        assertThat(remedyWords(run(
+                        "restore",
+                        "plan",
+                        "latest",
+                        "--to-time",
+                        "2000-01-01T00:00:00Z",
+                        "--repo",
+                        path,
+                        "--data-dir",
+                        home.resolve("restored").toString())))
+                .contains("--repo", path);
+        Files.delete(repo.resolve("catalogue/" + id + ".json"));
+
+        List<String> rebuild = remedyWords(run("backup", "prune", "--keep-last", "1", "--repo", path, "--yes"));
+
+        assertThat(rebuild).containsExactly("repo", "check", "--rebuild", "--repo", path);
+        assertThat(run(Stream.concat(rebuild.stream(), Stream.of("--yes")).toArray(String[]::new))
+                        .code())
+                .isEqualTo(ExitCode.OK);
+        assertThat(run("backup", "list", "-o", "name").outLines()).containsExactly(id);
+    }
+
+    /** Returns the arguments that a shell passes to the first command in the remedy. */
+    private List<String> remedyWords(CtlRun failure) throws Exception {
+        assertThat(failure.err()).contains("try: ");
+        String remedy = failure.err().substring(failure.err().indexOf("try: "));
+        String line = remedy.substring(remedy.indexOf("raftkvctl "))
+                .lines()
+                .findFirst()
+                .orElseThrow();
+        Process shell = new ProcessBuilder("sh", "-c", "raftkvctl() { printf '%s\\n' \"$@\"; exit; }; " + line)
+                .directory(home.toFile())
+                .redirectErrorStream(true)
+                .start();
+        try (BufferedReader words = shell.inputReader(StandardCharsets.UTF_8)) {
+            return words.lines().toList();
+        }
+    }
+
+    @Test
+    void shouldNotReportSuccessForAPlainTarWhoseLogIsUnusable() throws Exception {
+        Path data = home.resolve("node2-data");
+        String segment = names(data).stream()
+                .filter(name -> name.endsWith(".wal"))
+                .findFirst()
+                .orElseThrow();
+        corruptByte(data.resolve(segment), 200);
+        Path tar = home.resolve("plain.tar.gz");
+        assertThat(new ProcessBuilder("tar", "-czf", tar.toString(), "-C", data.toString(), ".")
+                        .start()
+                        .waitFor())
+                .isZero();
+
+        CtlRun verify = run("backup", "verify", tar.toString());
+
+        assertThat(verify.out()).contains("the log is not used");
+        assertThat(verify.code()).isEqualTo(ExitCode.PARTIAL);
     }
 
     private CtlRun run(String... arguments) {
@@ -287,6 +360,9 @@ final class RepositoryCommandTest {
         Files.delete(repo.resolve(gone + ".tar.gz"));
         Files.writeString(repo.resolve("b-notes.txt"), "of somebody");
 
+        assertThat(run("backup", "list").code())
+                .as("a list that lacks a corrupt entry")
+                .isEqualTo(ExitCode.PARTIAL);
         CtlRun check = run("repo", "check");
         assertThat(check.code()).isEqualTo(ExitCode.DAMAGED);
         assertThat(check.out())

@@ -89,7 +89,8 @@ final class ScheduleTokenIT {
     }
 
     private static List<String> install(String... more) {
-        List<String> words = new ArrayList<>(List.of("install", "--cron", "--drill", "monthly", "--program", PROGRAM));
+        List<String> words = new ArrayList<>(
+                List.of("install", "--cron", "--accept-incomplete", "--drill", "monthly", "--program", PROGRAM));
         words.addAll(List.of(more));
         return words;
     }

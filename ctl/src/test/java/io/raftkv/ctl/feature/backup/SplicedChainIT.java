@@ -65,13 +65,13 @@ final class SplicedChainIT {
 
     @Test
     @Tag("weekly-processes")
-    void shouldSucceedButReportThatNothingWasReplayedWithoutAnAgent() {
+    void shouldReportAPartialCheckWithoutAnAgent() {
         CtlRun check = run(
                 CtlRun.with(home)
                         .environment("RAFTKV_AGENT", home.resolve("missing").toString()),
                 "repo check --read-data");
 
-        assertThat(check.code()).isEqualTo(ExitCode.OK);
+        assertThat(check.code()).isEqualTo(ExitCode.PARTIAL);
         assertThat(check.out()).contains("its chain was not replayed");
         assertThat(check.err()).contains("RAFTKV_AGENT");
     }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.repository.s3;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.TlsSockets;
 import io.raftkv.ctl.base.output.CtlException;
@@ -203,8 +205,8 @@ final class S3ClientFactory {
         } catch (IllegalArgumentException | IllegalStateException e) {
             String remedy = property("login_session").isPresent()
                     ? "create another profile with this line: credential_process = aws configure"
-                            + " export-credentials --profile " + profile + " --format process"
-                    : "test the profile with the AWS CLI: aws sts get-caller-identity --profile " + profile;
+                            + command(" export-credentials --profile %s --format process", profile)
+                    : command("test the profile with the AWS CLI: aws sts get-caller-identity --profile %s", profile);
             throw new CtlException(
                     ExitCode.ACCESS_DENIED,
                     "the profile '" + profile + "' provides no credentials: "
@@ -221,7 +223,7 @@ final class S3ClientFactory {
                     "there is no profile '" + profile + "' in "
                             + address.setting(S3Address.CREDENTIALS_FILE).orElseThrow() + " or "
                             + address.setting(S3Address.CONFIG_FILE).orElseThrow(),
-                    "aws configure --profile " + profile);
+                    command("aws configure --profile %s", profile));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.repository.s3;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.RemoteStorageException;
 import java.net.ConnectException;
@@ -81,7 +83,7 @@ final class S3ErrorTranslator {
                 new RemoteStorageException(
                         ExitCode.NOT_FOUND,
                         "there is no bucket '" + address.bucket() + "' at " + endpoint(),
-                        "create the bucket (aws s3 mb s3://" + address.bucket() + "), or correct the address",
+                        command("create the bucket (aws s3 mb %s), or correct the address", "s3://" + address.bucket()),
                         response);
             case "InvalidAccessKeyId" ->
                 new RemoteStorageException(

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.repository.sftp;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.ctl.base.host.HostException;
@@ -204,7 +206,7 @@ public final class SftpStorage implements RepositoryStorage {
                     "check that host for disk errors",
                     e);
         }
-        String remedy = "free up disk space on the server: raftkvctl backup prune --repo " + location();
+        String remedy = command("free up disk space on the server: raftkvctl backup prune --repo %s", location());
         return space.isPresent() && space.get().freeBytes() < SMALL_BYTES_MAX
                 ? new RemoteStorageException(ExitCode.NO_ROOM, where + ": the server's disk is full", remedy, e)
                 : new RemoteStorageException(
@@ -446,7 +448,7 @@ public final class SftpStorage implements RepositoryStorage {
                         sftpLocation.address().key() + " has "
                                 + HumanSize.format(space.get().freeBytes()) + " free, but " + archive + " needs "
                                 + HumanSize.format(bytes),
-                        "free up disk space on the server: raftkvctl backup prune --repo " + location(),
+                        command("free up disk space on the server: raftkvctl backup prune --repo %s", location()),
                         null);
             }
             return true;

@@ -104,7 +104,8 @@ final class SftpRepositoryIT {
         succeed("backup", "create", "--incremental");
 
         assertThat(succeed("backup", "list")).contains(first, "incr 1");
-        succeed("backup", "verify", "latest", "--chain", "--read-data");
+        succeed("backup", "verify", "latest", "--chain");
+        succeed("backup", "verify", "latest", "--read-data");
         String second = home.resolve("second").toString();
         succeed("repo", "init", second, "--encrypt", "--key-file", key.toString());
         succeed("backup", "copy", "--to", second);
