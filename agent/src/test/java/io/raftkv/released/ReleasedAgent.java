@@ -22,7 +22,8 @@ public enum ReleasedAgent {
     V1_2_0("1.2.0", "90eefd4e4b848f65360054788fbcce9ff597751a"),
     V1_3_0("1.3.0", "8fd44953b78b43a53fd549239b7db71546cadb2f"),
     V1_4_0("1.4.0", "3f918393f4ff82d18740f103e13dbddcd432f5de"),
-    V1_5_0("1.5.0", "269d443fe3dfdf4b680d4b08e29b6550a0599893");
+    V1_5_0("1.5.0", "269d443fe3dfdf4b680d4b08e29b6550a0599893"),
+    V1_6_0("1.6.0", "ca3ce046b5753d32954883f1b937ebefdf275d46");
 
     /** The build script's exit code if the release's commit is missing. */
     private static final int NO_HISTORY = 77;
