@@ -74,6 +74,9 @@ public final class FakeLease {
         }
         switch (method) {
             case "POST" -> {
+                if (remainingMillis == null) {
+                    throw new FakeFailure(ErrorCode.NO_LEADER, "no leader", null);
+                }
                 LeaseRequest request = Json.mapper().readValue(body, LeaseRequest.class);
                 if (holder != null && (request.takeOver() == null || request.takeOver() != number)) {
                     throw held();

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.config;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.config.ConfigFile;
@@ -209,7 +211,7 @@ final class ConfigApplyCommand extends SetupCommand {
                     ExitCode.USAGE,
                     "an agent would not start with this file: "
                             + parsed.problems().get(0),
-                    "raftkvctl config validate " + file);
+                    command("raftkvctl config validate %s", file));
         }
         return parsed.settings().stream()
                 .filter(setting -> setting.source() == SettingSource.FILE && !setting.perNode())
@@ -226,14 +228,18 @@ final class ConfigApplyCommand extends SetupCommand {
                 .toList();
         List<ConfigEdit> edits = new ArrayList<>();
         for (EffectiveSetting setting : fileSettings()) {
-            if (ConfigFile.isSecret(setting.key())) {
-                invocation.warn(setting.key() + " is a secret and is not changed on the nodes");
-                continue;
-            }
+
             String wanted = setting.value().orElse("");
             boolean differs = running.stream()
                     .flatMap(config -> config.settings().stream())
                     .anyMatch(each -> each.key().equals(setting.key()) && !Objects.equals(each.value(), wanted));
+            if (differs && ConfigFile.isSecret(setting.key())) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        setting.key() + " in " + file
+                                + " differs from the nodes' secret, which this command cannot change",
+                        "remove it from the file; to change the secret: raftkvctl access rotate");
+            }
             if (differs) {
                 edits.add(new ConfigEdit(setting.key(), wanted));
             }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.config;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.config.ConfigFile;
@@ -37,8 +39,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Compare the nodes' active settings with each other or with a file.",
             "Each node's active settings are also compared with the configuration file on its host."
-                    + " Exits with code 0 if nothing differs, 1 if there are differences, or 3 if a node could"
-                    + " not be compared."
+                    + " Exits with code 0 if nothing differs, 1 if there are differences, or 3 if a node or"
+                    + " its host's file could not be compared."
         },
         footer = {"raftkvctl config diff", "raftkvctl config diff config.yaml --node node2"})
 public final class ConfigDiffCommand extends CtlCommand {
@@ -62,6 +64,8 @@ public final class ConfigDiffCommand extends CtlCommand {
     private final List<NodeView> views = new ArrayList<>();
     private final List<PendingChanges> pending = new ArrayList<>();
     private CtlException firstError;
+    private boolean incomplete;
+    private boolean invalidHostFile;
 
     @Override
     protected ExitCode run(Invocation invocation) {
@@ -81,10 +85,12 @@ public final class ConfigDiffCommand extends CtlCommand {
         List<SettingDifference> shown = table.differences().stream()
                 .filter(each -> all || comparePerNodeKeys || !each.perNode())
                 .toList();
-        boolean differs = !pending.isEmpty() || shown.stream().anyMatch(each -> comparePerNodeKeys || !each.perNode());
+        boolean differs = invalidHostFile
+                || !pending.isEmpty()
+                || shown.stream().anyMatch(each -> comparePerNodeKeys || !each.perNode());
         String name = file == null ? null : file.toString();
         invocation.print(new ConfigDiffReport(name, differs, List.copyOf(views), shown, List.copyOf(pending)).report());
-        if (!views.stream().allMatch(NodeView::compared)) {
+        if (incomplete) {
             return ExitCode.PARTIAL;
         }
         return differs ? ExitCode.FAILURE : ExitCode.OK;
@@ -98,7 +104,7 @@ public final class ConfigDiffCommand extends CtlCommand {
                         ExitCode.USAGE,
                         "an agent would not start with this file: "
                                 + read.problems().get(0),
-                        "raftkvctl config validate " + file);
+                        command("raftkvctl config validate %s", file));
             }
             return read;
         } catch (NoSuchFileException e) {
@@ -125,6 +131,7 @@ public final class ConfigDiffCommand extends CtlCommand {
                     : invocation
                             .context()
                             .node(node.id())
+                            .filter(entry -> entry.ssh().isPresent() || entry.isLocal())
                             .map(entry -> compareHostFile(invocation, entry, config))
                             .orElse(null);
             views.add(new NodeView(node.id(), node.http(), true, null, config.file(), fileProblem));
@@ -137,14 +144,12 @@ public final class ConfigDiffCommand extends CtlCommand {
 
     private Optional<ConfigResponse> skipNode(Invocation invocation, NodeStatus node, String problem) {
         views.add(new NodeView(node.id(), node.http(), false, problem, null, null));
+        incomplete = true;
         invocation.warn(node.id() + " was not compared: " + problem);
         return Optional.empty();
     }
 
-    /**
-     * Compares the file on the node's host with the active settings. An unreadable file is only a warning, because not
-     * every user has access to the hosts.
-     */
+    /** Compares the file on the node's host with the active settings, and returns the problem that prevented it, if any. */
     private String compareHostFile(Invocation invocation, NodeEntry entry, ConfigResponse running) {
         String problem;
         try {
@@ -158,10 +163,13 @@ public final class ConfigDiffCommand extends CtlCommand {
             }
             problem = "the node would not start with " + running.file() + " on its host: "
                     + onHost.problems().get(0);
+            invalidHostFile = true;
             invocation.warn(entry.id() + ": " + problem);
         } catch (CtlException e) {
             problem = e.getMessage();
-            invocation.warn("the file on the host of " + entry.id() + " was not compared: " + problem);
+            incomplete = true;
+            invocation.warn("the file on the host of " + entry.id() + " was not compared: " + problem
+                    + "; to skip the files, add --no-hosts");
         }
         return problem;
     }

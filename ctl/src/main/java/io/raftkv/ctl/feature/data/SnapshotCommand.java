@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.data;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.SnapshotResponse;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -71,7 +73,8 @@ public final class SnapshotCommand extends GroupCommand {
             description = {
                 "Take a snapshot, and wait until it is durable.",
                 "The snapshot is taken on an up-to-date follower, unless you specify --node. The default"
-                        + " --timeout is ten minutes."
+                        + " --timeout is ten minutes. Exits with code 3 if there is no leader, because the snapshot may"
+                        + " then lack acknowledged writes."
             },
             footer = {"raftkvctl snapshot create", "raftkvctl snapshot create --node node2"})
     static final class SnapshotCreateCommand extends CtlCommand {
@@ -113,12 +116,12 @@ public final class SnapshotCommand extends GroupCommand {
             if (created.warning() != null) {
                 invocation.warn(created.warning());
             }
-            return ExitCode.OK;
+            return created.warning() == null || status.hasLeader() ? ExitCode.OK : ExitCode.PARTIAL;
         }
 
         /**
-         * Chooses the node. Without a leader, it is unknown which node has every acknowledged write. The response warns
-         * about this, and the snapshot is still useful.
+         * Chooses the node. Without a leader, it is unknown which node has every acknowledged write. The snapshot is
+         * still useful, but the exit code is 3.
          */
         private SourceNode source(ClusterStatus status) {
             if (node != null) {
@@ -222,7 +225,7 @@ public final class SnapshotCommand extends GroupCommand {
                     .orElseThrow(() -> new CtlException(
                             ExitCode.NOT_FOUND,
                             directory + " has no usable snapshot",
-                            "raftkvctl snapshot list --data-dir " + directory))
+                            command("raftkvctl snapshot list --data-dir %s", directory)))
                     .directory();
         }
     }
@@ -309,9 +312,7 @@ public final class SnapshotCommand extends GroupCommand {
             if (items.stream().anyMatch(item -> item.problem() != null)) {
                 return ExitCode.DAMAGED;
             }
-            return localDirectories.isEmpty() && remoteResults.contains(Optional.empty())
-                    ? ExitCode.PARTIAL
-                    : ExitCode.OK;
+            return remoteResults.contains(Optional.empty()) ? ExitCode.PARTIAL : ExitCode.OK;
         }
 
         /** Lists the snapshots with the host's shell tools, so that the agent's version does not matter. */

@@ -119,10 +119,6 @@ final class ClusterPlacementCommand extends SetupCommand {
             steps.values().forEach(Runnable::run);
             steps.keySet().forEach(invocation.output()::done);
             status = invocation.clusterProbe().collect();
-            if (status.placement() == null && !(spares.isEmpty() && zonesAfter.isEmpty() && swapAfter == null)) {
-                invocation.warn(
-                        "the leader's agent is too old for spares and zones, so they apply only after an upgrade");
-            }
         }
         invocation.print(report(status));
         return ExitCode.OK;

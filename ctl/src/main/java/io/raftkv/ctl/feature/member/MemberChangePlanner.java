@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.member;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
@@ -31,6 +33,7 @@ import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.journal.StepPhase;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
@@ -337,8 +340,9 @@ final class MemberChangePlanner {
             throw new CtlException(
                     ExitCode.REFUSED,
                     message,
-                    replaced.map(old -> "if it has already taken over from " + old + ": raftkvctl remove " + old
-                                            + "; otherwise, ")
+                    replaced.map(old -> command(
+                                            "if it has already taken over from %s: raftkvctl remove %s; otherwise, ",
+                                            old, old))
                                     .orElse("")
                             + "choose another ID");
         }
@@ -354,7 +358,7 @@ final class MemberChangePlanner {
                     message + ", but has no data in " + node.dataDirectory(),
                     member.isUp()
                             ? ContextDrift.remedy(status.name())
-                            : "raftkvctl remove " + id + ", then run this command again");
+                            : command("raftkvctl remove %s, then run this command again", id));
         }
         invocation.info(id + " is already a member, so its agent is not installed again");
         return new JoiningNode(MemberLocation.of(complete), address, null, null, false, nonvoter, false, 0, null);
@@ -585,12 +589,14 @@ final class MemberChangePlanner {
     }
 
     /**
-     * Plans the removal of a node and the cleanup of its host. If the host is unreachable or its disk is stalled, the
-     * result has no location.
+     * Plans the removal of a node and the cleanup of its host. If the host's data is out of reach, the result has no
+     * location.
      *
+     * @param wipeOptional whether to accept that result
      * @param remarks receives a note about the host
      */
-    LeavingNode planRemoval(String id, boolean wipes, boolean deletes, List<String> remarks) throws IOException {
+    LeavingNode planRemoval(String id, boolean wipes, boolean deletes, boolean wipeOptional, List<String> remarks)
+            throws IOException {
         if (!wipes) {
             remarks.add("the service and data of " + id + " are left in place; its agent no longer serves requests");
             return new LeavingNode(id, null, null, false, false);
@@ -599,12 +605,12 @@ final class MemberChangePlanner {
         NodeEntry entry = retiredHost(id).orElseGet(() -> NodeArgument.entry(invocation.context(), id));
         ManagedNode node = invocation.cluster().node(entry);
         if (reports(id, HealthProblem.DISK_STALLED)) {
-            return skipWipe(entry, "has a stalled disk", remarks);
+            return skipWipe(entry, "has a stalled disk", wipeOptional, remarks);
         }
         try {
             node.service().status();
             if (node.files().unmountedVolume().apply(node.dataDirectory()).isPresent()) {
-                return skipWipe(entry, "has not mounted its data volume", remarks);
+                return skipWipe(entry, "has not mounted its data volume", wipeOptional, remarks);
             }
             Optional<String> setAsidePath = setAsidePath(node);
             remarks.add(setAsidePath
@@ -617,12 +623,17 @@ final class MemberChangePlanner {
             if (!e.isUnreachable()) {
                 throw e;
             }
-            return skipWipe(entry, "is unreachable", remarks);
+            return skipWipe(entry, "is unreachable", wipeOptional, remarks);
         }
     }
 
-    private LeavingNode skipWipe(NodeEntry entry, String reason, List<String> remarks) {
-        String stop = "systemctl disable --now " + entry.serviceName();
+    private LeavingNode skipWipe(NodeEntry entry, String reason, boolean accepted, List<String> remarks) {
+        if (!accepted) {
+            throw Hazard.INCOMPLETE.refusal(
+                    "the host of " + entry.id() + " " + reason + ", so it cannot be wiped",
+                    command("raftkvctl remove %s, and repeat this command if the host is repaired", entry.id()));
+        }
+        String stop = command("systemctl disable --now %s", entry.serviceName());
         // Print a warning, because a plan that was confirmed in advance is not shown.
         invocation.warn("the host of " + entry.id() + " " + reason
                 + ", so it is not wiped. If the host comes back, its agent is fenced; stop the agent with: "
@@ -640,7 +651,9 @@ final class MemberChangePlanner {
                     ExitCode.REFUSED,
                     "the cluster would lose quorum while " + id + " is stopped: it needs " + quorum.majority()
                             + " of its " + quorum.voters() + " voters",
-                    "remove the node while it is running: raftkvctl remove " + id + "\nthen: raftkvctl replace " + id);
+                    command(
+                            "remove the node while it is running: raftkvctl remove %s\nthen: raftkvctl replace %s",
+                            id, id));
         }
     }
 

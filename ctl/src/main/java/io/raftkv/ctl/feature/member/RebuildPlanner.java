@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.member;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.ctl.base.client.Endpoint;
@@ -65,8 +67,10 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
      */
     private Optional<ServiceStatus> requireUsableHost(NodeEntry entry, ManagedNode node) {
         String id = entry.id();
-        String newHost = "; or, to use a new host: raftkvctl "
-                + (status.member(id).isPresent() ? "replace " + id + " NEW_ID HOST" : "join NEW_ID HOST --install");
+        String newHost = "; or, to use a new host: "
+                + (status.member(id).isPresent()
+                        ? command("raftkvctl replace %s NEW_ID HOST", id)
+                        : "raftkvctl join NEW_ID HOST --install");
         if (members.reports(id, HealthProblem.DISK_STALLED)) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -137,7 +141,7 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
                                 .map(NodeStatus::http)
                                 .toList(),
                         invocation.context().nodes());
-        next.requireValid(invocation.hosts(), node, invocation.output());
+        next.requireValid(invocation.hosts(), node, true);
         // The old data is kept, and the new copy needs at least as much space as the old state.
         FileView files = node.files().view();
         Path state = node.dataDirectory().resolve("state");

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.member;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.api.cluster.RemoveResponse;
@@ -28,8 +30,7 @@ import picocli.CommandLine.Parameters;
             "A removed node cannot rejoin until you add it with 'raftkvctl join'. Exits with code 6 if the cluster"
                     + " would lose quorum.",
             "With --wipe, the node's host is cleaned up over SSH after all members have applied the removal. If the"
-                    + " cleanup is interrupted, continue with 'raftkvctl op resume'. Exits with code 3 if the node"
-                    + " was removed but its host is unreachable or has a stalled disk."
+                    + " cleanup is interrupted, continue with 'raftkvctl op resume'."
         },
         footer = {"raftkvctl remove node3", "raftkvctl remove node3 --wipe"})
 public class RemoveCommand extends SetupCommand {
@@ -51,6 +52,11 @@ public class RemoveCommand extends SetupCommand {
 
     @Option(names = "--delete-data", description = "With --wipe, delete the node's data instead of setting it aside.")
     private boolean deleteData;
+
+    @Option(
+            names = "--accept-incomplete",
+            description = "With --wipe, remove the node even if its host cannot be wiped, and exit with code 3.")
+    private boolean acceptIncomplete;
 
     @Option(names = "--if-exists", description = "Succeed without a change if there is no such node.")
     private boolean ifExists;
@@ -105,14 +111,14 @@ public class RemoveCommand extends SetupCommand {
             throw new CtlException(
                     ExitCode.USAGE,
                     "--delete-data requires --wipe",
-                    "raftkvctl remove " + id + " --wipe --delete-data");
+                    command("raftkvctl remove %s --wipe --delete-data", id));
         }
         if (wipe && acceptDataLoss != null) {
             throw new CtlException(
                     ExitCode.USAGE,
                     "--wipe cannot be used with --accept-data-loss, because the data of " + id
                             + " may be the only copy",
-                    "remove the node first; once the cluster is healthy: raftkvctl remove " + id + " --wipe");
+                    command("remove the node first; once the cluster is healthy: raftkvctl remove %s --wipe", id));
         }
     }
 
@@ -133,7 +139,7 @@ public class RemoveCommand extends SetupCommand {
             MemberChangePlanner.zoneWarning(status, id, false).ifPresent(remarks::add);
             remarks.add(MemberChangePlanner.describeQuorumChange(status, -1));
         });
-        LeavingNode leavingNode = planner.planRemoval(id, true, deleteData, remarks);
+        LeavingNode leavingNode = planner.planRemoval(id, true, deleteData, acceptIncomplete, remarks);
         MemberChangeParameters requested =
                 new MemberChangeParameters(status.name(), status.clusterId(), List.of(), List.of(leavingNode), remarks);
         return new MemberChangeOperation(invocation).executeAndWipe(requested, change, () -> {});

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.member;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.client.Endpoint;
@@ -121,20 +123,21 @@ public final class ReplaceCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.USAGE,
                     "no host was specified for " + newId,
-                    "raftkvctl replace " + id + " " + newId + " HOST, or raftkvctl replace " + id
-                            + " to rebuild the node on the same host");
+                    command(
+                            "raftkvctl replace %s %s HOST, or raftkvctl replace %s to rebuild the node on the same host",
+                            id, newId, id));
         }
         if (newId == null && (machine.isGiven() || http != null || wipe || zone != null)) {
             throw new CtlException(
                     ExitCode.USAGE,
                     "--http, --package, --ssh, --wipe and --zone require a new host",
-                    "raftkvctl replace " + id + " NEW_ID HOST");
+                    command("raftkvctl replace %s NEW_ID HOST", id));
         }
         if (id.equals(newId)) {
             throw new CtlException(
                     ExitCode.USAGE,
                     "the new node needs a different ID, because both nodes are members during the replacement",
-                    "to rebuild " + id + " on the same host: raftkvctl replace " + id);
+                    command("to rebuild %s on the same host: raftkvctl replace %s", id, id));
         }
     }
 
@@ -177,8 +180,10 @@ public final class ReplaceCommand extends CtlCommand {
                         ExitCode.NOT_FOUND,
                         "there is no node '" + id + "' in the inventory of context " + context.name()
                                 + ", and no former host of that node was found",
-                        "raftkvctl node list; if " + id + " was a member, stop its agent, then: raftkvctl join " + id
-                                + " HOST --install"));
+                        command(
+                                "raftkvctl node list; if %s was a member, stop its agent, then:"
+                                        + " raftkvctl join %s HOST --install",
+                                id, id)));
         NodeEntry entry = removed.entry(context);
         String address = NewHostOptions.raftAddress(Objects.requireNonNullElse(
                 removed.record().address(), Endpoint.parse(entry.http()).host()));
@@ -210,7 +215,7 @@ public final class ReplaceCommand extends CtlCommand {
         placement.zoneWarning(status, Optional.of(id)).ifPresent(remarks::add);
         remarks.add(newId + " joins before " + id
                 + " leaves, so the cluster never tolerates fewer failures than it does now");
-        LeavingNode leavingNode = planner.planRemoval(id, wipe, false, remarks);
+        LeavingNode leavingNode = planner.planRemoval(id, wipe, false, true, remarks);
         return new MemberChangeParameters(
                 status.name(), status.clusterId(), List.of(joiningNode), List.of(leavingNode), remarks);
     }

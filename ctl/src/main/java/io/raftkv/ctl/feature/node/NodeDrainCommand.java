@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.node;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.DrainResponse;
 import io.raftkv.ctl.base.cluster.Cluster;
@@ -9,6 +11,7 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.ChangeOptions;
@@ -57,11 +60,11 @@ final class NodeDrainCommand extends SetupCommand {
             throw new CtlException(
                     ExitCode.REFUSED,
                     id + " " + node.describeOutage() + ", so it cannot be drained",
-                    node.hasTimedOut() ? "raftkvctl status" : "raftkvctl node start " + id);
+                    node.hasTimedOut() ? "raftkvctl status" : command("raftkvctl node start %s", id));
         }
         Optional<String> outageReason = outageReason(clusterStatus);
         if (outageReason.isPresent() && !acceptOutage) {
-            throw new CtlException(ExitCode.REFUSED, outageReason.get(), "to drain it anyway: --accept-outage");
+            throw Hazard.OUTAGE.refusal(outageReason.get(), "start or undrain another node first: raftkvctl status");
         }
         ConfirmationPrompt confirmation = new ConfirmationPrompt(invocation, change);
         boolean drained = node.isDraining() && !transfersLeadership(clusterStatus);
@@ -84,7 +87,8 @@ final class NodeDrainCommand extends SetupCommand {
         String description = "drain " + id + " of " + invocation.context().name();
         try (InterruptHook ignored = InterruptHook.withMessage(
                         invocation.output(),
-                        () -> "interrupted; " + id + " may remain drained until you run raftkvctl node undrain " + id);
+                        () -> command(
+                                "interrupted; %s may remain drained until you run raftkvctl node undrain %s", id, id));
                 ProgressBar progress = invocation.output().waiting(description)) {
             if (!needsLease) {
                 return drain.run(progress::note);
@@ -133,8 +137,10 @@ final class NodeDrainCommand extends SetupCommand {
         steps.add("wait for the requests in progress to finish");
         List<String> consequences = new ArrayList<>();
         outageReason.ifPresent(reason -> consequences.add("OUTAGE ACCEPTED: " + reason));
-        consequences.add("the node still votes and stores data; it serves clients again after raftkvctl node undrain "
-                + id + " or a restart");
+        consequences.add(command(
+                "the node still votes and stores data;"
+                        + " it serves clients again after raftkvctl node undrain %s or a restart",
+                id));
         consequences.add("nodes that will serve clients: " + serving(clusterStatus) + " of "
                 + clusterStatus.nodes().size());
         if (clusterStatus.tolerates() == 0 && clusterStatus.voters() > 1) {

@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.node;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Procedure;
@@ -59,7 +60,7 @@ final class NodeRestartCommand extends CtlCommand {
                 invocation::hasToken,
                 status,
                 ids);
-        ids.forEach(each -> requireUsableFiles(invocation, each));
+        ids.forEach(each -> requireUsableFiles(invocation, status.require(each)));
         RollingRestartOperation kind = new RollingRestartOperation(invocation);
         Procedure procedure = kind.procedure(rolling);
         if (new ConfirmationPrompt(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
@@ -69,9 +70,9 @@ final class NodeRestartCommand extends CtlCommand {
     }
 
     /** A running node does not notice that its configuration or TLS files have become unusable, so its host's agent checks them. */
-    private static void requireUsableFiles(Invocation invocation, String id) {
-        NodeEntry entry = NodeArgument.entry(invocation.context(), id);
+    private static void requireUsableFiles(Invocation invocation, NodeStatus node) {
+        NodeEntry entry = NodeArgument.entry(invocation.context(), node.id());
         NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), entry)
-                .requireValid(invocation.hosts(), invocation.cluster().node(entry), invocation.output());
+                .requireValid(invocation.hosts(), invocation.cluster().node(entry), !node.replicates());
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.node;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.api.cluster.Placement;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -12,6 +13,7 @@ import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.cli.ChangeOptions;
@@ -122,7 +124,16 @@ final class NodeStopCommand extends SetupCommand {
                     || !invocation.clusterProbe().collect().isUnresponsiveLeader(node.id())) {
                 throw e;
             }
-            invocation.warn("continuing without the operation lease, because the leader does not respond");
+            // No operation can acquire the lease now, and a follower knows whether one already has it.
+            LeaseResponse lease = invocation
+                    .agentOf(invocation.latestStatus().freshestMember().orElseThrow(() -> e))
+                    .lease();
+            if (lease.held() && !acceptOutage) {
+                throw Hazard.OUTAGE.refusal(
+                        ExitCode.LOCKED,
+                        lease.holder() + " may be stopping another node: " + lease.operation(),
+                        "wait until that operation has ended: raftkvctl op list");
+            }
             return null;
         }
     }
@@ -138,8 +149,7 @@ final class NodeStopCommand extends SetupCommand {
     }
 
     private static CtlException refused(String refusal) {
-        return new CtlException(
-                ExitCode.REFUSED, refusal, "bring the other nodes back first, or accept the outage: --accept-outage");
+        return Hazard.OUTAGE.refusal(refusal, "bring the other nodes back first");
     }
 
     private ExitCode awaitAndPrint(Invocation invocation, NodeStateWaiter waiter, HostService service, boolean outage) {

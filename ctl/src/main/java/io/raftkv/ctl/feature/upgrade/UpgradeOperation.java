@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.upgrade;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
@@ -220,7 +222,22 @@ public final class UpgradeOperation implements OperationKind {
             try {
                 requireReadable(node, parameters.of(node).from());
             } catch (HostException broken) {
-                invocation.warn("the formats of " + node + "'s previous version are unknown: " + broken.getMessage());
+                // A node that is down loses nothing, because an agent does not open formats that it cannot read.
+                if (invocation
+                        .cluster()
+                        .status()
+                        .node(node)
+                        .filter(NodeStatus::isUp)
+                        .isPresent()) {
+                    throw new CtlException(
+                            ExitCode.REFUSED,
+                            node + " keeps running, because its previous version might not start: "
+                                    + broken.getMessage(),
+                            command(
+                                    "try again; to roll back without that check, first run: raftkvctl node stop %s",
+                                    node),
+                            broken);
+                }
             }
         }
 

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.config;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.config.ConfigFile;
@@ -69,9 +71,12 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
         }
     }
 
-    /** @throws CtlException if the installed agent rejects the configuration, or a file that the configuration names */
-    public void requireValid(HostConnector hosts, ManagedNode managed, Output output) {
-        problems(hosts, managed, output).stream().findFirst().ifPresent(problem -> {
+    /**
+     * @param repairs whether the caller repairs the node, and therefore continues if the agent cannot run the validation
+     * @throws CtlException if the installed agent rejects the configuration, or a file that the configuration names
+     */
+    public void requireValid(HostConnector hosts, ManagedNode managed, boolean repairs) {
+        problems(hosts, managed, repairs).stream().findFirst().ifPresent(problem -> {
             throw new CtlException(
                     ExitCode.REFUSED,
                     node.id() + " would not start with its configuration: " + problem,
@@ -79,7 +84,7 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
         });
     }
 
-    private List<String> problems(HostConnector hosts, ManagedNode managed, Output output) {
+    private List<String> problems(HostConnector hosts, ManagedNode managed, boolean repairs) {
         try {
             boolean readable =
                     new RemoteFile(hosts.host(node), file).bytesIfExists().isPresent();
@@ -90,8 +95,18 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
             if (e.isUnreachable()) {
                 throw e;
             }
-            output.warn(node.id() + "'s agent did not validate its configuration: " + e.getMessage());
-            return List.of();
+            if (repairs) {
+                return List.of();
+            }
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node.id() + " might not start again, because its configuration cannot be validated: "
+                            + e.getMessage(),
+                    e.remedy().orElse("raftkvctl doctor")
+                            + command(
+                                    "\nor, without the validation: raftkvctl node stop %1$s && raftkvctl node start %1$s",
+                                    node.id()),
+                    e);
         }
     }
 

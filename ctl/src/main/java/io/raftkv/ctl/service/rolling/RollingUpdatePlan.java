@@ -145,6 +145,9 @@ public record RollingUpdatePlan(
         List<String> ids = new ArrayList<>();
         for (NodeStatus node : status.nodes()) {
             if (only.isEmpty() && node.suffrage() == null) {
+                if (!status.hasLeader()) { // only a leader knows that the node is not a member
+                    throw noLeaderError(context, status);
+                }
                 output.warn(node.id() + " is not a member of the cluster and is skipped");
             } else if (only.isEmpty() || only.contains(node.id())) {
                 ids.add(node.id());

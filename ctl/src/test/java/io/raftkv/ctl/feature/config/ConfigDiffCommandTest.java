@@ -170,6 +170,13 @@ final class ConfigDiffCommandTest {
     }
 
     @Test
+    void shouldQuoteTheFileInThePrintedCommand() throws IOException {
+        Path file = Files.writeString(home.resolve("a b;c"), "wal: {batch_size: many}");
+
+        assertThat(run("config", "diff", file.toString()).err()).contains("raftkvctl config validate '" + file + "'");
+    }
+
+    @Test
     void shouldHandleCommonFileEncodings() throws IOException {
         Path file = home.resolve("config.yaml");
         Files.writeString(file, "\uFEFFwal: {batch_size: 200}\r\n", StandardCharsets.UTF_16LE);
@@ -185,21 +192,22 @@ final class ConfigDiffCommandTest {
     }
 
     @Test
-    void shouldWarnWhenConfigFileWouldPreventRestart() throws IOException {
+    void shouldFailWhenConfigFileWouldPreventRestart() throws IOException {
         cluster.node(1).configFile(file("wal: {batch_sise: 200}\n"));
 
         CtlRun run = run("config", "diff");
 
+        assertThat(run.code()).isEqualTo(ExitCode.FAILURE);
         assertThat(run.err()).contains("node1: the node would not start with").contains("nearest: wal.batch_size");
     }
 
     @Test
-    void shouldWarnWhenHostConfigFileIsUnreadable() {
+    void shouldBeIncompleteWhenHostConfigFileIsUnreadable() {
         cluster.node(1).configFile(home.resolve("nowhere.yaml").toString());
 
         CtlRun run = run("config", "diff");
 
-        assertThat(run.code()).isEqualTo(ExitCode.OK);
+        assertThat(run.code()).isEqualTo(ExitCode.PARTIAL);
         assertThat(run.err()).startsWith("warning: the file on the host of node1 was not compared: ");
     }
 

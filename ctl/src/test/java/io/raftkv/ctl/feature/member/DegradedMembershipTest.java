@@ -13,6 +13,7 @@ import io.raftkv.ctl.testing.FakeHosts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,7 +70,10 @@ final class DegradedMembershipTest {
         cluster.node(1).stopReplicating(HealthProblem.DISK_STALLED);
 
         assertThat(run(ExitCode.REFUSED, "replace node1 --yes")).contains("raftkvctl replace node1 NEW_ID HOST");
-        assertThat(run(ExitCode.PARTIAL, "remove node1 --wipe --yes"))
+        assertThat(run(ExitCode.REFUSED, "remove node1 --wipe --yes"))
+                .contains("cannot be wiped", "--accept-incomplete");
+        assertThat(run(ExitCode.OK, "cluster nodes")).contains("node1");
+        assertThat(run(ExitCode.PARTIAL, "remove node1 --wipe --accept-incomplete --yes"))
                 .contains("node1 was removed", "ssh host1 systemctl disable --now raftkv");
         assertThat(hosts.calls()).isEmpty();
     }
@@ -90,6 +94,44 @@ final class DegradedMembershipTest {
 
         cluster.node(1).diskFreeBytes(100L << 20);
         run(ExitCode.OK, "node restart --all --dry-run");
+    }
+
+    @Test
+    void shouldRestartWithoutValidationOnlyANodeThatNeedsARepair() throws IOException {
+        hosts.program(
+                "bin/cat",
+                "#!/bin/sh\ncase $* in *agent.yaml) echo Permission denied >&2; exit 1 ;; esac; exec /bin/cat \"$@\"\n");
+
+        assertThat(run(ExitCode.REFUSED, "node restart node1 --dry-run"))
+                .contains("cannot be validated", "raftkvctl node stop node1");
+
+        cluster.node(1).stopReplicating(HealthProblem.NO_LEADER);
+        run(ExitCode.OK, "node restart node1 --dry-run");
+    }
+
+    @Test
+    void shouldStopAnUnresponsiveLeaderDuringAnOperationOnlyIfTheOutageIsAccepted() throws IOException {
+        cluster.node(2).stop();
+        cluster.lease().heldBy("bob", "restart");
+        cluster.lease().reportRemaining(null);
+
+        assertThat(run(ExitCode.LOCKED, "node stop node2 --yes --timeout 1s")).contains("bob", "--accept-outage");
+        assertThat(hosts.calls()).doesNotContain(" stop ");
+
+        run(ExitCode.TIMEOUT, "node stop node2 --yes --timeout 1s --accept-outage"); // fakes elect no successor
+        assertThat(hosts.calls()).contains("host2 stop ");
+    }
+
+    @Test
+    void shouldNotReportASettingAsAppliedWhileTheMembersAreUnknown() {
+        cluster.leader("");
+        cluster.node(1).restartFromFirstSnapshot();
+        cluster.node(1).configure("wal.batch_size", "100", "file", false);
+        List.of(2, 3, 4).forEach(n -> cluster.node(n).stop());
+
+        assertThat(run(ExitCode.REFUSED, "config apply --unset cache.max_size --yes"))
+                .contains("no reachable leader")
+                .doesNotContain("skipped");
     }
 
     @Test

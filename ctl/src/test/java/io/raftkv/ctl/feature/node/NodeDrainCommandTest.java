@@ -7,7 +7,9 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -24,6 +26,8 @@ final class NodeDrainCommandTest {
 
     @BeforeEach
     void start() throws Exception {
+        Files.writeString(home.resolve("ssh"), "#!/bin/sh\necho 'No such file or directory' >&2; exit 1\n");
+        Files.setPosixFilePermissions(home.resolve("ssh"), PosixFilePermissions.fromString("rwx------"));
         startCluster(3);
     }
 
@@ -43,7 +47,9 @@ final class NodeDrainCommandTest {
     }
 
     private CtlRun run(String... arguments) {
-        return CtlRun.with(home).environment("RAFTKVCTL_SSH", "/bin/false").run(arguments);
+        return CtlRun.with(home)
+                .environment("RAFTKVCTL_SSH", home.resolve("ssh").toString())
+                .run(arguments);
     }
 
     @Test

@@ -103,7 +103,7 @@ enum Procedure {
     REMOVE(Interruption.JOURNALED, Condition.DOWN, Condition.FROZEN, Condition.RETURNING) {
         @Override
         String command(Scene scene) {
-            return "raftkvctl remove " + scene.target() + " --wipe --yes";
+            return "raftkvctl remove " + scene.target() + " --wipe --accept-incomplete --yes";
         }
 
         @Override
