@@ -1,5 +1,6 @@
 package io.raftkv.ctl.base.cluster;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_NETWORK;
 import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
 import static io.raftkv.ctl.base.remedy.ActionKind.JOIN;
@@ -279,8 +280,9 @@ final class ClusterHealthEvaluator {
     private static Remedy joinRemedy(NodeStatus node) {
         return (node.isOut()
                         ? RejoinAdvice.of(node.id())
-                        : JOIN.run("raftkvctl join " + node.id() + " "
-                                + Endpoint.parse(node.http()).host()))
+                        : JOIN.run(command(
+                                "raftkvctl join %s %s",
+                                node.id(), Endpoint.parse(node.http()).host())))
                 .or("or remove the node from the context: raftkvctl context sync");
     }
 

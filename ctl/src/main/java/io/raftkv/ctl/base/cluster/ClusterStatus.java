@@ -1,5 +1,7 @@
 package io.raftkv.ctl.base.cluster;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
@@ -102,7 +104,7 @@ public record ClusterStatus(
     /** Returns the advice to replace a node with a new host in the same zone. */
     public Remedy replacement(String id) {
         String zone = placementOrDefault().zones().get(id);
-        return ActionKind.REPLACE.on(id, zone == null ? "" : " --zone " + zone);
+        return ActionKind.REPLACE.on(id, zone == null ? "" : command(" --zone %s", zone));
     }
 
     /** Returns a node by ID. Includes removed nodes, because an operator may still stop or inspect them. */

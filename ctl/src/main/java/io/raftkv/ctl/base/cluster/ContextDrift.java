@@ -1,5 +1,6 @@
 package io.raftkv.ctl.base.cluster;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.SYNC_CONTEXT;
 
 import io.raftkv.ctl.base.client.Endpoint;
@@ -66,7 +67,7 @@ public record ContextDrift(List<FormerMember> removed, List<String> missing, Lis
 
     public static String remedy(String context) {
         boolean unstored = context.equals(Context.AD_HOC_NAME) || context.equals(Context.LOCAL.name());
-        return "raftkvctl context sync " + (unstored ? "NAME --host HOST" : context);
+        return unstored ? "raftkvctl context sync NAME --host HOST" : command("raftkvctl context sync %s", context);
     }
 
     public static Remedy sync(String context) {

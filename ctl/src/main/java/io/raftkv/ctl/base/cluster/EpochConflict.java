@@ -1,5 +1,6 @@
 package io.raftkv.ctl.base.cluster;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
 import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
 import static io.raftkv.ctl.base.remedy.ActionKind.RECOVER_QUORUM;
@@ -52,7 +53,7 @@ public final class EpochConflict {
         List<String> ids = stopped.stream().map(NodeStatus::id).toList();
         Remedy keepOwn = stopped.stream().anyMatch(node -> node.role().equals("leader"))
                 ? REMOVE.on(witness).labeled("start " + witness + " with its own data, or run")
-                : RECOVER_QUORUM.on("", " --context " + status.name() + " --keep-epoch " + newest.epoch());
+                : RECOVER_QUORUM.on("", command(" --context %s --keep-epoch %s", status.name(), newest.epoch()));
         return new ClusterFinding(
                 FindingSeverity.FAILURE,
                 FindingCode.EPOCH_CONFLICT,

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.base.cluster;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.output.CtlException;
@@ -35,9 +37,10 @@ public record JoinWatcher(String node, Timeouts timeouts, Runnable healthCheck) 
                         ExitCode.TIMEOUT,
                         node + " was not admitted within " + HumanDuration.format(timeouts.agreement())
                                 + "; it is still " + reason.get(),
-                        "check that " + node
-                                + " can reach these addresses, and has the cluster's certificates and secret; for details: raftkvctl node logs "
-                                + node);
+                        command(
+                                "check that %s can reach these addresses, and has the cluster's certificates and secret;"
+                                        + " for details: raftkvctl node logs %s",
+                                node, node));
             }
             Deadline.in(timeouts.pollInterval()).pause(timeouts.pollInterval());
         }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.base.cluster;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkv.api.ExitCode;
@@ -101,7 +103,7 @@ public record NodeStatus(
 
     /** Like {@link #requireResponsiveDisk(String)}, in a cluster that can replace the node. */
     public void requireResponsiveDisk() {
-        requireResponsiveDisk("replace the node: raftkvctl replace " + id + " NEW_ID HOST");
+        requireResponsiveDisk(command("replace the node: raftkvctl replace %s NEW_ID HOST", id));
     }
 
     /** Returns whether the node is a reachable member that can receive, store and apply new log entries. */

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.base.cluster;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.ExitReason;
 import io.raftkv.ctl.base.host.ExitLogReader;
@@ -25,7 +27,8 @@ public final class NodeSteps {
                     ExitCode.FAILURE,
                     node.id() + " was started, but has stopped again"
                             + reason.map(why -> ": " + why.message()).orElse(""),
-                    reason.flatMap(ExitReason::remedy).orElse("raftkvctl node logs " + node.id() + "; then resume"));
+                    reason.flatMap(ExitReason::remedy)
+                            .orElse(command("raftkvctl node logs %s; then resume", node.id())));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.base.cluster;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -28,7 +30,9 @@ public record RecordCheck(Operation recorded, Context context) {
                         "operation " + recorded.id() + " involves " + id + ", which is not in the inventory of context "
                                 + context.name() + "; nothing was changed",
                         ContextDrift.remedy(context.name())
-                                + "; to abandon the operation: raftkvctl op abort --as-it-stands " + recorded.id()));
+                                + command(
+                                        "; to abandon the operation: raftkvctl op abort --as-it-stands %s",
+                                        recorded.id())));
     }
 
     /** Accepts {@code null}, or a path that raftkvctl could have chosen to set this node's data aside. */

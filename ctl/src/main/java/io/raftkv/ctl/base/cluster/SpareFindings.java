@@ -1,5 +1,6 @@
 package io.raftkv.ctl.base.cluster;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_NETWORK;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
 import static io.raftkv.ctl.base.remedy.ActionKind.JOIN;
@@ -87,7 +88,8 @@ record SpareFindings(ClusterStatus status) {
                 step == null
                         ? awaitSwap()
                         : WAIT.instruct("wait for the swap")
-                                .or("or swap now: raftkvctl promote " + step.to() + " --instead-of " + step.from());
+                                .or(command(
+                                        "or swap now: raftkvctl promote %s --instead-of %s", step.to(), step.from()));
             case LEASE -> INSPECT.run("raftkvctl lease show");
             case OPERATION -> INSPECT.run("raftkvctl op list");
             case OLD_VERSION -> INSPECT.run("raftkvctl runbook show upgrade");

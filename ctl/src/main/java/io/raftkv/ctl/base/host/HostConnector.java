@@ -1,5 +1,7 @@
 package io.raftkv.ctl.base.host;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.ShellCommand;
 import java.nio.file.Path;
@@ -54,8 +56,9 @@ public final class HostConnector implements AutoCloseable {
             return hostLine;
         }
         String quoted = hostLine.matches("[A-Za-z0-9_@%+:,./ -]+") ? hostLine : ShellCommand.quote(hostLine);
-        return "ssh " + value(SSH_CONFIG).map(file -> "-F " + file + " ").orElse("")
-                + node.ssh().orElseThrow() + " " + quoted;
+        return value(SSH_CONFIG).map(file -> command("ssh -F %s", file)).orElse("ssh")
+                + command(" %s ", node.ssh().orElseThrow())
+                + quoted;
     }
 
     /** Checks whether a playground runs the node, instead of systemd. */
@@ -82,7 +85,7 @@ public final class HostConnector implements AutoCloseable {
                     HostProblem.HOST_UNREACHABLE,
                     node.id() + ": the context has no SSH host for this node, and " + node.http()
                             + " is not a local address",
-                    "raftkvctl context set --node id=" + node.id() + ",ssh=HOST (runbook page hosts)");
+                    command("raftkvctl context set --node id=%s,ssh=HOST (runbook page hosts)", node.id()));
         };
     }
 

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.base.host;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.ShellCommand;
 import java.io.IOException;
@@ -96,10 +98,11 @@ final class SshCommandRunner implements CommandRunner {
 
     /** @param errors the standard error of ssh */
     HostException failure(String errors) {
-        StringBuilder sshArguments = new StringBuilder();
-        configuration.ifPresent(file -> sshArguments.append("-F ").append(file).append(' '));
-        identity.ifPresent(file -> sshArguments.append("-i ").append(file).append(' '));
-        return SshFailureClassifier.of(node, host, sshArguments + host, errors);
+        List<String> arguments = new ArrayList<>();
+        configuration.ifPresent(file -> arguments.addAll(List.of("-F", file.toString())));
+        identity.ifPresent(file -> arguments.addAll(List.of("-i", file.toString())));
+        arguments.add(host);
+        return SshFailureClassifier.of(node, host, ShellCommand.line(arguments), errors);
     }
 
     /**
@@ -302,9 +305,10 @@ final class SshCommandRunner implements CommandRunner {
         private static String remedy(HostProblem problem, String host, String sshArguments) {
             return switch (problem) {
                 case HOST_KEY_CHANGED ->
-                    "if the host was reinstalled: compare the fingerprint on its console, then run"
-                            + " ssh-keygen -R " + host + " and ssh " + sshArguments
-                            + ". Otherwise, another machine may be impersonating the host";
+                    command(
+                                    "if the host was reinstalled: compare the fingerprint on its console, then run ssh-keygen -R %s",
+                                    host)
+                            + " and ssh " + sshArguments + ". Otherwise, another machine may be impersonating the host";
                 case HOST_KEY_UNKNOWN -> "run ssh " + sshArguments + " once, and compare the fingerprint that it shows";
                 case HOST_ACCESS_DENIED ->
                     "ssh-add -l shows the keys that are offered; one of them must be in ~/.ssh/authorized_keys on the host";

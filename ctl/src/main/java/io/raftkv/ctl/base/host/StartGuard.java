@@ -1,5 +1,7 @@
 package io.raftkv.ctl.base.host;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.util.Check;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -65,10 +67,10 @@ public record StartGuard(Purpose purpose, String operation) {
     /** Returns the command that gives the node its data if the operation cannot be resumed. */
     public String remedyAfterAbort(String node) {
         return switch (purpose) {
-            case JOIN -> "raftkvctl replace " + node;
+            case JOIN -> command("raftkvctl replace %s", node);
             case CREATE -> "run raftkvctl cluster create again";
             case RESTORE, RECOVERY ->
-                "raftkvctl replace " + node + " if the cluster is running, or else repeat the "
+                command("raftkvctl replace %s if the cluster is running, or else repeat the ", node)
                         + (purpose == Purpose.RESTORE ? "restore" : "recovery");
         };
     }
@@ -78,6 +80,6 @@ public record StartGuard(Purpose purpose, String operation) {
         return new HostException(
                 HostProblem.START_GUARDED,
                 node + " was not started, because it is " + description(),
-                "raftkvctl op resume " + operation + "; if that operation was aborted: " + remedyAfterAbort(node));
+                command("raftkvctl op resume %s; if that operation was aborted: ", operation) + remedyAfterAbort(node));
     }
 }

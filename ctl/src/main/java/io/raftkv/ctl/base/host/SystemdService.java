@@ -1,5 +1,7 @@
 package io.raftkv.ctl.base.host;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import java.time.Duration;
@@ -67,8 +69,8 @@ public final class SystemdService implements HostService {
                 host.node() + ": systemctl " + verb + " " + unit + " failed: "
                         + outcome.errors().lines().findFirst().orElse("no error message") + journalTail(),
                 outcome.errors().contains(" is masked")
-                        ? "the service is masked; on its host: systemctl unmask " + unit
-                        : "raftkvctl node logs " + host.node());
+                        ? command("the service is masked; on its host: systemctl unmask %s", unit)
+                        : command("raftkvctl node logs %s", host.node()));
     }
 
     private HostException unknownUnit() {

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.data;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.kv.RevisionsResponse;
 import io.raftkv.api.node.CompactResponse;
@@ -83,7 +85,7 @@ public final class CompactCommand extends CtlCommand {
             } catch (CtlException e) {
                 invocation.warn(node.id() + " was not compacted, and may still hold deleted values: " + e.getMessage()
                         + "; " + e.remedy().map(remedy -> remedy + ", then ").orElse("")
-                        + "run: raftkvctl compact --node " + node.id());
+                        + command("run: raftkvctl compact --node %s", node.id()));
                 failures.add(e);
             }
         }
@@ -170,8 +172,9 @@ public final class CompactCommand extends CtlCommand {
                                             + HumanDuration.format(Duration.ofMillis(backup.lagMs()))
                                             + " are not backed up to "
                                             + backup.position().name() + ", which leaves " + gap
-                                            + "; first run: raftkvctl backup create --incremental --repo "
-                                            + backup.position().name())
+                                            + command(
+                                                    "; first run: raftkvctl backup create --incremental --repo %s",
+                                                    backup.position().name()))
                             .toList();
         } catch (CtlException e) {
             return List.of("the backups could not be checked (" + e.getMessage()
@@ -204,7 +207,9 @@ public final class CompactCommand extends CtlCommand {
             return result.retained().stream().map(RetainedFiles::describe).toList();
         }
         String unconfirmed = "deleted values may remain, because agents before " + PURGING_VERSION
-                + " do not purge every file; upgrade the node, then run: raftkvctl compact --node " + result.nodeId();
+                + command(
+                        " do not purge every file; upgrade the node, then run: raftkvctl compact --node %s",
+                        result.nodeId());
         return result.warning() == null ? List.of(unconfirmed) : List.of(result.warning(), unconfirmed);
     }
 

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_NETWORK;
 import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
 import static io.raftkv.ctl.base.remedy.ActionKind.FIX_CONFIG;
@@ -183,7 +184,9 @@ final class AgentChecks {
                                         + address + " had " + Math.round(count) + " connections",
                                 "the node closes idle connections early",
                                 MANUAL.instruct("look for a connection leak on " + address + " with ss -tnp")
-                                        .or("or: raftkvctl config apply --set limits.max_connections=" + 2 * limit))
+                                        .or(command(
+                                                "or: raftkvctl config apply --set limits.max_connections=%s",
+                                                2 * limit)))
                         .withPage("config-apply")));
     }
 
@@ -259,7 +262,7 @@ final class AgentChecks {
     }
 
     private Remedy snapshot() {
-        return COMMAND.run("raftkvctl snapshot create --node " + id);
+        return COMMAND.run(command("raftkvctl snapshot create --node %s", id));
     }
 
     private DoctorFinding withSnapshotFix(DoctorFinding finding) {
@@ -288,7 +291,7 @@ final class AgentChecks {
                     id,
                     "the agent hung " + HumanDuration.format(sinceHang) + " ago and exited with code 75",
                     "the service was restarted automatically; this is a bug in raftkv-agent",
-                    LOGS.on(id, " --since " + (sinceHang.toMinutes() + 2) + "m")
+                    LOGS.on(id, command(" --since %sm", sinceHang.toMinutes() + 2))
                             .comment("please include the 'thread' lines in a bug report")));
         }
         CertificateExpiry.of(metrics).forEach(this::checkCertificate);
@@ -335,7 +338,9 @@ final class AgentChecks {
                             + " earliest expiry",
                     INSPECT.run("raftkvctl tls show")
                             .labeled("find the certificate to renew")
-                            .then(REPAIR_HOST.run("raftkvctl tls renew " + id).labeled("if you use the built-in CA"))));
+                            .then(REPAIR_HOST
+                                    .run(command("raftkvctl tls renew %s", id))
+                                    .labeled("if you use the built-in CA"))));
         }
     }
 }

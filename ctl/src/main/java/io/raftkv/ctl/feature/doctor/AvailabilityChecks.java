@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_NETWORK;
 import static io.raftkv.ctl.base.remedy.ActionKind.LOGS;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
@@ -69,7 +70,7 @@ record AvailabilityChecks(ClusterFacts facts) {
                     "the certificate has expired",
                     "clients and members cannot connect to this node",
                     REPAIR_HOST
-                            .run("raftkvctl tls renew" + (node.status().hasId() ? " " + id : ""))
+                            .run(node.status().hasId() ? command("raftkvctl tls renew %s", id) : "raftkvctl tls renew")
                             .labeled("install a renewed certificate; if you use the built-in CA"));
         }
         String meaning = node.missingDataWarning()
@@ -101,9 +102,11 @@ record AvailabilityChecks(ClusterFacts facts) {
                 .flatMap(NodeFacts::host)
                 .map(leader -> CHECK_NETWORK
                         .run(leader.byHand()
-                                .apply("timeout 5 bash -c ': </dev/tcp/"
-                                        + node.status().address().replaceFirst(":(\\d+)$", "/$1")
-                                        + "' && echo reached || echo not reached"))
+                                .apply(command(
+                                        "timeout 5 bash -c %s && echo reached || echo not reached",
+                                        command(
+                                                ": </dev/tcp/%s",
+                                                node.status().address().replaceFirst(":(\\d+)$", "/$1")))))
                         .comment("tests whether the leader can reach this node's Raft port"));
     }
 }

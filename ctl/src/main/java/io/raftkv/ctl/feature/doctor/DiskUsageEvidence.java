@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
 
 import io.raftkv.api.usage.ClientUsage;
@@ -59,8 +60,9 @@ final class DiskUsageEvidence {
         String argument = first.prefix().matches("[\\w/][\\w./:-]*") ? first.prefix() : "PREFIX";
         return extended.withRemedy(FREE_SPACE
                 .instruct("enlarge the disk")
-                .or("or, if the keys are not needed, stop their writer and run: raftkvctl kv delete --prefix "
-                        + argument)
+                .or(command(
+                        "or, if the keys are not needed, stop their writer and run: raftkvctl kv delete --prefix %s",
+                        argument))
                 .comment("shows the keys and asks for confirmation"));
     }
 

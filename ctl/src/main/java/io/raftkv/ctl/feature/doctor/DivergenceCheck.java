@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
 import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
 
@@ -85,6 +86,7 @@ final class DivergenceCheck {
                 String.join(" and ", nodes) + " have different data at log index " + index,
                 "there is no majority to determine which data is correct, and reads return different"
                         + " results on different nodes",
-                COMMAND.run("raftkvctl node drain " + other).comment("then all clients read from the leader"));
+                COMMAND.run(command("raftkvctl node drain %s", other))
+                        .comment("then all clients read from the leader"));
     }
 }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -250,7 +252,8 @@ public final class DoctorCommand extends CtlCommand {
         for (DoctorFinding finding : diagnosis.problems()) {
             printer.print(finding.finding(), printed.add(finding.meaning()) ? finding.meaning() : null);
             if (printed.add(finding.page())) {
-                report.line(Cell.of("     more: ", TextStyle.FAINT), "raftkvctl runbook show " + finding.page());
+                report.line(
+                        Cell.of("     more: ", TextStyle.FAINT), command("raftkvctl runbook show %s", finding.page()));
             }
         }
         printer.printContainerAdvice(context);

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
 import static io.raftkv.ctl.base.remedy.ActionKind.STOP_SERVICE;
 
@@ -36,9 +37,10 @@ final class FormerMemberCheck {
     private static DoctorFinding finding(Invocation invocation, RemovedHost host, OldAgentState agent) {
         NodeEntry entry = invocation.context().node(host.id()).orElseGet(() -> host.entry(invocation.context()));
         String stop = invocation.context().nodes().stream().anyMatch(invocation.hosts()::isPlayground)
-                ? "raftkvctl playground kill " + host.id() + " --name "
-                        + invocation.context().name()
-                : invocation.hosts().manualCommand(entry, "systemctl disable --now " + entry.serviceName());
+                ? command(
+                        "raftkvctl playground kill %s --name %s",
+                        host.id(), invocation.context().name())
+                : invocation.hosts().manualCommand(entry, command("systemctl disable --now %s", entry.serviceName()));
         Remedy rejoin = REBUILD.on(host.id()).labeled("to add it back");
         boolean fenced = agent == OldAgentState.FENCED;
         return DoctorFinding.of(

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_NETWORK;
 import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
@@ -201,7 +202,8 @@ final class HistoryChecks {
                         .plus(CORRELATION_WINDOW)
                         .toMinutes()
                 + 1;
-        return INSPECT.run("raftkvctl timeline --since " + (minutes < 120 ? minutes + "m" : (minutes + 59) / 60 + "h"))
+        return INSPECT.run(command(
+                        "raftkvctl timeline --since %s", minutes < 120 ? minutes + "m" : (minutes + 59) / 60 + "h"))
                 .comment("shows other events at that time");
     }
 
@@ -287,8 +289,9 @@ final class HistoryChecks {
                         node.id(),
                         "the heap " + full.describe(zone),
                         "when the heap is full, the agent exits and its service restarts it",
-                        ROLLING.run("raftkvctl config apply --set limits.memory=" + (4 * heapMax >> 20) + "MiB --node "
-                                        + node.id())
+                        ROLLING.run(command(
+                                        "raftkvctl config apply --set limits.memory=%sMiB --node %s",
+                                        4 * heapMax >> 20, node.id()))
                                 .comment("if the host has enough memory")));
             } else {
                 later.add(new NodeForecast(node, full));

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
 import static io.raftkv.ctl.base.remedy.ActionKind.LOGS;
@@ -15,7 +16,6 @@ import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
-import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.Invocation;
 import java.time.Duration;
@@ -104,14 +104,15 @@ final class HostChecks {
                         "systemd limits the service to " + limit + " " + resource,
                         "at that limit, the agent cannot start or accept connections",
                         REPAIR_HOST
-                                .run(host.byHand().apply("systemctl cat " + entry().serviceName()))
+                                .run(host.byHand().apply(command("systemctl cat %s", entry().serviceName())))
                                 .labeled("remove the " + property + " override that this command shows")
                                 .then(REPAIR_HOST.run(host.byHand().apply("systemctl daemon-reload")))
                                 .then(
                                         node.status().isUp()
                                                 ? RESTART.on(id)
                                                 : REPAIR_HOST.run(host.byHand()
-                                                        .apply("systemctl restart " + entry().serviceName()))))));
+                                                        .apply(command(
+                                                                "systemctl restart %s", entry().serviceName())))))));
     }
 
     private void checkOldData(HostFacts host) {
@@ -135,8 +136,7 @@ final class HostChecks {
                         "operations keep a node's previous data, and it is not deleted automatically",
                         FREE_SPACE
                                 .run(host.byHand()
-                                                .apply("raftkv-agent offline backup --whole-log "
-                                                        + ShellCommand.quote(oldest) + " -")
+                                                .apply(command("raftkv-agent offline backup --whole-log %s -", oldest))
                                         + " >set-aside.tar.gz && raftkvctl backup verify set-aside.tar.gz")
                                 .comment(
                                         "the oldest copy may hold writes that are in no backup; delete it only after this has succeeded")));
@@ -145,7 +145,7 @@ final class HostChecks {
     private void diskError(HostFacts host, String line) {
         Matcher device = DEVICE.matcher(line);
         Remedy remedy = device.find()
-                ? INSPECT.run(host.byHand().apply("smartctl -a /dev/" + device.group(1)))
+                ? INSPECT.run(host.byHand().apply(command("smartctl -a /dev/%s", device.group(1))))
                         .comment("requires the smartmontools package")
                 : INSPECT.run(host.byHand().apply("dmesg"));
         String age = host.number("disk_error_age")
@@ -161,7 +161,10 @@ final class HostChecks {
 
     private DoctorFinding inodes(HostFacts host, long percent) {
         Remedy remedy = FREE_SPACE
-                .run(host.byHand().apply("du -x --inodes " + host.fact("mount").orElse("/") + " | sort -n | tail"))
+                .run(host.byHand()
+                        .apply(command(
+                                "du -x --inodes %s | sort -n | tail",
+                                host.fact("mount").orElse("/"))))
                 .comment("shows the directories with the most files");
         return percent < 100
                 ? DoctorFinding.warning(
@@ -194,7 +197,7 @@ final class HostChecks {
                         node.status().isUp()
                                 ? "the agent may not be able to start again"
                                 : "the agent cannot use its data",
-                        REPAIR_HOST.run(host.byHand().apply("chown -R " + user + ": " + directory)))
+                        REPAIR_HOST.run(host.byHand().apply(command("chown -R %s: %s", user, directory))))
                 .withFix("change the owner of " + directory + " on the host of " + id + " to " + user, () -> {
                     Host machine = invocation.hosts().host(entry);
                     machine.require(HostCommand.of("chown", "-R", user + ":", "--", directory)
@@ -216,8 +219,9 @@ final class HostChecks {
                     "the heap can grow to " + HumanSize.format(heap.get())
                             + ", but the service's total memory limit is " + HumanSize.format(limit.get()),
                     "the kernel's OOM killer will terminate the agent",
-                    ROLLING.run("raftkvctl config apply --set limits.memory="
-                            + Math.max(MEMORY_MIN_MIB, limit.get() >> 21) + "MiB --node " + id)));
+                    ROLLING.run(command(
+                            "raftkvctl config apply --set limits.memory=%sMiB --node %s",
+                            Math.max(MEMORY_MIN_MIB, limit.get() >> 21), id))));
         }
     }
 

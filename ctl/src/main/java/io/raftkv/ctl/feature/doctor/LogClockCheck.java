@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
 import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
 
@@ -45,7 +46,7 @@ final class LogClockCheck {
                         Math.max(backedUpStampMillis, newest.get().end().lastStampMillis());
                 ClockFaults.of(entries)
                         .in(newest.get())
-                        .ifPresent(fault -> findings.add(finding(fault, " --repo " + location.name())));
+                        .ifPresent(fault -> findings.add(finding(fault, command(" --repo %s", location.name()))));
             }
         }
         long stampMillis = lastStampMillis(invocation);

@@ -17,7 +17,6 @@ import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.host.UnmountedVolume;
-import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.base.remedy.Remedy;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -143,8 +142,8 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
                                         + ", process " + process.group(2),
                                 "the agent cannot start",
                                 onHost(host.fact("listener_unit")
-                                                .map(unit -> "systemctl stop " + ShellCommand.quote(unit))
-                                                .orElse("kill " + process.group(2)))
+                                                .map(unit -> command("systemctl stop %s", unit))
+                                                .orElse(command("kill %s", process.group(2))))
                                         .labeled("stop that program")
                                         .then(START.on(node.id())))));
     }
@@ -195,8 +194,8 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
                     yield logs;
                 }
                 yield node.host().get().isMasked()
-                        ? onHost("systemctl unmask "
-                                        + node.host().get().fact("Id").orElse("raftkv"))
+                        ? onHost(command(
+                                        "systemctl unmask %s", node.host().get().unit()))
                                 .labeled("unmask the service")
                                 .then(start)
                         : start;
@@ -212,7 +211,7 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
                         .orElse(logs);
             case CERTIFICATE_EXPIRED ->
                 REPAIR_HOST
-                        .run("raftkvctl tls renew " + id)
+                        .run(command("raftkvctl tls renew %s", id))
                         .labeled("install a renewed certificate; with the built-in CA")
                         .then(start);
             case NO_SPACE ->
@@ -252,12 +251,12 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
      */
     private Remedy grantAccess(String group, String file, Remedy start) {
         if (file.startsWith(TLS_DIRECTORY + "/")) {
-            return onHost("chgrp -R " + group + " " + TLS_DIRECTORY)
-                    .then(onHost("chmod -R g+rX " + TLS_DIRECTORY))
+            return onHost(command("chgrp -R %s %s", group, TLS_DIRECTORY))
+                    .then(onHost(command("chmod -R g+rX %s", TLS_DIRECTORY)))
                     .then(start);
         }
-        return onHost("chgrp " + group + " " + ShellCommand.quote(file))
-                .then(onHost("chmod g+r " + ShellCommand.quote(file)))
+        return onHost(command("chgrp %s %s", group, file))
+                .then(onHost(command("chmod g+r %s", file)))
                 .then(start)
                 .or("the user " + group + " also needs access to the file's directories and the other TLS files");
     }

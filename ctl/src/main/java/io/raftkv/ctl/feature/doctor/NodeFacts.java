@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
 import static io.raftkv.ctl.base.remedy.ActionKind.STOP_SERVICE;
@@ -44,13 +45,11 @@ record NodeFacts(
         List<String> remarks = new ArrayList<>();
         host.filter(facts -> status.isUp() && facts.fact("UnitFileState").equals(Optional.of("disabled")))
                 .ifPresent(facts -> remarks.add(id() + ": the service does not start at boot; to enable it: "
-                        + facts.byHand()
-                                .apply("systemctl enable " + facts.fact("Id").orElse("raftkv"))));
+                        + facts.byHand().apply(command("systemctl enable %s", facts.unit()))));
         host.filter(facts -> status.isUp() && facts.isMasked())
                 .ifPresent(facts -> remarks.add(id()
                         + ": the service is masked, so it cannot be restarted; to unmask it: "
-                        + facts.byHand()
-                                .apply("systemctl unmask " + facts.fact("Id").orElse("raftkv"))));
+                        + facts.byHand().apply(command("systemctl unmask %s", facts.unit()))));
         metrics.map(sample -> Instant.ofEpochSecond((long) sample.sum("raftkv_disk_failure_timestamp_seconds")))
                 .map(exit -> Duration.between(exit, Instant.now()))
                 .filter(age -> !age.isNegative() && age.toDays() == 0)
@@ -78,7 +77,7 @@ record NodeFacts(
         Optional<Long> holder = host.flatMap(facts -> facts.number("deleted_by"));
         if (holder.isPresent()) {
             return FREE_SPACE
-                    .run(host.get().byHand().apply("ps -o unit,args -p " + holder.get()))
+                    .run(host.get().byHand().apply(command("ps -o unit,args -p %s", holder.get())))
                     .labeled("free "
                             + HumanSize.format(
                                     512 * host.get().number("deleted_blocks").orElse(0L))
@@ -87,14 +86,16 @@ record NodeFacts(
         }
         return host.map(facts -> FREE_SPACE
                         .run(facts.byHand()
-                                .apply("du -axh " + facts.fact("mount").orElse("/") + " | sort -h | tail"))
+                                .apply(command(
+                                        "du -axh %s | sort -h | tail",
+                                        facts.fact("mount").orElse("/"))))
                         .comment("shows the largest files and directories"))
                 .orElse(FREE_SPACE.instruct("free disk space on " + id()));
     }
 
     Remedy disableService() {
-        return host.map(facts -> STOP_SERVICE.run(facts.byHand()
-                        .apply("systemctl disable --now " + facts.fact("Id").orElse("raftkv"))))
+        return host.map(facts ->
+                        STOP_SERVICE.run(facts.byHand().apply(command("systemctl disable --now %s", facts.unit()))))
                 .orElse(STOP_SERVICE.run("systemctl disable --now raftkv").labeled("on the node's host"));
     }
 

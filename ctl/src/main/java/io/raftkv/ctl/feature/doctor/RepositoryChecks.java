@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
 import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
@@ -51,12 +52,13 @@ final class RepositoryChecks {
         Set<String> checked = new HashSet<>();
         Map<String, NamedRepository> copies = new LinkedHashMap<>();
         for (NamedRepository location : invocation.contextStore().repositories()) {
-            String remedy = "raftkvctl backup create --repo " + location.name();
+            String remedy = command("raftkvctl backup create --repo %s", location.name());
             if (checkRepository(invocation, location, status.clusterId(), false, remedy, findings, skipped)) {
                 checked.add(location.address().key());
                 ScheduleCoverage.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))
                         .forEach(copy -> copies.put(
-                                "raftkvctl backup copy --repo " + location.name() + " --to " + copy.name(), copy));
+                                command("raftkvctl backup copy --repo %s --to %s", location.name(), copy.name()),
+                                copy));
             }
         }
         copies.forEach((remedy, copy) -> {
@@ -99,7 +101,7 @@ final class RepositoryChecks {
                     // Prefer the exception's remedy, because a repository that cannot be opened cannot be checked.
                     remedyOf(e)
                             .map(MANUAL::instruct)
-                            .orElse(INSPECT.run("raftkvctl repo check --repo " + location.name()))));
+                            .orElse(INSPECT.run(command("raftkvctl repo check --repo %s", location.name())))));
         }
         return true;
     }
@@ -151,7 +153,7 @@ final class RepositoryChecks {
                     null,
                     name + " has backups of several branches of this cluster",
                     "old branches are never pruned completely, and a restore without a running cluster may need a backup ID",
-                    INSPECT.run("raftkvctl backup branch list --repo " + name)));
+                    INSPECT.run(command("raftkvctl backup branch list --repo %s", name))));
         }
         BackupHistory history = tree.protecting(clusterId, live);
         checkNewestChain(name, repository, history, isCopy, remedy).ifPresent(findings::add);
@@ -176,7 +178,7 @@ final class RepositoryChecks {
                     null,
                     "the last restore drill from " + name + " was " + HumanDuration.format(drill.get()) + " ago",
                     "no recent drill has verified that the backups can be restored",
-                    COMMAND.run("raftkvctl backup drill --repo " + name)));
+                    COMMAND.run(command("raftkvctl backup drill --repo %s", name))));
         }
     }
 
@@ -193,7 +195,7 @@ final class RepositoryChecks {
                         "recent writes are not protected until a new chain starts",
                         entry.mergeLevel() == null || isCopy
                                 ? COMMAND.run(remedy)
-                                : MANUAL.run("sudo systemctl restart raftkv-follow-" + name)
+                                : MANUAL.run(command("sudo systemctl restart raftkv-follow-%s", name))
                                         .labeled("restart continuous backup on its host")));
     }
 }

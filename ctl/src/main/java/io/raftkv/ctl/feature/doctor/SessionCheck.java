@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
 
@@ -67,7 +68,8 @@ final class SessionCheck {
         return finding(
                 "session " + uuid + " has no TTL and holds " + (session.hasMore() ? "over " : "") + keys
                         + (keys == 1 ? " key" : " keys"),
-                COMMAND.run("raftkvctl consul sessions --end " + uuid).labeled("only if its client has stopped"));
+                COMMAND.run(command("raftkvctl consul sessions --end %s", uuid))
+                        .labeled("only if its client has stopped"));
     }
 
     private static DoctorFinding finding(String evidence, Remedy remedy) {

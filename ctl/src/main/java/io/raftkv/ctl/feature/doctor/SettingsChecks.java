@@ -1,9 +1,11 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
 import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
 import static io.raftkv.ctl.base.remedy.ActionKind.ROLLING;
 
+import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.service.config.ComparedSettingValue;
@@ -62,8 +64,8 @@ final class SettingsChecks {
                     null,
                     COMPACTION + " is false on " + String.join(", ", compactionDisabled),
                     "without compaction, the WAL will fill the disk",
-                    ROLLING.run(
-                            "raftkvctl config apply --set " + COMPACTION + "=true" + nodeOption(compactionDisabled))));
+                    ROLLING.run(command("raftkvctl config apply --set %s=true", COMPACTION)
+                            + nodeOption(compactionDisabled))));
         }
         checkSecondSecret(nodes).ifPresent(findings::add);
         List<SettingDifference> differences = table.differences().stream()
@@ -124,13 +126,13 @@ final class SettingsChecks {
     private static String editOption(SettingDifference difference) {
         String value = mostCommonValue(difference);
         return value.isEmpty()
-                ? " --unset " + difference.key()
-                : " --set " + difference.key() + "=" + (isShellSafe(value) ? value : "VALUE");
+                ? command(" --unset %s", difference.key())
+                : command(" --set %s=%s", difference.key(), ConfigFile.isSecret(difference.key()) ? "VALUE" : value);
     }
 
     /** Returns a {@code --node} option if only one node needs the change, so that the others are not restarted. */
     private static String nodeOption(List<String> nodes) {
-        return nodes.size() == 1 ? " --node " + nodes.get(0) : "";
+        return nodes.size() == 1 ? command(" --node %s", nodes.get(0)) : "";
     }
 
     /** Returns the most common value, where "" means unset. */
@@ -149,14 +151,6 @@ final class SettingsChecks {
 
     private static String text(ComparedSettingValue value) {
         return value == null || value.value() == null ? "" : value.value();
-    }
-
-    /**
-     * Returns whether the value can be pasted into a command. Secrets are not available here, and other values may need
-     * quoting.
-     */
-    private static boolean isShellSafe(String value) {
-        return value.matches("[A-Za-z0-9_.:/-]+");
     }
 
     /** Reports an unfinished access migration, which blocks other cluster changes from this machine. */

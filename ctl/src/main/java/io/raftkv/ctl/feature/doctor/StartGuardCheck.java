@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.doctor;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CREATE_CLUSTER;
 import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
 import static io.raftkv.ctl.base.remedy.ActionKind.RECOVER_QUORUM;
@@ -48,7 +49,7 @@ final class StartGuardCheck {
                                 : UnfinishedOperation.afterReturnOf(
                                         unreachable,
                                         Remedy.DOCTOR,
-                                        RESTORE.on("latest", " --without " + String.join(",", unreachable))))
+                                        RESTORE.on("latest", command(" --without %s", String.join(",", unreachable)))))
                         .comment("or name the backup that was being restored");
             case RECOVERY ->
                 facts.operations().stream()

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.member;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.SetAsideStep;
 import io.raftkv.ctl.base.host.StartGuard;
@@ -51,7 +53,7 @@ record CheckedSetAsideStep(SetAsideStep step) implements Step {
                     ExitCode.REFUSED,
                     step.node().id() + " has no start guard of operation " + operation + ", so "
                             + step.location().aside().orElseThrow() + " may be older data, and was not put back",
-                    "raftkvctl op abort --as-it-stands " + operation + "\nthen: raftkvctl doctor");
+                    command("raftkvctl op abort --as-it-stands %s\nthen: raftkvctl doctor", operation));
         }
         MemberChangePlanner.requireQuorumToStop(step.cluster(), step.node());
         return step.undo(listener);

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.member;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.client.Endpoint;
@@ -108,7 +110,7 @@ final class ClusterCreateCommand extends SetupCommand {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "context '" + name + "' already exists with different nodes",
-                    "choose another --name, or raftkvctl context remove " + name);
+                    command("choose another --name, or raftkvctl context remove %s", name));
         }
         if (access == null && !secured) {
             invocation.warn(

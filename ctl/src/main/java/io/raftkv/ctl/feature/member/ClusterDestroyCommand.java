@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.member;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ContextDrift;
@@ -53,7 +55,7 @@ final class ClusterDestroyCommand extends CtlCommand {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         context.name() + " is a playground",
-                        "raftkvctl playground stop --name " + context.name());
+                        command("raftkvctl playground stop --name %s", context.name()));
             }
             ManagedNode target = invocation.cluster().node(node);
             boolean running = !target.service().status().isDown();

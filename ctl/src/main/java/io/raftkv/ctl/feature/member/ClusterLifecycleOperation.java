@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.member;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
@@ -154,7 +156,7 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
                         .line("  the CA's private key exists only in " + ca.getParent()
                                 + "; to keep a copy: raftkvctl kit create FILE");
             }
-            return report.line("  next: raftkvctl --context " + change.cluster() + " status")
+            return report.line(command("  next: raftkvctl --context %s status", change.cluster()))
                     .names(change.joiningIds());
         }
         report.line(change.cluster(), " is destroyed", time);

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.member;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
@@ -274,10 +276,12 @@ public class JoinCommand extends SetupCommand {
                         () -> new CtlException(
                                 ExitCode.TIMEOUT,
                                 id + " was added but did not respond within " + HumanDuration.format(timeout),
-                                "if the node's raft.join_addr names this cluster, start it and it joins automatically. To"
-                                        + " add a node before starting it, use --no-wait. If its host is lost or is not"
-                                        + " configured yet: raftkvctl remove " + id
-                                        + ", and then join with --install"));
+                                command(
+                                        "if the node's raft.join_addr names this cluster, start it and it joins automatically."
+                                                + " To add a node before starting it, use --no-wait."
+                                                + " If its host is lost or is not configured yet: raftkvctl remove %s,"
+                                                + " and then join with --install",
+                                        id)));
     }
 
     private boolean isRunning(ClusterStatus status) {

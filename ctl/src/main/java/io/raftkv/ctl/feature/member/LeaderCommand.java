@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.member;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.TransferResponse;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -112,7 +114,7 @@ public final class LeaderCommand extends GroupCommand {
                 throw new CtlException(ExitCode.REFUSED, to + " " + node.describeOutage());
             }
             if (!node.isVoter()) {
-                throw new CtlException(ExitCode.REFUSED, to + " is not a voter", "raftkvctl promote " + to);
+                throw new CtlException(ExitCode.REFUSED, to + " is not a voter", command("raftkvctl promote %s", to));
             }
         }
 

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.member;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.PromoteResponse;
@@ -42,8 +44,9 @@ record ManualSwap(Invocation invocation, String spare, String voter) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     leaving.isVoter() ? spare + " is not a spare" : voter + " is not a voter",
-                    "raftkvctl cluster placement"
-                            + (leaving.isVoter() && !status.voterIds().contains(spare) ? " --spare " + spare : ""));
+                    leaving.isVoter() && !status.voterIds().contains(spare)
+                            ? command("raftkvctl cluster placement --spare %s", spare)
+                            : "raftkvctl cluster placement");
         }
         List<String> steps = new ArrayList<>(List.of("make " + voter + " a spare"));
         if (voter.equals(status.leader())) {

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.member;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentInstaller;
@@ -220,9 +222,10 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "cannot roll back after '" + removal.description() + "'; nothing was changed",
-                        "raftkvctl op resume " + operation.id()
-                                + "; to stop here and keep everything as it is: raftkvctl op abort --as-it-stands "
-                                + operation.id());
+                        command(
+                                "raftkvctl op resume %s; to stop here and keep everything as it is:"
+                                        + " raftkvctl op abort --as-it-stands %s",
+                                operation.id(), operation.id()));
             }
         }
     }

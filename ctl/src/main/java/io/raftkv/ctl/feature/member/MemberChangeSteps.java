@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.member;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.ctl.base.cluster.AwaitVotersStep;
@@ -507,7 +509,7 @@ record MemberChangeSteps(
                     code,
                     node.id() + " was started but has not joined; its service is "
                             + status.state().label(),
-                    "raftkvctl node logs " + node.id() + "; then resume");
+                    command("raftkvctl node logs %s; then resume", node.id()));
         }
 
         @Override
@@ -561,7 +563,7 @@ record MemberChangeSteps(
                                             .map(NodeStatus::refusal)
                                             .map(refusal -> ": " + refusal.getMessage())
                                             .orElse(""),
-                            "raftkvctl node logs " + node.id() + "; then resume"));
+                            command("raftkvctl node logs %s; then resume", node.id())));
         }
 
         private Optional<UnmetCondition> unmetCondition(

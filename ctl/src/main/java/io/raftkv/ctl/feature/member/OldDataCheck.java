@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.member;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.RemovedNode;
 import io.raftkv.api.node.HealthResponse;
@@ -63,7 +65,7 @@ record OldDataCheck(Invocation invocation, String id) {
         if (status.member(id)
                 .filter(node -> node.problems().stream().anyMatch(RejoinAdvice::isNeeded))
                 .isPresent()) {
-            throw new CtlException(exitCode, id + " " + problem, "raftkvctl remove " + id + "; then " + remedy());
+            throw new CtlException(exitCode, id + " " + problem, command("raftkvctl remove %s; then %s", id, remedy()));
         }
     }
 
@@ -84,8 +86,10 @@ record OldDataCheck(Invocation invocation, String id) {
     }
 
     private String remedy() {
-        return "stop " + id + ", move its data directory aside, repeat this command with --no-wait, and start the node."
-                + " With SSH, raftkvctl replace " + id
-                + " does all of this. For containers, see \"Replace a volume\" in: raftkvctl runbook show containers";
+        return command(
+                "stop %s, move its data directory aside, repeat this command with --no-wait,"
+                        + " and start the node. With SSH, raftkvctl replace %s does all of this. For containers,"
+                        + " see \"Replace a volume\" in: raftkvctl runbook show containers",
+                id, id);
     }
 }

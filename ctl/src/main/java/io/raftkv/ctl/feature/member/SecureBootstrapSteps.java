@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.Invocation;
@@ -132,7 +133,8 @@ final class SecureBootstrapSteps {
                                 .software()
                                 .inspect(joiningNode.outfit().mark())
                                 .program(),
-                        "raftkvctl op abort " + operation + "; then use a newer package or --access unsecured");
+                        ShellCommand.command(
+                                "raftkvctl op abort %s; then use a newer package or --access unsecured", operation));
             }
         }
 

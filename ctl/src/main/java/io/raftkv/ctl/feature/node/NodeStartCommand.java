@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.node;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -77,7 +79,7 @@ final class NodeStartCommand extends SetupCommand {
                     node.id() + " to catch up",
                     node.id() + " has not caught up",
                     now -> hasCaughtUp(now) || isUpWithoutQuorum(now),
-                    "raftkvctl node logs " + node.id());
+                    command("raftkvctl node logs %s", node.id()));
             if (!hasCaughtUp(after)) {
                 invocation.warn("the cluster has no quorum: " + node.id() + " is reachable but cannot catch up yet");
             }
@@ -139,7 +141,9 @@ final class NodeStartCommand extends SetupCommand {
                 .node(node.id())
                 .filter(NodeStatus::isUp)
                 .isPresent();
-        return responding ? "" : ", but does not respond; if this continues: raftkvctl node restart " + node.id();
+        return responding
+                ? ""
+                : command(", but does not respond; if this continues: raftkvctl node restart %s", node.id());
     }
 
     /**

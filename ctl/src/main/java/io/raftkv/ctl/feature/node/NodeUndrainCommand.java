@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.node;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -55,7 +57,7 @@ final class NodeUndrainCommand extends SetupCommand {
             throw new CtlException(
                     ExitCode.REFUSED,
                     id + " is down. It will serve clients once it is started, because a restart clears" + " the drain",
-                    "raftkvctl node start " + id);
+                    command("raftkvctl node start %s", id));
         }
         boolean serving = Boolean.FALSE.equals(node.draining()); // null if the node has not reported it
         if (serving) {
@@ -90,7 +92,7 @@ final class NodeUndrainCommand extends SetupCommand {
                                     ExitCode.TIMEOUT,
                                     id + " is no longer drained, but was not ready within "
                                             + HumanDuration.format(timeout),
-                                    "raftkvctl node describe " + id));
+                                    command("raftkvctl node describe %s", id)));
         }
     }
 }

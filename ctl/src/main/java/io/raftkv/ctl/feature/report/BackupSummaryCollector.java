@@ -1,9 +1,10 @@
 package io.raftkv.ctl.feature.report;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.context.NamedRepository;
-import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LiveHistory;
@@ -62,8 +63,8 @@ final class BackupSummaryCollector {
         List<String> gaps = new ArrayList<>();
         for (NamedRepository each : all) {
             try {
-                summaries.add(
-                        read(each, option.isGiven() ? " --repo " + repoArgument(first) : "", !each.equals(first)));
+                summaries.add(read(
+                        each, option.isGiven() ? command(" --repo %s", repoArgument(first)) : "", !each.equals(first)));
             } catch (IOException | CtlException e) {
                 gaps.add("repository " + each.name() + ": " + ReportCollector.describe(e));
             }
@@ -74,9 +75,7 @@ final class BackupSummaryCollector {
     /** Returns the repository's {@code --repo} argument, without the settings in its address. */
     private String repoArgument(NamedRepository repository) {
         boolean named = invocation.contextStore().repositories().contains(repository);
-        return named
-                ? repository.name()
-                : HostCommand.of(repository.address().key()).toShellLine();
+        return named ? repository.name() : repository.address().key();
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.report;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.ctl.base.output.TimeRange;
 import java.time.Duration;
@@ -26,14 +28,15 @@ abstract class MaintenanceChecks {
     abstract List<ChecklistResult> items();
 
     static String signOffCommand(ChecklistItem checklistItem) {
-        return "raftkvctl report --done " + checklistItem;
+        return command("raftkvctl report --done %s", checklistItem);
     }
 
     /** Returns the command that shows the events around the given time. */
     static String timelineCommand(Instant time) {
         Instant hour = HistoryResolution.HOUR.startOf(time);
-        return "raftkvctl timeline --since " + hour.minus(Duration.ofHours(1)) + " --until "
-                + hour.plus(Duration.ofHours(2));
+        return command(
+                "raftkvctl timeline --since %s --until %s",
+                hour.minus(Duration.ofHours(1)), hour.plus(Duration.ofHours(2)));
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.report;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -156,7 +158,7 @@ record MaintenanceReport(
                 .forEach(gap -> line.accept("not checked: ", gap));
         checklistResult.actions().forEach(action -> line.accept("try: ", action));
         if (checklistResult.needsRunbook()) {
-            line.accept("more: ", "raftkvctl runbook show " + checklistResult.page());
+            line.accept("more: ", command("raftkvctl runbook show %s", checklistResult.page()));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.report;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.ctl.service.audit.MassChange;
@@ -71,8 +73,9 @@ final class MonthlyChecks extends MaintenanceChecks {
                 reportData.current().sum(List.of(HistoryMetric.DENIALS)));
         item.summary(ReportValueFormat.count(denials, "request") + " denied"
                 + (recentlyDenied.isEmpty() ? "" : ", from " + addresses(recentlyDenied)));
-        String list = "raftkvctl audit list --since "
-                + lookbackStart(ChecklistItem.AUDIT).truncatedTo(ChronoUnit.SECONDS);
+        String list = command(
+                "raftkvctl audit list --since %s",
+                lookbackStart(ChecklistItem.AUDIT).truncatedTo(ChronoUnit.SECONDS));
         since(denied, lookbackStart(ChecklistItem.AUDIT)).stream()
                 .collect(Collectors.groupingBy(
                         each -> HistoryResolution.HOUR.startOf(each.time()), TreeMap::new, Collectors.toList()))

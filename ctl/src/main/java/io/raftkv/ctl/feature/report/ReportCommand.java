@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.report;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -141,7 +143,7 @@ public final class ReportCommand extends CtlCommand {
                 invocation
                         .globalOptions()
                         .contextName()
-                        .map(name -> " --context " + name)
+                        .map(name -> command(" --context %s", name))
                         .orElse(""));
         boolean silent = onlyIfDue && maintenanceReport.exitCode() == ExitCode.OK;
         if (!silent) {

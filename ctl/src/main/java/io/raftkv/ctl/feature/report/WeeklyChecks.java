@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.report;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.ctl.service.diagnosis.StalledBackup;
 import io.raftkv.ctl.service.kit.KitStatus;
@@ -194,7 +196,7 @@ final class WeeklyChecks extends MaintenanceChecks {
 
     /** Checks one node's snapshots. A new snapshot resolves all earlier snapshot problems. */
     private void snapshots(ChecklistResultBuilder item, NodeSnapshotSummary node, List<ReportEvent> problems) {
-        String remedy = "raftkvctl snapshot create --node " + node.node();
+        String remedy = command("raftkvctl snapshot create --node %s", node.node());
         if (node.logEntries() > LOG_ENTRIES_MAX) {
             item.note(
                     node.node() + " has " + ReportValueFormat.number(node.logEntries())

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.support;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.HumanSize;
@@ -146,8 +148,9 @@ record SupportBundle(String context, Instant made, Instant since, List<Collected
                 .anyMatch(missing -> TIMED_OUT.matcher(missing.reason()).find())) {
             report.wrappedLine(
                     INDENT,
-                    "NOTE     some parts timed out; to wait longer, repeat the command with --timeout "
-                            + LONGER_TIMEOUT_FACTOR * Math.max(1, deadline.toMinutes()) + "m");
+                    command(
+                            "NOTE     some parts timed out; to wait longer, repeat the command with --timeout %sm",
+                            LONGER_TIMEOUT_FACTOR * Math.max(1, deadline.toMinutes())));
         }
         if (!truncatedPaths().isEmpty()) {
             report.wrappedLine(

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.timeline;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.ctl.base.output.Cell;
@@ -72,9 +74,10 @@ record TimelineFormatter(
                         entry.kind() == TimelineCategory.DELETION || entry.kind() == TimelineCategory.OVERWRITE)
                 .findFirst()
                 .map(first -> first.time().minus(1, ChronoUnit.MINUTES).truncatedTo(ChronoUnit.MINUTES))
-                .ifPresent(since -> notes.add(
+                .ifPresent(since -> notes.add(command(
                         "key names are not audited; to see the changed keys and the command that undoes the changes:"
-                                + " raftkvctl kv history --prefix PREFIX --since " + since));
+                                + " raftkvctl kv history --prefix PREFIX --since %s",
+                        since)));
         if (entries.stream().anyMatch(entry -> !entry.grain().isZero())) {
             notes.add(
                     "lines without seconds come from counters, so their order within that minute or hour is not known");

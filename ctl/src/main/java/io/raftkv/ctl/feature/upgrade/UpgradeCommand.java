@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.upgrade;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.host.AgentPackage;
@@ -238,7 +240,7 @@ public final class UpgradeCommand extends GroupCommand {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "the upgrade " + id + " is not finished, and can only be rolled back as a whole",
-                        "raftkvctl upgrade rollback, or continue the upgrade: raftkvctl op resume " + id);
+                        command("raftkvctl upgrade rollback, or continue the upgrade: raftkvctl op resume %s", id));
             }
         }
 

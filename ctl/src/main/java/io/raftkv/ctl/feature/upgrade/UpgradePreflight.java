@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.upgrade;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.cluster.PlacementRecords;
@@ -79,7 +81,7 @@ final class UpgradePreflight {
             throw new HostException(
                     e.problem(),
                     e.getMessage(),
-                    "bring the host back; if it is permanently lost: raftkvctl replace " + node + " NEW_ID HOST");
+                    command("bring the host back; if it is permanently lost: raftkvctl replace %s NEW_ID HOST", node));
         }
     }
 
@@ -185,7 +187,7 @@ final class UpgradePreflight {
             throw new CtlException(
                     ExitCode.REFUSED,
                     node + " has no previous version to roll back to",
-                    "install that version from a package: raftkvctl upgrade run --package FILE " + node);
+                    command("install that version from a package: raftkvctl upgrade run --package FILE %s", node));
         }
         agentInstallation.saveForRollback();
         AgentBinaryReport report = agentInstallation.inspect(to);

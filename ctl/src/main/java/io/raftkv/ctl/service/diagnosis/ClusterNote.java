@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.diagnosis;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.cluster.Placement;
 import io.raftkv.api.cluster.PlacementAction;
 import io.raftkv.api.cluster.PlacementReason;
@@ -46,10 +48,9 @@ public record ClusterNote(String code, String evidence, String remedy) {
                         "LEADER_OUTSIDE_ZONE",
                         "the leader is outside the preferred zone " + placement.leaderZone() + "; "
                                 + PlacementStepText.of(step),
-                        "raftkvctl cluster placement"
-                                + (step.reason() == PlacementReason.MANUAL_TRANSFER
-                                        ? " --leader-zone " + placement.leaderZone()
-                                        : "")));
+                        step.reason() == PlacementReason.MANUAL_TRANSFER
+                                ? command("raftkvctl cluster placement --leader-zone %s", placement.leaderZone())
+                                : "raftkvctl cluster placement"));
     }
 
     public static Optional<ClusterNote> outdatedContext(ClusterStatus status) {

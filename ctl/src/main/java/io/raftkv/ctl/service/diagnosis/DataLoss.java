@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.diagnosis;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CREATE_CLUSTER;
 import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
 import static io.raftkv.ctl.base.remedy.ActionKind.RECOVER_QUORUM;
@@ -62,11 +63,12 @@ record DataLoss(List<String> nodes, List<String> unconfigured) {
                 .toList();
         Remedy restore = unusable.size() == all.size()
                 ? CREATE_CLUSTER.run("raftkvctl recover cluster HOST... --kit FILE --package FILE")
-                : RESTORE.on("latest", unusable.isEmpty() ? "" : " --without " + String.join(",", unusable));
+                : RESTORE.on("latest", unusable.isEmpty() ? "" : command(" --without %s", String.join(",", unusable)));
         // No node can confirm the member list, and any node with data is better than a backup.
-        return Optional.of(restore.or(
-                "but if the context is outdated and lacks a surviving node, add it first: raftkvctl context set "
-                        + situation.status().name()
-                        + " --node id=ID,http=URL,ssh=HOST; if the cluster is new, start its bootstrap node"));
+        return Optional.of(restore.or(command(
+                "but if the context is outdated and lacks a surviving node, add it first:"
+                        + " raftkvctl context set %s --node id=ID,http=URL,ssh=HOST; if the cluster is new,"
+                        + " start its bootstrap node",
+                situation.status().name())));
     }
 }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.diagnosis;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.HostRecord;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -40,6 +42,8 @@ public record FormerHost(String http, HostRecord location) {
 
     /** Returns the command that fences the hosts. The command prompts for confirmation. */
     public static String fenceCommand(String context, List<FormerHost> hosts) {
-        return "raftkvctl recover fence " + names(hosts, " ") + " --context " + context;
+        return command(
+                "raftkvctl recover fence %s --context %s",
+                hosts.stream().map(FormerHost::name).toList(), context);
     }
 }

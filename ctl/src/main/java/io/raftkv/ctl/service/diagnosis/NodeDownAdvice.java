@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.diagnosis;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_HOST;
 import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_NETWORK;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
@@ -105,7 +106,7 @@ record NodeDownAdvice(Situation situation, DataLoss loss) {
     private Remedy replacement(NodeStatus node) {
         ClusterStatus status = situation.status();
         if (!node.isMember()) {
-            return SYNC_CONTEXT.run("raftkvctl context set " + status.name() + " --remove-node " + node.id());
+            return SYNC_CONTEXT.run(command("raftkvctl context set %s --remove-node %s", status.name(), node.id()));
         }
         Remedy remove = REMOVE.on(node.id());
         // With an even number of voters, the node's replacement has usually joined already.

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.diagnosis;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_HOST;
 import static io.raftkv.ctl.base.remedy.ActionKind.WAIT;
 
@@ -73,7 +74,7 @@ public record UnfinishedOperation(
                         FindingCode.OPERATION_RUNNING,
                         name + " is running" + details,
                         WAIT.instruct("wait until the operation has finished")
-                                .or("to see its progress: raftkvctl op show " + known.id()));
+                                .or(command("to see its progress: raftkvctl op show %s", known.id())));
         return new UnfinishedOperation(
                 finding,
                 name,

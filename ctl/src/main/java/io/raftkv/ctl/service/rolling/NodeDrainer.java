@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.rolling;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.DrainResponse;
 import io.raftkv.ctl.base.client.Deadline;
@@ -52,7 +54,7 @@ public final class NodeDrainer {
                 throw new CtlException(
                         ExitCode.TIMEOUT,
                         node + " is drained, but some work did not finish in time: " + describeRemaining(response),
-                        "raftkvctl node drain " + node + " to keep waiting, or raftkvctl node undrain " + node);
+                        command("raftkvctl node drain %s to keep waiting, or raftkvctl node undrain %s", node, node));
             }
             deadline.pause(cluster.timeouts().pollInterval());
         }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.rolling;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -99,7 +101,7 @@ public abstract class NodeFileEdit implements NodeUpdate {
                     ExitCode.REFUSED,
                     node + ": the saved configuration in " + file.path() + ORIGINAL_SUFFIX
                             + " was modified outside this operation",
-                    "fix the configuration manually, then: raftkvctl node restart " + node);
+                    command("fix the configuration manually, then: raftkvctl node restart %s", node));
         }
         file.resolveLinks().write(original, file.permissions());
     }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.rolling;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.access.WhoAmIResponse;
@@ -76,8 +78,10 @@ final class RestartSafetyCheck {
             throw new CtlException(
                     ExitCode.REFUSED,
                     node.id() + " has a full data disk, so it might not start again",
-                    "free disk space on its host; or move the node to another host: raftkvctl replace " + node.id()
-                            + " NEW_ID HOST");
+                    command(
+                            "free disk space on its host; or move the node to another host:"
+                                    + " raftkvctl replace %s NEW_ID HOST",
+                            node.id()));
         }
     }
 
@@ -114,7 +118,7 @@ final class RestartSafetyCheck {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "your token is signed with the old secret, which " + next.nodeId() + " would no longer accept",
-                    "raftkvctl login --host " + next.nodeId());
+                    command("raftkvctl login --host %s", next.nodeId()));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.rolling;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.ExitReason;
 import io.raftkv.ctl.base.cluster.Cluster;
@@ -83,8 +85,9 @@ final class RestartTracker {
                         () -> new CtlException(
                                 ExitCode.TIMEOUT,
                                 id() + " does not respond, although its service is running",
-                                "check raftkvctl node logs " + id() + "; if the node hangs: raftkvctl node stop " + id()
-                                        + ", then resume"));
+                                command(
+                                        "check raftkvctl node logs %s; if the node hangs: raftkvctl node stop %s, then resume",
+                                        id(), id())));
     }
 
     /** Returns whether the node has left the cluster, in which case its host may have another use by now. */
@@ -132,7 +135,7 @@ final class RestartTracker {
             throw new CtlException(
                     ExitCode.REFUSED,
                     id() + " now belongs to cluster " + tag + ", but this operation started with " + expected,
-                    "raftkvctl node describe " + id());
+                    command("raftkvctl node describe %s", id()));
         }
     }
 
@@ -235,7 +238,9 @@ final class RestartTracker {
                         message -> new CtlException(
                                 ExitCode.TIMEOUT,
                                 id() + " was started, but did not become ready in time: " + message,
-                                "raftkvctl node logs " + id() + "; to check its network and disk: raftkvctl doctor"));
+                                command(
+                                        "raftkvctl node logs %s; to check its network and disk: raftkvctl doctor",
+                                        id())));
     }
 
     /** Detects a crash loop. systemd keeps restarting such a service, so it never appears to be down. */
@@ -262,13 +267,13 @@ final class RestartTracker {
                     ExitCode.FAILURE,
                     id() + " exits on every start"
                             + reason.map(why -> ": " + why.message()).orElse(""),
-                    reason.flatMap(ExitReason::remedy).orElse("raftkvctl node logs " + id()));
+                    reason.flatMap(ExitReason::remedy).orElse(command("raftkvctl node logs %s", id())));
         }
         if (status.isDown()) {
             throw new CtlException(
                     ExitCode.FAILURE,
                     id() + " was started, but its service is " + status.state().label() + " again: " + status.detail(),
-                    "raftkvctl node logs " + id());
+                    command("raftkvctl node logs %s", id()));
         }
     }
 }

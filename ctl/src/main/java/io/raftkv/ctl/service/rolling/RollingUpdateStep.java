@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.rolling;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPEAT;
 
 import io.raftkv.api.ExitCode;
@@ -135,7 +136,7 @@ record RollingUpdateStep(
     }
 
     private String remedy() {
-        return "raftkvctl node logs " + id();
+        return command("raftkvctl node logs %s", id());
     }
 
     private void checkLog() {
