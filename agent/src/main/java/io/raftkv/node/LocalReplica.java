@@ -54,6 +54,7 @@ final class LocalReplica {
     final WatchNodeAdapter watchAdapter;
     final Optional<WatchHub> watchHub;
     final EngineEventDispatcher eventDispatcher;
+    final StartupGate startupGate;
     final BackupLagMeter backupLagMeter;
     final BackupLogRetention backupLogRetention;
     private volatile BooleanSupplier safeWithoutThisNode = () -> false;
@@ -103,6 +104,8 @@ final class LocalReplica {
         Consumer<Throwable> onFailure = dataDirMonitor.engineFailureHandler(onFatalError, fencer::stopParticipating);
         eventDispatcher =
                 new EngineEventDispatcher(resources.state(), readCache, caches.all(), watchHub, listener, onFailure);
+        startupGate =
+                new StartupGate(self, gate, () -> resources.state().header().epoch(), localMembership);
 
         backupLagMeter = new BackupLagMeter(wal, this::appliedIndex, System::currentTimeMillis);
         backupLogRetention = new BackupLogRetention(

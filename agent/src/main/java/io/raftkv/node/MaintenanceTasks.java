@@ -1,8 +1,5 @@
 package io.raftkv.node;
 
-import io.raftkv.node.cluster.NotServingReason;
-import io.raftkv.node.cluster.ServingGate;
-import io.raftkv.node.member.EpochInitializer;
 import io.raftkv.util.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
@@ -20,8 +17,6 @@ final class MaintenanceTasks implements AutoCloseable {
     private static final Duration STARTUP_POLL_INTERVAL = Duration.ofMillis(20);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    private final ServingGate gate;
-    private final EpochInitializer epoch;
     private final List<BooleanSupplier> startupChecks;
     private final SnapshotScrubber scrub;
     private final List<Runnable> tasks;
@@ -33,14 +28,10 @@ final class MaintenanceTasks implements AutoCloseable {
      * @param tasks the tasks to run in order, about once per second
      */
     MaintenanceTasks(
-            ServingGate gate,
-            EpochInitializer epoch,
             List<BooleanSupplier> startupChecks,
             SnapshotScrubber scrub,
             List<Runnable> tasks,
             Consumer<Throwable> onFatalError) {
-        this.gate = gate;
-        this.epoch = epoch;
         this.startupChecks = List.copyOf(startupChecks);
         this.scrub = scrub;
         this.tasks = List.copyOf(tasks);
@@ -49,24 +40,8 @@ final class MaintenanceTasks implements AutoCloseable {
     }
 
     void start() {
-        openWhenReady();
         startupChecks.forEach(this::poll);
         thread.scheduleWithFixedDelay(this::runTasks, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    /**
-     * Starts serving once the epoch is open. State from an earlier epoch must not be served, because its revisions
-     * could match again.
-     */
-    private void openWhenReady() {
-        if (epoch.isOpen()) {
-            gate.open(NotServingReason.STARTING);
-            if (gate.rejection().isEmpty()) {
-                LOG.info("node is serving");
-            }
-        } else if (!thread.isShutdown()) {
-            thread.schedule(this::openWhenReady, STARTUP_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-        }
     }
 
     private void poll(BooleanSupplier check) {

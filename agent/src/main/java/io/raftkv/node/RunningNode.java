@@ -93,9 +93,10 @@ public final class RunningNode implements AutoCloseable {
                 replica.fencer::dropFormerMembers,
                 records::checkAccessCaughtUp);
         return new MaintenanceTasks(
-                replica.gate,
-                records.epochInitializer,
-                List.of(raft.replayTimer::checkFinished, raft.initialCatchUp::checkFinished),
+                List.of(
+                        replica.startupGate::openIfReady,
+                        raft.replayTimer::checkFinished,
+                        raft.initialCatchUp::checkFinished),
                 storage.snapshotScrubber,
                 tasks,
                 replica.onFatalError);

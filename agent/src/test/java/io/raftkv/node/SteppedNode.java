@@ -96,10 +96,10 @@ public final class SteppedNode {
     private final DivergenceDetector hashes;
     private final NodeFencer fence;
     private final EngineEventDispatcher events;
+    private final StartupGate startupGate;
     private final RaftEngine engine;
     private final LeaderTracker leaderTracker;
     private final Proposer proposer;
-    private final EpochInitializer epoch;
     private final JoinProcedure joining;
     private final RemoveProcedure removal;
     private final MembershipReconciler reconciler;
@@ -170,6 +170,7 @@ public final class SteppedNode {
                 Optional.empty(),
                 NodeListener.NONE,
                 fatal);
+        startupGate = new StartupGate(self, gate, () -> keySpace.header().epoch(), localMembership);
         PeerUrlSupplier urls = new PeerUrlSupplier(
                 self, directory, matchIndexStore, config.raft().joinAddr());
         StartupFenceCheck fenceCheck = new StartupFenceCheck(self, keySpace.header(), contacts);
@@ -194,7 +195,7 @@ public final class SteppedNode {
                 new LeadershipTransferProcedure(engine, view, leaderTracker, NO_TIME, TRANSFER_TIMEOUT);
         BooleanSupplier upToDate = () -> events.leadsIn(engine.status().term());
         changes = new MembershipWriter(engine, writer, leaderTracker, upToDate, LONG);
-        epoch = new EpochInitializer(
+        EpochInitializer epoch = new EpochInitializer(
                 self,
                 engine,
                 keySpace,
@@ -314,9 +315,7 @@ public final class SteppedNode {
     /** Runs the maintenance tasks that a real node runs every second. */
     public void runMaintenance() {
         fence.dropFormerMembers();
-        if (epoch.isOpen()) {
-            gate.open(NotServingReason.STARTING);
-        }
+        startupGate.openIfReady();
     }
 
     /** Runs the leader's reconciliation. The engine must complete each change synchronously. */

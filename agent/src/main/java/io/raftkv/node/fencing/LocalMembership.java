@@ -53,8 +53,13 @@ public final class LocalMembership {
                         end.term(), end.index(), logged.contents().idsByUrl()));
     }
 
-    boolean hasAppliedOwnJoin() {
+    public boolean hasAppliedOwnJoin() {
         return applied.hasRecordOf(self);
+    }
+
+    /** Returns whether this node's state or WAL has its join. */
+    public synchronized boolean hasStoredOwnJoin() {
+        return hasAppliedOwnJoin() || (members().isPresent() && logged.hasRecordOf(self));
     }
 
     long appliedIndex() {
