@@ -15,4 +15,9 @@ public record FenceEvidence(FenceReason fence, String witness, String url, long 
     public boolean concernsEpoch() {
         return fence == null || fence == FenceReason.SUPERSEDED;
     }
+
+    /** Attributes a higher epoch to the member that now has the address. Another node there only suspends this node. */
+    public FenceEvidence attributedTo(String member) {
+        return member.equals(witness) ? this : new FenceEvidence(null, member, url, epoch, 0, false);
+    }
 }

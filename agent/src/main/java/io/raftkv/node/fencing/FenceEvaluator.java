@@ -9,7 +9,9 @@ import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.raft.PeerAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Adds, confirms and refutes the evidence against this node, one hello response at a time. Silence and lagging peers
@@ -54,10 +56,15 @@ final class FenceEvaluator {
         return evidence;
     }
 
-    /** Returns the evidence without the reports of former members, which are never contacted again. */
+    /** Returns the evidence without the reports of former members, unless another member now has the address. */
     List<FenceEvidence> withoutFormerMembers(List<FenceEvidence> evidence) {
         return evidence.stream()
-                .filter(each -> each.fence() != null || !isFormerMember(each))
+                .flatMap(each -> each.fence() != null || !isFormerMember(each)
+                        ? Stream.of(each)
+                        : Stream.ofNullable(each.url())
+                                .flatMap(url -> witnessAt(url, each.witness()).stream())
+                                .filter(member -> !member.equals(each.witness()))
+                                .map(each::attributedTo))
                 .toList();
     }
 
@@ -119,14 +126,16 @@ final class FenceEvaluator {
         }
     }
 
-    /** Drops even confirmed reports of a higher epoch if this node has missed the removal of their witness. */
+    /** Revises even confirmed reports of a higher epoch if this node has missed the removal of their witness. */
     private void adopt(LoggedMembers members, List<FenceEvidence> evidence) {
-        LogPosition own = local.end();
-        if (new LogPosition(members.term(), members.index()).compareTo(own) > 0) {
+        LogPosition end = new LogPosition(members.term(), members.index());
+        if (end.compareTo(local.end()) > 0
+                && peerMembers.stream().allMatch(old -> end.compareTo(new LogPosition(old.term(), old.index())) >= 0)) {
             peerMembers = Optional.of(members);
-            evidence.removeIf(each -> each.concernsEpoch()
-                    && each.url() != null
-                    && !each.witness().equals(members.idsByUrl().get(each.url())));
+            Map<String, String> ids = members.idsByUrl();
+            evidence.removeIf(each -> each.concernsEpoch() && each.url() != null && !ids.containsKey(each.url()));
+            evidence.replaceAll(
+                    each -> each.concernsEpoch() && each.url() != null ? each.attributedTo(ids.get(each.url())) : each);
         }
     }
 

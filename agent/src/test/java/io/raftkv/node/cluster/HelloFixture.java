@@ -324,6 +324,14 @@ public final class HelloFixture {
             return this;
         }
 
+        /** Adds a member at another node's former address to {@link #members}. */
+        public HelloBuilder memberAt(String host, String member) {
+            Map<String, String> idsByUrl = new HashMap<>(members.idsByUrl());
+            idsByUrl.put("http://" + host + ":8080", member);
+            members = new LoggedMembers(members.term(), members.index(), idsByUrl);
+            return this;
+        }
+
         public PeerHello hello() {
             return new PeerHello(
                     new NodeDescription(id, id + ":7000", http, instance, bootId, "test", null),

@@ -290,6 +290,47 @@ final class NodeFencerTest {
         assertRestartsToServe();
     }
 
+    /** Like any other node at a member's address, the witness now only suspends this node. */
+    @Test
+    void shouldStayStoppedIfANewerLogShowsAnotherMemberAtTheWitnessesAddress() {
+        node.exchangeHello(from("node3").epoch(7).leads());
+
+        node.exchangeHello(from("node2").members(11, "node1", "node2").memberAt("node3", "node5"));
+
+        assertThat(node.exits).singleElement().isInstanceOf(FenceLiftedException.class);
+        HelloFixture restarted = new HelloFixture().withRunningEngine();
+        restarted.fence.restore(node.stored);
+        restarted.exchangeHello(from("node2").members(11, "node1", "node2").memberAt("node3", "node5"));
+        restarted.fence.dropFormerMembers();
+        assertThat(restarted.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
+
+        restarted.sendHello("node3").complete(from("node5").hello());
+        assertThat(restarted.gate.rejection()).isEmpty();
+    }
+
+    @Test
+    void shouldStaySuspendedIfItsOwnLogShowsAnotherMemberAtTheWitnessesAddress() throws IOException {
+        node.exchangeHello(from("node3").epoch(7));
+        node.log(removal("node3"));
+        node.log(member("node5", "http://node3:8080", MemberIntent.VOTER));
+
+        node.fence.dropFormerMembers();
+        assertSuspended();
+
+        node.sendHello("node3").complete(from("node5").hello());
+        assertServes();
+    }
+
+    @Test
+    void shouldNotDropAWitnessForAnOlderLogThanTheOneThatNamedIt() {
+        node.exchangeHello(from("node2").members(20, "node1", "node2", "node3", "node4"));
+        node.exchangeHello(from("node4").epoch(7));
+
+        node.exchangeHello(from("node3").members(12, "node1", "node2", "node3"));
+
+        assertSuspended();
+    }
+
     @Test
     void shouldConfirmARemovalOnlyWithRecordsThatAQuorumHasConfirmed() {
         node.exchangeHello(from("node2").leads().applied(20).recorded("i1", null, true));
