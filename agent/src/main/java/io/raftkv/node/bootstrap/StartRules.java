@@ -187,6 +187,13 @@ final class StartRules {
                     "rule 3: this node bootstraps a new epoch from a snapshot; " + files.snapshotsText() + "; "
                             + logText());
         }
+        if (files.wal() == WalFilesStatus.ABSENT && settings.joinAddrSet() && !settings.bootstrap()) {
+            return new Refuse(
+                    5,
+                    StopCause.CANNOT_BOOTSTRAP,
+                    "raft.join_addr is set, but raft.enabled is false, so this node would serve an empty store of its own",
+                    "to join the cluster, set raft.enabled: true. To run this node standalone, remove raft.join_addr");
+        }
         return switch (files.wal()) {
             case ABSENT ->
                 files.movedAway()

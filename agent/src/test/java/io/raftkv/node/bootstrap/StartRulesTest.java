@@ -77,6 +77,10 @@ class StartRulesTest {
             return movedAway && noSnapshots() && wal == WalFilesStatus.ABSENT;
         }
 
+        boolean emptyAndMeantToJoin() {
+            return newcomer() && joinAddr && !bootstrap && noSnapshots() && wal == WalFilesStatus.ABSENT;
+        }
+
         boolean isExpectedByAnotherCluster() {
             return identityChange == IdentityChangeKind.CHANGED_ALONE
                     && (peerFinding == Finding.MEMBER || peerFinding == Finding.ADDRESSED);
@@ -155,12 +159,13 @@ class StartRulesTest {
                     c -> c.wantsToBootstrap() && c.mayBootstrap() && c.noSnapshots(),
                     Set.of(BOOTSTRAP_EMPTY, BOOTSTRAP_FROM_LOG, REFUSE)),
             new Rule(
-                    "3: only an unusable log or data that was moved away prevents that bootstrap",
+                    "3: only an unusable log, data that was moved away or join_addr prevents that bootstrap",
                     c -> c.wantsToBootstrap()
                             && c.mayBootstrap()
                             && c.noSnapshots()
                             && !c.logUnusable()
-                            && !c.emptyBesideData(),
+                            && !c.emptyBesideData()
+                            && !c.emptyAndMeantToJoin(),
                     Set.of(BOOTSTRAP_EMPTY, BOOTSTRAP_FROM_LOG)),
             new Rule(
                     "4: a new node with join_addr and without bootstrap never bootstraps",
@@ -177,6 +182,10 @@ class StartRulesTest {
             new Rule(
                     "5: a new node needs bootstrap or join_addr",
                     c -> c.newcomer() && c.raftEnabled && !c.bootstrap && !c.joinAddr,
+                    Set.of(REFUSE)),
+            new Rule(
+                    "5: an empty node with join_addr never serves a store of its own",
+                    c -> c.emptyAndMeantToJoin() && !c.raftEnabled,
                     Set.of(REFUSE)),
             new Rule(
                     "6: unreadable snapshots stop every start",
