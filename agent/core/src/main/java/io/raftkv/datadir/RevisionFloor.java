@@ -19,7 +19,7 @@ public record RevisionFloor(long revision) {
     public static final int STEPS_MAX = 300;
 
     public static RevisionFloor read(Disk disk, Path dataDirectory) throws IOException {
-        return parse(new AtomicFile(disk, dataDirectory.resolve(FILE_NAME)).read());
+        return parse(new AtomicFile(disk, dataDirectory.resolve(FILE_NAME)).readWithoutSync());
     }
 
     /** Ignores a corrupt file, which must not prevent a restore, and a revision that no epoch can exceed. */

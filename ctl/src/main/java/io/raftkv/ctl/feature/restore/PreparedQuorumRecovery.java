@@ -114,17 +114,13 @@ final class PreparedQuorumRecovery {
     /** Returns the command line that confirms the entire data loss. */
     private String confirmationCommand() {
         String cluster = parameters.clusterId() == null ? "CLUSTER_ID" : parameters.clusterId();
-        String lost = parameters.lost().isEmpty() ? "" : command(" --lost %s", String.join(",", parameters.lost()));
-        String use = planner.use().map(node -> command(" --use %s", node)).orElse("");
-        String keep = consent.keptEpoch()
-                .map(epoch -> command(" --keep-epoch %s", epoch))
-                .orElse("");
-        return command("raftkvctl recover quorum --context %s", parameters.cluster())
-                + keep
-                + lost
-                + use
-                + (consent.deletedCopies() ? " --accept-incomplete" : "")
-                + command(" --accept-data-loss=%s", cluster);
+        List<Object> options = new ArrayList<>(List.of("--context", parameters.cluster()));
+        consent.keptEpoch().ifPresent(epoch -> options.addAll(List.of("--keep-epoch", epoch)));
+        options.addAll(
+                parameters.lost().isEmpty() ? List.of() : List.of("--lost", String.join(",", parameters.lost())));
+        planner.use().ifPresent(node -> options.addAll(List.of("--use", node)));
+        options.addAll(consent.deletedCopies() ? List.of(Hazard.INCOMPLETE.option()) : List.of());
+        return command("raftkvctl recover quorum %s --accept-data-loss=%s", options, cluster);
     }
 
     /**
@@ -168,15 +164,13 @@ final class PreparedQuorumRecovery {
                 .orElseThrow();
         for (Survivor other : state.survivors()) {
             if (other.losesDataWhenStopped() && other.hasNewerDataThan(chosen) && !consent.deletedCopies()) {
+                String url =
+                        NodeArgument.entry(invocation.context(), other.node()).http();
                 throw Hazard.INCOMPLETE.refusal(
                         other.node() + " has newer data than " + chosen.node() + ", up to " + other.describePosition()
                                 + ", but " + other.problem(),
-                        "keep " + other.node()
-                                + " running, and bring back a lost voter, which can copy its data\nor first save any keys that it still serves: "
-                                + command(
-                                        "raftkvctl kv list --values --stale -o json --endpoints %s",
-                                        NodeArgument.entry(invocation.context(), other.node())
-                                                .http()));
+                        "keep that agent running, and bring back a lost voter\nor first save any keys that it still serves: "
+                                + command("raftkvctl kv list --values --stale -o json --endpoints %s", url));
             }
         }
     }

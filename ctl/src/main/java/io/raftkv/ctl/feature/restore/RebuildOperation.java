@@ -316,16 +316,31 @@ public final class RebuildOperation implements OperationKind {
                 .filter(name -> tokens.stream().noneMatch(token -> token.name().equals(name)))
                 .forEach(name -> warnings.add(command("--keep-admin %s", name)
                         + " had no effect: the backup has no such token, or your new token replaced it"));
-        if (parameters.kit() != null && !parameters.securing()) {
-            try {
-                KitStatus.rotatedSince(invocation.client(), parameters.kit().rotations())
-                        .forEach(secret -> warnings.add("the kit is older than the rotation of " + secret
-                                + ", so the retired value may be in use again; repeat that rotation"));
-            } catch (CtlException e) {
-                warnings.add("the kit was not compared with the backup's rotation records: " + e.getMessage());
-            }
-        }
+        warnings.addAll(retiredSecrets(parameters));
         return warnings;
+    }
+
+    /** Fails after the report if retired secrets may be in use, which only the restored cluster's records can show. */
+    @Override
+    public CommandReport conclude(Operation done) {
+        List<CtlException> gaps = retiredSecrets(done.parameters(RebuildParameters.class)).stream()
+                .map(problem -> new CtlException(ExitCode.PARTIAL, problem, "raftkvctl runbook show total-loss"))
+                .toList();
+        return RestoreOperation.requireNoGaps(invocation, report(done), gaps);
+    }
+
+    private List<String> retiredSecrets(RebuildParameters parameters) {
+        if (parameters.kit() == null || parameters.securing()) {
+            return List.of();
+        }
+        try {
+            return KitStatus.rotatedSince(invocation.client(), parameters.kit().rotations()).stream()
+                    .map(secret -> "the kit is older than the rotation of " + secret
+                            + ", so the retired value may be in use again; repeat that rotation")
+                    .toList();
+        } catch (CtlException e) {
+            return List.of("the kit was not compared with the backup's rotation records: " + e.getMessage());
+        }
     }
 
     /** Starts a node and enables its service at boot. */

@@ -308,7 +308,7 @@ final class RecoverClusterCommand extends CtlCommand {
                     preview.verified(),
                     List.of());
             saveContext(invocation, target, preview.point().clusterId());
-            invocation.print(kind.report(runner.execute(kind, procedure, id)));
+            invocation.print(kind.conclude(runner.execute(kind, procedure, id)));
         }
     }
 

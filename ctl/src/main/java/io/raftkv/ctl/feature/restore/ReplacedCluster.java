@@ -14,6 +14,7 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.datadir.RevisionFloor;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
@@ -107,11 +108,10 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                 .map(log -> HistoryPoint.startOfEpoch(log.clusterId(), log.epoch()));
     }
 
-    /** Returns an upper bound on a data directory's revisions, or 0 if it has no readable data. */
+    /** Returns an upper bound on a directory's revisions, or 0. An earlier restore's floor counts, because it may not have started. */
     static long revisionIn(Path directory) {
-        return ReplacedState.read(directory, 0, Long.MAX_VALUE)
-                .map(StoredLog::revisionMax)
-                .orElse(0L);
+        Optional<StoredLog> log = ReplacedState.read(directory, 0, Long.MAX_VALUE);
+        return log.map(StoredLog::revisionMax).orElse(0L);
     }
 
     private static Optional<String> other(ReplacedState existing, RestorePointSummary point) {
@@ -293,6 +293,11 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
             boolean holdsKeys = count.all > 0
                     || count.undecodable
                     || snapshot.filter(manifest -> manifest.keyCount() > 0).isPresent();
+            // Allow for the deletion of every key by range or expiry.
+            long keys = count.all + snapshot.map(SnapshotManifest::keyCount).orElse(0L);
+            long revisionMax = Math.max(
+                    count.revision + count.all + keys + ReplacedRevisions.MARGIN,
+                    RevisionFloor.read(disk, directory).revision());
             // A log that was truncated at a snapshot has no entries yet.
             if (segments.isEmpty()
                     || snapshot.filter(manifest -> manifest.index() > log.lastIndex())
@@ -306,7 +311,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                         log.verdict().usable(),
                         OptionalLong.empty(),
                         holdsKeys,
-                        count.revisionMax()));
+                        revisionMax));
             }
             SegmentInfo last = segments.get(segments.size() - 1);
             boolean countsAll = log.verdict().usable() && log.firstIndex() <= after + 1 && !count.undecodable;
@@ -318,12 +323,12 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                     log.verdict().usable(),
                     countsAll ? OptionalLong.of(count.later) : OptionalLong.empty(),
                     holdsKeys,
-                    count.revisionMax()));
+                    revisionMax));
         }
 
         private static final class OperationCounter implements Command.Visitor<Integer> {
             private final long after;
-            private final Optional<SnapshotManifest> snapshot;
+            private final long snapshotIndex;
             private long revision;
             private long all;
             private long later;
@@ -331,16 +336,8 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
 
             OperationCounter(long after, Optional<SnapshotManifest> snapshot) {
                 this.after = after;
-                this.snapshot = snapshot;
+                this.snapshotIndex = snapshot.map(SnapshotManifest::index).orElse(0L);
                 this.revision = snapshot.map(SnapshotManifest::revision).orElse(0L);
-            }
-
-            /** Allows for the deletion of every key by range or expiry, and for writes to the system's own keys. */
-            long revisionMax() {
-                return revision
-                        + 2 * all
-                        + snapshot.map(SnapshotManifest::keyCount).orElse(0L)
-                        + ReplacedRevisions.MARGIN;
             }
 
             void entry(WalEntry entry) {
@@ -349,9 +346,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                 }
                 try {
                     for (Command command : CommandCodec.decode(entry.payload()).commands()) {
-                        if (command instanceof Command.OpenEpoch open
-                                && entry.index()
-                                        > snapshot.map(SnapshotManifest::index).orElse(0L)) {
+                        if (command instanceof Command.OpenEpoch open && entry.index() > snapshotIndex) {
                             revision = open.revisionAfter(revision);
                         }
                         int operations = command.accept(this);

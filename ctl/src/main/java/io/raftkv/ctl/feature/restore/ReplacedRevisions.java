@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
+import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -82,21 +83,15 @@ record ReplacedRevisions(Invocation invocation, NodeGroup nodes) {
                 : Optional.of(new CtlException(
                         ExitCode.PARTIAL,
                         "the cluster is serving, but revisions and fencing tokens up to " + floor
-                                + " may repeat, because the agent on "
-                                + nodes.bootstrapNode().id() + " is older than 2.0",
+                                + " may repeat, because a version before 2.0 started this epoch",
                         "restart the clients that hold locks or cache revisions, and reset the fencing tokens that other"
                                 + " systems have recorded"));
     }
 
     private long reported(ManagedNode node) {
         try {
-            return invocation
-                    .client()
-                    .at(node.http())
-                    .withTimeout(RESPONSE_TIMEOUT)
-                    .stats()
-                    .store()
-                    .revision();
+            AgentClient agent = invocation.client().at(node.http()).withTimeout(RESPONSE_TIMEOUT);
+            return agent.stats().store().revision();
         } catch (CtlException unknown) {
             return 0;
         }

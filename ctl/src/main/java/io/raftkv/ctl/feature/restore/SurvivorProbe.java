@@ -128,10 +128,8 @@ final class SurvivorProbe {
             throw new CtlException(
                     ExitCode.USAGE,
                     "context " + context.name() + " has no nodes, so their hosts cannot be reached",
-                    command(
-                                    "raftkvctl context add %s --replace --node id=node1,http=http://node1:8080,ssh=node1",
-                                    context.name())
-                            + ", with one --node for each node");
+                    command("raftkvctl context add %s --replace", context.name())
+                            + " --node id=node1,http=http://node1:8080,ssh=node1, with one --node for each node");
         }
         ClusterStatus clusterStatus = invocation.clusterProbe().collect();
         keptEpoch.ifPresent(kept -> requireHigherEpochsStopped(clusterStatus, kept));
@@ -344,18 +342,12 @@ final class SurvivorProbe {
         if (leader != null && !leader.isEmpty() && !isKeptAgainstHigherEpoch(clusterStatus, node.id())) {
             throw leaderFollowed(node.id() + " follows", leader);
         }
-        if (deleted) {
-            return new Survivor(
-                    node.id(),
-                    cluster,
-                    epoch,
-                    extent,
-                    fenceReason.isEmpty() ? SurvivorHealth.DELETED_BUT_VOTING : SurvivorHealth.DELETED,
-                    higherEpoch,
-                    "its files were deleted, so stopping its agent destroys its copy of the data",
-                    members);
-        }
+
         SurvivorHealth health = fenceReason.isEmpty() ? SurvivorHealth.WHOLE : SurvivorHealth.UNUSABLE;
+        if (deleted) {
+            health = fenceReason.isEmpty() ? SurvivorHealth.DELETED_BUT_VOTING : SurvivorHealth.DELETED;
+            fenceReason = Optional.of("its files were deleted, so stopping its agent destroys its copy of the data");
+        }
         return new Survivor(node.id(), cluster, epoch, extent, health, higherEpoch, fenceReason.orElse(null), members);
     }
 

@@ -299,6 +299,18 @@ final class IncrementalBackupTest {
     }
 
     @Test
+    void shouldNotCallALaterBackupUnrestorableBecauseItHasNoNewerData() throws Exception {
+        createChain();
+        cluster.node(1).applied(130);
+        succeed("backup", "create");
+
+        assertThat(succeed("restore", "plan", "latest", "--data-dir", home + "/plan")
+                        .out())
+                .contains("index 160")
+                .doesNotContain("is not used");
+    }
+
+    @Test
     void shouldSkipBackupWhoseDrillFailed() throws Exception {
         String good = backUp();
         appendLogUpTo(130);
