@@ -219,6 +219,34 @@ paths:
         '501': {$ref: '#/components/responses/NotSupported'}
         default: {$ref: '#/components/responses/Error'}
 
+  /export:
+    get:
+      operationId: exportKeys
+      tags: [keys]
+      summary: Stream keys and values at one revision
+      description: The array is in byte order, and has no size limit. An interrupted response is not valid JSON.
+      security: [{bearer: [read]}]
+      parameters:
+        - $ref: '#/components/parameters/Prefix'
+        - $ref: '#/components/parameters/Start'
+        - $ref: '#/components/parameters/End'
+        - $ref: '#/components/parameters/Consistency'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: All keys in the range.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            X-Raftkv-Revision:
+              description: The revision at which all keys were read.
+              schema: {type: integer, format: int64}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/KeyValue'}}
+        default: {$ref: '#/components/responses/Error'}
+
   /changes:
     get:
       operationId: listChanges

@@ -5,10 +5,14 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.auth.AuthException;
 import io.raftkv.command.Bytes;
 import io.raftkv.limit.Permit;
+import io.raftkv.node.ReadConsistency;
+import io.raftkv.node.TransactionService;
 import io.raftkv.node.cluster.LeaderTracker;
+import io.raftkv.statemachine.KeySpaceReader;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
@@ -49,6 +53,34 @@ public final class ChunkedResponse {
         this.exchange = exchange;
         this.source = source;
         this.closeSource = closeSource;
+    }
+
+    /**
+     * Sends all chunks from one view, which stays open until the response ends. If the future fails, nothing has been
+     * sent.
+     *
+     * @param next produces the chunk that starts at a key
+     */
+    public static CompletableFuture<?> fromView(
+            Exchange exchange,
+            TransactionService views,
+            ReadConsistency consistency,
+            Function<KeySpaceReader, ResponseChunk> first,
+            BiFunction<KeySpaceReader, Bytes, ResponseChunk> next,
+            HttpField contentType,
+            Function<KeySpaceReader, HttpField> extraHeader) {
+        return views.openView(consistency)
+                .thenCompose(view -> views.scan(exchange.client(), view, first).whenComplete((chunk, failure) -> {
+                    if (failure != null) {
+                        view.close();
+                        return;
+                    }
+                    new ChunkedResponse(
+                                    exchange,
+                                    from -> views.scan(exchange.client(), view, state -> next.apply(state, from)),
+                                    view::close)
+                            .start(chunk, contentType, extraHeader.apply(view));
+                }));
     }
 
     /** Starts the response. The extra header is omitted if an error is sent instead. */

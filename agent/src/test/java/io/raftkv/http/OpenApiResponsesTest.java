@@ -121,6 +121,7 @@ final class OpenApiResponsesTest {
                 KeyNamespace.DATA, List.of(), List.of(new Mutation.Put(Bytes.utf8("a"), Bytes.EMPTY))));
         call(200, "GET /admin/revisions");
         call(200, "GET /changes");
+        call(200, "GET /export");
         call(200, "POST /batch/get", "{'keys':['a','absent']}");
         for (String request : compacted) {
             call(410, request);

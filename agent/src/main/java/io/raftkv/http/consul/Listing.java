@@ -1,6 +1,7 @@
 package io.raftkv.http.consul;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.http.ListEncoder;
 import io.raftkv.http.ResponseChunk;
 import io.raftkv.statemachine.KeySpaceReader;
 

@@ -4,6 +4,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
 import io.raftkv.api.kv.ChangesResponse;
+import io.raftkv.api.kv.KeysResponse;
 import io.raftkv.auth.Caller;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
@@ -12,12 +13,14 @@ import io.raftkv.command.Condition;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.KeyRange;
 import io.raftkv.command.Mutation;
+import io.raftkv.http.ChunkedResponse;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.QueryParameters;
-import io.raftkv.node.KvService;
+import io.raftkv.http.ResponseChunk;
 import io.raftkv.node.ListPage;
 import io.raftkv.node.ListQuery;
 import io.raftkv.node.ReadConsistency;
+import io.raftkv.node.TransactionService;
 import io.raftkv.node.expiry.SessionService;
 import io.raftkv.node.revision.RevisionReader;
 import io.raftkv.node.watch.WatchHub;
@@ -33,7 +36,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.eclipse.jetty.http.HttpField;
 
 /**
  * Authorizes every key access by an endpoint. Permissions are checked before a key is looked up, so a denial reveals
@@ -45,13 +50,16 @@ public final class AuthorizingKvService {
     /** The range for watches that only wait for a timeout. It contains no key, so any caller may watch it. */
     static final KeyRange NO_KEY = KeyRange.only(Bytes.EMPTY);
 
-    private final KvService kv;
+    private final InstrumentedKvService kv;
+    private final TransactionService views;
     private final SessionService sessions;
     private final Optional<WatchHub> watches;
 
     /** @param watches empty if watches are disabled */
-    public AuthorizingKvService(KvService kv, SessionService sessions, Optional<WatchHub> watches) {
+    public AuthorizingKvService(
+            InstrumentedKvService kv, TransactionService views, SessionService sessions, Optional<WatchHub> watches) {
         this.kv = kv;
+        this.views = views;
         this.sessions = sessions;
         this.watches = watches;
     }
@@ -148,6 +156,25 @@ public final class AuthorizingKvService {
             long pinned = revision.orElse(view.header().revision());
             return ListPage.read(RevisionReader.at(view, pinned, query.range()), pinned, query);
         });
+    }
+
+    /** Responds with a range of any size at one revision. If the future fails, nothing has been sent. */
+    CompletableFuture<?> export(
+            Exchange exchange,
+            KeyRange range,
+            ReadConsistency consistency,
+            BiFunction<KeySpaceReader, Bytes, ResponseChunk> chunks) {
+        requireReadable(exchange.caller(), range, "list");
+        return kv.recordList(() -> ChunkedResponse.fromView(
+                exchange,
+                views,
+                consistency,
+                view -> chunks.apply(view, Bytes.EMPTY),
+                chunks,
+                Exchange.JSON,
+                view -> new HttpField(
+                        KeysResponse.REVISION_HEADER,
+                        Long.toString(view.header().revision()))));
     }
 
     /** See {@link ChangePageScan#read}. */

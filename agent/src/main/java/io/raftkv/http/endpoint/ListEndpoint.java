@@ -4,8 +4,10 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.raftkv.api.Json;
 import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.KeyRange;
 import io.raftkv.http.Exchange;
+import io.raftkv.http.ListEncoder;
 import io.raftkv.http.PercentEncoding;
 import io.raftkv.http.QueryParameters;
 import io.raftkv.node.ListItem;
@@ -25,7 +27,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/** Serves the paginated listings: {@code GET /keys} in key order, and {@code GET /changes} in revision order. */
+/** Serves {@code GET /keys} and {@code GET /export} in key order, and {@code GET /changes} in revision order. */
 public final class ListEndpoint {
     static final int LIMIT_DEFAULT = 1000;
     static final int LIMIT_MAX = 10_000;
@@ -57,6 +59,19 @@ public final class ListEndpoint {
         exchange.respondWhen(
                 pinned ? kv.listAt(exchange, query, revision, consistency) : kv.list(exchange, query, consistency),
                 respond);
+    }
+
+    void export(Exchange exchange) {
+        KeyRange range = range(exchange.parameters());
+        exchange.respondOnFailure(kv.export(
+                exchange, range, ConsistencyParameterParser.parse(exchange), (view, from) -> {
+                    ListEncoder list = new ListEncoder(from);
+                    view.scan(KeyNamespace.DATA, list.remaining(range), false, (key, value) -> {
+                        list.add(json -> writeItem(json, ListItem.of(key, value), kv), key.successor());
+                        return !list.isFull();
+                    });
+                    return list.finish();
+                }));
     }
 
     void changes(Exchange exchange) {

@@ -63,6 +63,8 @@ public final class Routes {
                                         "consistency",
                                         "revision",
                                         "pin_revision"),
+                        Route.of("GET", "/export", Role.READ, list::export)
+                                .withParameters("prefix", "start", "end", "consistency"),
                         Route.of("GET", "/changes", Role.READ, list::changes)
                                 .withParameters("prefix", "start", "end", "after", "limit"),
                         Route.of("GET", RoutePaths.WATCH, Role.READ, watch::watch)

@@ -14,7 +14,6 @@ import io.raftkv.http.EtcdError;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.GrpcStatus;
 import io.raftkv.http.QueryParameters;
-import io.raftkv.http.ResponseChunk;
 import io.raftkv.http.endpoint.AuthorizingKvService;
 import io.raftkv.http.endpoint.InstrumentedKvService;
 import io.raftkv.http.etcd.proto.Etcd;
@@ -29,7 +28,6 @@ import io.raftkv.node.watch.WatchSink;
 import io.raftkv.node.watch.WatchSubscription;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.statemachine.KeySpaceReader;
-import io.raftkv.statemachine.KeySpaceView;
 import io.raftkv.statemachine.RangeTransactionEvaluator;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -96,25 +94,14 @@ final class AuthorizingEtcdService {
     CompletableFuture<?> list(Exchange exchange, RangeOperation.Read read, long revision, boolean serializable) {
         require(exchange.caller(), Role.READ, read.range());
         RangeListing listing = new RangeListing(read, revision);
-        return metrics.recordList(() -> transactions
-                .openView(consistency(serializable))
-                .thenCompose(view -> transactions
-                        .scan(exchange.client(), view, state -> listing.first(state, responses, counter))
-                        .whenComplete((first, failure) -> {
-                            if (failure == null) {
-                                stream(exchange, listing, view, first);
-                            } else {
-                                view.close();
-                            }
-                        })));
-    }
-
-    private void stream(Exchange exchange, RangeListing listing, KeySpaceView view, ResponseChunk first) {
-        new ChunkedResponse(
-                        exchange,
-                        from -> transactions.scan(exchange.client(), view, state -> listing.next(state, from)),
-                        view::close)
-                .start(first, GrpcStatus.CONTENT_TYPE, Exchange.NO_BUFFERING);
+        return metrics.recordList(() -> ChunkedResponse.fromView(
+                exchange,
+                transactions,
+                consistency(serializable),
+                state -> listing.first(state, responses, counter),
+                listing::next,
+                GrpcStatus.CONTENT_TYPE,
+                state -> Exchange.NO_BUFFERING));
     }
 
     /** @param requests the request for each of the transaction's operations, all of which only read */

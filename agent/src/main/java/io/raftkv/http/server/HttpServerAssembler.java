@@ -284,7 +284,8 @@ final class HttpServerAssembler {
         StorageMetrics storage = new StorageMetrics(metrics, config.cache().enabled());
         Function<KvService, InstrumentedKvService> instrumented =
                 keys -> new InstrumentedKvService(keys, storage, metrics.raft(), metrics.usage(), slow);
-        AuthorizingKvService authorizingKv = new AuthorizingKvService(instrumented.apply(kv), sessions, watches);
+        AuthorizingKvService authorizingKv =
+                new AuthorizingKvService(instrumented.apply(kv), revisions.transactions(), sessions, watches);
         WatchWriteScheduler writeScheduler = new WatchWriteScheduler();
         WatchMetrics watchMetrics = new WatchMetrics(
                 metrics,

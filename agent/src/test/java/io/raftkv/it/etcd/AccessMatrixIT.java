@@ -84,6 +84,7 @@ final class AccessMatrixIT {
     private static final List<Route> ROUTES = List.of(
             new Route(Access.READ, "GET", "/keys/app/k", ""),
             new Route(Access.READ, "GET", "/keys?prefix=app/", ""),
+            new Route(Access.READ, "GET", "/export?prefix=app/", ""),
             new Route(Access.READ, "POST", "/batch/get", "{'keys':['app/k']}"),
             new Route(Access.READ, "GET", "/watch?prefix=app/", ""),
             new Route(Access.WRITE, "DELETE", "/keys/app/k", ""),

@@ -200,7 +200,7 @@ final class FakeKeys {
             }
             if (keys.size() == limit) {
                 String last = new String(lastKey(keys), StandardCharsets.UTF_8);
-                return new KeysResponse(keys, keys.size(), true, last, percentEncoded);
+                return new KeysResponse(keys, keys.size(), true, last, percentEncoded, cluster.revision);
             }
             byte[] key = each.getKey().unsafeArray();
             StoredEntry entry = each.getValue();
@@ -220,7 +220,7 @@ final class FakeKeys {
                 keys.add(item.get("key"));
             }
         }
-        return new KeysResponse(keys, keys.size(), false, null, percentEncoded);
+        return new KeysResponse(keys, keys.size(), false, null, percentEncoded, cluster.revision);
     }
 
     private static byte[] lastKey(List<JsonNode> keys) {

@@ -10,6 +10,15 @@ import java.util.List;
  *     UTF-8 is percent-encoded in a string, and has {@code key_encoding: "base64"} in an object
  * @param nextCursor the {@code cursor} for the next page; absent on the last page
  * @param percentEncoded the indexes of the percent-encoded keys; absent if there are none
+ * @param revision the revision at which the page was read; 0 if the range cannot contain a key
  */
 public record KeysResponse(
-        List<JsonNode> keys, int count, boolean hasMore, String nextCursor, List<Integer> percentEncoded) {}
+        List<JsonNode> keys,
+        int count,
+        boolean hasMore,
+        String nextCursor,
+        List<Integer> percentEncoded,
+        long revision) {
+    /** Carries the revision of a response to {@code GET /export}. */
+    public static final String REVISION_HEADER = "X-Raftkv-Revision";
+}

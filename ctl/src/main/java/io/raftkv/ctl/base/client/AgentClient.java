@@ -49,6 +49,7 @@ import io.raftkv.backup.BackupStart.Continuation;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.CtlException;
 import java.io.Closeable;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -520,6 +521,21 @@ public final class AgentClient implements Closeable {
 
     public KeysResponse keys(KeyQuery query) {
         return get(query.target(), KeysResponse.class);
+    }
+
+    /** Opens an export on an agent that has already responded, if possible. Returns empty if that fails. */
+    public Optional<ExportStream> export(String prefix) {
+        HttpCall call = HttpCall.get("/export?prefix=" + KeyUrlEncoder.encodeQuery(prefix));
+        Endpoint endpoint = endpoints.stream()
+                .filter(transport::hasIdleConnection)
+                .findFirst()
+                .orElse(endpoints.get(0));
+        try {
+            RequestSender sender = new RequestSender(List.of(endpoint), transport, guard, token);
+            return Optional.of(new ExportStream(sender.stream(call, timeout, timeout)));
+        } catch (CtlException | IOException unavailable) {
+            return Optional.empty();
+        }
     }
 
     /** Opens a watch on the first agent. The client's timeout applies only until the stream starts. */

@@ -37,6 +37,10 @@ public record KeyQuery(
         return new KeyQuery(prefix, start, end, reverse, values, stale, nextLimit, Optional.of(nextCursor), revision);
     }
 
+    public KeyQuery from(Optional<String> key) {
+        return new KeyQuery(prefix, key, end, reverse, values, stale, limit, cursor, revision);
+    }
+
     public KeyQuery atRevision(long exact) {
         return new KeyQuery(prefix, start, end, reverse, values, stale, limit, cursor, new ReadRevision.Exact(exact));
     }

@@ -398,10 +398,10 @@ public final class KvCommand extends GroupCommand {
                             .<ReadRevision>map(ReadRevision.Exact::new)
                             .orElse(consistent ? new ReadRevision.FirstPage() : ReadRevision.LATEST));
             if (search.isGiven()) {
-                printMatches(invocation.output(), new KeyPager(invocation.client(), query, 0), withValues);
+                printMatches(invocation.output(), new KeyPager(invocation.client()::keys, query, 0), withValues);
                 return ExitCode.OK;
             }
-            KeyPager pages = new KeyPager(invocation.client(), query, limit);
+            KeyPager pages = new KeyPager(invocation.client()::keys, query, limit);
             List<JsonNode> keys = new ArrayList<>();
             for (Optional<JsonNode> next = pages.next(); next.isPresent(); next = pages.next()) {
                 keys.add(next.get());

@@ -1,12 +1,11 @@
 package io.raftkv.ctl.feature.kv;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.ctl.base.client.KeyQuery;
 import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.ProgressBar;
@@ -14,8 +13,9 @@ import io.raftkv.ctl.base.output.TerminalEscaper;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefixResolver;
-import io.raftkv.ctl.service.keys.KeyPager;
+import io.raftkv.ctl.service.keys.KeyCursor;
 import io.raftkv.ctl.service.keys.KeyRecord;
+import io.raftkv.ctl.service.keys.KeyScan;
 import io.raftkv.ctl.service.keys.LosslessUtf8;
 import io.raftkv.disk.OutputFile;
 import io.raftkv.disk.OutputMode;
@@ -45,12 +45,11 @@ import picocli.CommandLine.Parameters;
         name = "export",
         description = {
             "Export keys as NDJSON, or as files in a directory tree.",
-            "NDJSON records include a key's flags, and its remaining TTL as 'ttl_ms'; a directory export preserves"
-                    + " neither. Keys that are deleted when their session ends are skipped. Keys that a Consul session"
+            "All keys are read at one revision. NDJSON records include a key's flags, and its remaining TTL as"
+                    + " 'ttl_ms'. Keys that are deleted when their session ends are skipped. Keys that a Consul session"
                     + " releases when it ends are exported without their holder.",
-            "Keys are read in pages. Each page is consistent, but the export as a whole is not. For a point-in-time"
-                    + " copy, use 'raftkvctl backup create'.",
-            "Exits with code 3 if a key cannot be written as a file."
+            "Exits with code 3 if a key, its TTL or its flags cannot be written as a file, or if one revision could not"
+                    + " be kept. That can happen in a busy cluster with a 1.6.0 agent, or after an interrupted response."
         },
         footer = {"raftkvctl kv export keys.ndjson", "raftkvctl kv export --prefix config/ --dir exported-config"})
 final class KvExportCommand extends CtlCommand {
@@ -73,6 +72,12 @@ final class KvExportCommand extends CtlCommand {
             description = "Export only keys with this prefix. With --dir, the prefix is removed from the file names.")
     private String prefix;
 
+    @Option(names = "--drop-ttl", description = "With --dir, accept that files do not preserve TTLs.")
+    private boolean dropTtl;
+
+    @Option(names = "--accept-incomplete", description = "With --dir, accept that files do not preserve flags.")
+    private boolean dropFlags;
+
     private record RejectedKey(String key, String reason) {}
 
     /**
@@ -91,43 +96,48 @@ final class KvExportCommand extends CtlCommand {
             prefix = file;
             file = null;
         } else if (file != null && directory != null) {
-            invocation.warn("'" + file + "' is ignored, because --dir is given; to select keys, use --prefix");
+            throw new CtlException(ExitCode.USAGE, "specify FILE or --dir, not both", "to select keys, use --prefix");
         }
-        KeyQuery query = KeyQuery.ofPrefix(
-                KeyPrefixResolver.choose(invocation, null, prefix), true, KeyPager.firstPageSize(true));
-        KeyPager pages = new KeyPager(invocation.client(), query, 0);
+        KeyScan keys = new KeyScan(
+                invocation.client(),
+                KeyPrefixResolver.choose(invocation, null, prefix).orElse(""));
 
         Summary summary;
         try (ProgressBar progress = invocation.output().progress("export", 0)) {
-            summary = directory != null ? toDirectory(pages, progress) : toFile(invocation, pages, progress);
+            summary = directory != null ? toDirectory(keys, progress) : toFile(invocation, keys, progress);
         }
         for (RejectedKey rejectedKey : summary.refused()) {
             invocation.warn(rejectedKey.key() + ": " + rejectedKey.reason());
-        }
-        if (directory != null && summary.withTtl() > 0) {
-            invocation.warn(ExpiryFormat.keys(summary.withTtl(), "has", "have")
-                    + " a TTL, which a directory export does not preserve; to keep TTLs, export without"
-                    + " --dir");
-        }
-        if (directory != null && summary.withFlags() > 0) {
-            invocation.warn(ExpiryFormat.keys(summary.withFlags(), "has", "have")
-                    + " flags, which a directory export does not preserve; to keep flags, export without --dir");
         }
         String message = "exported " + summary.exported() + " keys"
                 + (summary.ofSessions() > 0 ? ", " + summary.ofSessions() + " skipped (attached to sessions)" : "")
                 + "  " + HumanSize.format(summary.bytes());
         invocation.print(
                 CommandReport.of("ExportSummary", summary).line(message).name(String.valueOf(summary.exported())));
+        if (keys.isMixed()) {
+            throw new CtlException(ExitCode.PARTIAL, KeyScan.MIXED_PROBLEM, KeyScan.MIXED_REMEDY);
+        }
+        requirePreserved(dropTtl ? 0 : summary.withTtl(), "a TTL", Hazard.LOST_TTL);
+        requirePreserved(dropFlags ? 0 : summary.withFlags(), "flags", Hazard.INCOMPLETE);
         return summary.refused().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
-    private Summary toFile(Invocation invocation, KeyPager pages, ProgressBar progress) throws IOException {
+    /** The keys are streamed, so the loss is known only after the files are written. */
+    private void requirePreserved(long keys, String attribute, Hazard hazard) {
+        if (directory != null && keys > 0) {
+            String problem = ExpiryFormat.keys(keys, "has ", "have ") + attribute;
+            throw hazard.refusal(
+                    ExitCode.PARTIAL, problem + ", which the files do not preserve", "export without --dir");
+        }
+    }
+
+    private Summary toFile(Invocation invocation, KeyCursor keys, ProgressBar progress) throws IOException {
         Path path = TildeExpander.of(file == null ? "-" : file);
         String outcome = UserPath.isStream(path) ? "the export is incomplete" : file + " was not written";
         try (OutputFile target = invocation.output().openFile(path, OutputMode.PRIVATE_IF_NEW);
                 InterruptHook ignored = InterruptHook.withMessage(
                         invocation.output(), () -> "interrupted: " + outcome + "; run the command again")) {
-            Summary summary = copy(pages, progress, "keys", item -> {
+            Summary summary = copy(keys, progress, "keys", item -> {
                 String line = Json.mapper().writeValueAsString(item.toJson());
                 target.stream().write((TerminalEscaper.escapeMessage(line) + "\n").getBytes(StandardCharsets.UTF_8));
                 return Optional.empty();
@@ -137,9 +147,9 @@ final class KvExportCommand extends CtlCommand {
         }
     }
 
-    private Summary toDirectory(KeyPager pages, ProgressBar progress) throws IOException {
+    private Summary toDirectory(KeyCursor keys, ProgressBar progress) throws IOException {
         DirectoryTarget target = new DirectoryTarget(directory, prefix == null ? "" : prefix);
-        return copy(pages, progress, "files", item -> target.write(item.key(), item.value()));
+        return copy(keys, progress, "files", item -> target.write(item.key(), item.value()));
     }
 
     private interface Target {
@@ -148,15 +158,15 @@ final class KvExportCommand extends CtlCommand {
     }
 
     /** @param unit the unit shown in progress updates */
-    private static Summary copy(KeyPager pages, ProgressBar progress, String unit, Target target) throws IOException {
+    private static Summary copy(KeyCursor keys, ProgressBar progress, String unit, Target target) throws IOException {
         List<RejectedKey> refused = new ArrayList<>();
         long count = 0;
         long bytes = 0;
         long withTtl = 0;
         long withFlags = 0;
         long ofSessions = 0;
-        for (Optional<JsonNode> next = pages.next(); next.isPresent(); next = pages.next()) {
-            KeyRecord item = KeyRecord.parse(next.get());
+        for (Optional<KeyRecord> next = keys.next(); next.isPresent(); next = keys.next()) {
+            KeyRecord item = next.get();
             if (item.isOfSession()) {
                 ofSessions++;
                 continue;

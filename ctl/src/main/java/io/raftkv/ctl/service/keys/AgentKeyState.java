@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * The keys that an agent serves.
  *
- * @param revision empty for the live keys, for which each page of a list is consistent, but the whole list is not.
+ * @param revision empty for the live keys, which are listed by a {@link KeyScan}.
  *     At a revision, TTLs count from now, because the history does not record the service clock
  */
 public record AgentKeyState(AgentClient client, Optional<Long> revision) implements KeyState {
@@ -20,8 +20,11 @@ public record AgentKeyState(AgentClient client, Optional<Long> revision) impleme
 
     @Override
     public KeyCursor list(String prefix) {
+        if (revision.isEmpty()) {
+            return new KeyScan(client, prefix);
+        }
         KeyQuery query = KeyQuery.ofPrefix(Optional.of(prefix), true, KeyPager.firstPageSize(true));
-        KeyPager pages = new KeyPager(client, revision.map(query::atRevision).orElse(query), 0);
+        KeyPager pages = new KeyPager(client::keys, query.atRevision(revision.get()), 0);
         return () -> pages.next().map(KeyRecord::parse);
     }
 

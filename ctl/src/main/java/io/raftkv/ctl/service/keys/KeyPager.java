@@ -1,29 +1,32 @@
 package io.raftkv.ctl.service.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.kv.KeysResponse;
-import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.KeyQuery;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.DaemonThreads;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.function.Function;
 
 /**
  * Iterates over a key range one page at a time. The next page is prefetched while the current page is consumed, so at
  * most two pages are in memory. Not thread-safe.
  */
 public final class KeyPager {
-    private static final int KEYS_PER_PAGE = 1000;
+    static final int KEYS_PER_PAGE = 1000;
     private static final int FIRST_PAGE_WITH_VALUES = 50;
     /** The target size of a page with values, regardless of the size of each value. */
     private static final long TARGET_PAGE_BYTES = 4L * 1024 * 1024;
 
-    private final AgentClient client;
+    private final Function<KeyQuery, KeysResponse> source;
     private final long limit;
     private final Deque<JsonNode> page = new ArrayDeque<>();
     private KeyQuery query;
@@ -31,9 +34,18 @@ public final class KeyPager {
     private boolean lastPage;
     private long returned;
 
+    /** The name of a key that is not UTF-8, in an encoding. */
+    public static final class EncodedName extends TextNode {
+        private static final long serialVersionUID = 1L;
+
+        public EncodedName(String text) {
+            super(text);
+        }
+    }
+
     /** @param limit the maximum number of keys, or 0 for no limit */
-    public KeyPager(AgentClient client, KeyQuery query, long limit) {
-        this.client = client;
+    public KeyPager(Function<KeyQuery, KeysResponse> source, KeyQuery query, long limit) {
+        this.source = source;
         this.limit = limit;
         this.query = query;
     }
@@ -55,9 +67,15 @@ public final class KeyPager {
     }
 
     private void load() {
-        KeysResponse response = prefetch == null ? client.keys(query) : await(prefetch);
+        KeysResponse response = prefetch == null ? source.apply(query) : await(prefetch);
         prefetch = null;
-        page.addAll(response.keys());
+        List<JsonNode> keys = new ArrayList<>(response.keys());
+        if (response.percentEncoded() != null) {
+            response.percentEncoded()
+                    .forEach(index ->
+                            keys.set(index, new EncodedName(keys.get(index).textValue())));
+        }
+        page.addAll(keys);
         lastPage = !response.hasMore() || response.nextCursor() == null;
         if (!lastPage) {
             query = query.after(response.nextCursor(), nextPageSize(response));
@@ -68,7 +86,7 @@ public final class KeyPager {
     }
 
     private FutureTask<KeysResponse> fetch(KeyQuery next) {
-        FutureTask<KeysResponse> task = new FutureTask<>(() -> client.keys(next));
+        FutureTask<KeysResponse> task = new FutureTask<>(() -> source.apply(next));
         DaemonThreads.start("next-page", task);
         return task;
     }
@@ -80,7 +98,7 @@ public final class KeyPager {
             Thread.currentThread().interrupt();
             throw new CtlException(ExitCode.INTERRUPTED, "interrupted while waiting for a page of keys", null, e);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof CtlException failure) {
+            if (e.getCause() instanceof RuntimeException failure) {
                 throw failure;
             }
             throw new IllegalStateException("a page of keys could not be fetched", e.getCause());

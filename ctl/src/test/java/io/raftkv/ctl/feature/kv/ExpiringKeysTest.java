@@ -108,8 +108,7 @@ final class ExpiringKeysTest {
         putOneOfEachKind();
         Path tree = home.resolve("tree");
 
-        assertThat(run("kv export --dir " + tree).err())
-                .contains("1 key has a TTL, which a directory export does not preserve");
+        assertThat(run("kv export --dir " + tree).err()).contains("1 key has a TTL, which the files do not preserve");
         assertThat(tree.toFile().list()).containsExactlyInAnyOrder("plain", "timed");
     }
 

@@ -244,7 +244,9 @@ final class KvTransferCommandTest {
         CtlRun run = setup().run("kv", "export", "--quiet");
 
         assertThat(run.outLines()).hasSize(3000).isSorted();
-        assertThat(cluster.node(1).requests()).hasSize(4).allMatch(request -> request.startsWith("GET /keys?"));
+        assertThat(cluster.node(1).requests())
+                .hasSize(4)
+                .allMatch(request -> request.matches("GET /(keys|export)\\?.*"));
     }
 
     @Test

@@ -1,17 +1,16 @@
-package io.raftkv.http.consul;
+package io.raftkv.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.raftkv.api.Json;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyRange;
-import io.raftkv.http.ResponseChunk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 
 /** Encodes one chunk of a JSON array. Only the last chunk closes the array, so a truncated list is not valid JSON. */
-final class ListEncoder {
+public final class ListEncoder {
     /** A list below this size is sent in one piece. */
     private static final int FIRST_CHUNK_BYTES = 256 << 10;
     /** Later chunks fit into the first chunk's reservation in the response budget, unless an element is large. */
@@ -24,12 +23,12 @@ final class ListEncoder {
     private Bytes position;
 
     @FunctionalInterface
-    interface Element {
+    public interface Element {
         void writeTo(JsonGenerator json) throws IOException;
     }
 
     /** Starts a chunk at a key, which is empty for the list's first chunk. */
-    ListEncoder(Bytes from) {
+    public ListEncoder(Bytes from) {
         position = from;
         first = from.isEmpty();
         empty = first;
@@ -41,12 +40,12 @@ final class ListEncoder {
     }
 
     /** Returns the part of a range that the list does not cover yet. */
-    KeyRange remaining(KeyRange range) {
+    public KeyRange remaining(KeyRange range) {
         return range.intersect(new KeyRange(position, null));
     }
 
     /** Adds an element that covers the keys before {@code next}. */
-    void add(Element element, Bytes next) {
+    public void add(Element element, Bytes next) {
         write(out -> out.writeRaw(empty ? '[' : ','));
         write(element);
         empty = false;
@@ -54,16 +53,16 @@ final class ListEncoder {
     }
 
     /** Returns whether neither this chunk nor an earlier chunk has an element. */
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return empty;
     }
 
-    boolean isFull() {
+    public boolean isFull() {
         return body.size() + json.getOutputBuffered() >= (first ? FIRST_CHUNK_BYTES : CHUNK_BYTES);
     }
 
     /** Returns the chunk, which ends the list unless it is full. */
-    ResponseChunk finish() {
+    public ResponseChunk finish() {
         boolean last = !isFull();
         if (last) {
             write(out -> out.writeRaw(empty ? "[]" : "]"));
