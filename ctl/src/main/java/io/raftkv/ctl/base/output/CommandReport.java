@@ -22,7 +22,11 @@ public final class CommandReport {
     private final String kind;
     private Object data;
     private final List<Part> parts = new ArrayList<>();
-    private final List<String> names = new ArrayList<>();
+    private final List<Name> names = new ArrayList<>();
+    private boolean nameList;
+
+    /** @param encoded whether the text is the encoding of a binary name, and may therefore equal another name */
+    record Name(String text, boolean encoded) {}
 
     private CommandReport(String kind, Object data) {
         this.kind = Objects.requireNonNull(kind, "kind");
@@ -93,12 +97,26 @@ public final class CommandReport {
     }
 
     public CommandReport name(String name) {
-        names.add(name);
+        return name(name, false);
+    }
+
+    public CommandReport name(String text, boolean encoded) {
+        names.add(new Name(text, encoded));
         return this;
     }
 
+    /** Makes the names the default output, as with {@code -o name}. */
+    public CommandReport asNameList() {
+        nameList = true;
+        return this;
+    }
+
+    boolean isNameList() {
+        return nameList;
+    }
+
     public CommandReport names(List<String> more) {
-        names.addAll(more);
+        more.forEach(this::name);
         return this;
     }
 
@@ -117,7 +135,7 @@ public final class CommandReport {
         return data;
     }
 
-    List<String> names() {
+    List<Name> names() {
         return names;
     }
 

@@ -1,16 +1,21 @@
 package io.raftkv.ctl.base.output;
 
+import io.raftkv.api.ExitCode;
 import io.raftkv.disk.OutputFile;
 import io.raftkv.disk.OutputMode;
 import io.raftkv.disk.UserPath;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntSupplier;
+import java.util.regex.Pattern;
 
 /** Handles all command output. Results go to stdout in the selected format, and everything else goes to stderr. */
 public final class Output {
     private static final String CLEAR_SCREEN = "\033[H\033[2J";
+    /** Matches what shells and scripting languages treat as the end of a line, or drop from it. */
+    private static final Pattern BREAKS_LINE = Pattern.compile("[\\v\\x00\\x1c-\\x1e]");
 
     private final Console console;
     private final OutputFormat format;
@@ -18,6 +23,7 @@ public final class Output {
     private final Palette outPalette;
     private final Palette errPalette;
     private volatile boolean stdoutIsFile;
+    private volatile boolean namesOmitted;
 
     /** @param colors whether colors are allowed; they are used only on streams that are terminals */
     public Output(Console console, OutputFormat format, Verbosity verbosity, boolean colors) {
@@ -67,7 +73,7 @@ public final class Output {
         return OutputFile.of(path, console.out());
     }
 
-    /** Prints a result. */
+    /** Prints a result, and then calls {@link #requireAllNames}. */
     public void print(CommandReport report) {
         if (stdoutIsFile) {
             if (!isQuiet()) {
@@ -77,12 +83,13 @@ public final class Output {
         }
         switch (format) {
             case JSON -> console.out().println(ResultSerializer.json(report.kind(), report.data(), false));
-            case YAML -> console.out().print(ResultSerializer.yaml(report.kind(), report.data()));
+            case YAML -> console.out().print(forStdout(ResultSerializer.yaml(report.kind(), report.data())));
             case NAME -> printNames(report);
             case MARKDOWN -> printLines(report.markdown());
-            case TABLE, WIDE -> printLines(text(report));
+            case TABLE, WIDE -> printText(report);
         }
         console.out().flush();
+        requireAllNames();
     }
 
     /**
@@ -100,24 +107,59 @@ public final class Output {
     public void printStreamed(CommandReport report) {
         switch (format) {
             case JSON -> console.out().println(ResultSerializer.json(report.kind(), report.data(), true));
-            case YAML -> console.out().print("---\n" + ResultSerializer.yaml(report.kind(), report.data()));
+            case YAML -> console.out().print("---\n" + forStdout(ResultSerializer.yaml(report.kind(), report.data())));
             case NAME -> printNames(report);
             case MARKDOWN -> console.out().println(String.join("\n", report.markdown()) + "\n");
-            case TABLE, WIDE -> printLines(text(report));
+            case TABLE, WIDE -> printText(report);
         }
         console.out().flush();
     }
 
-    private List<String> text(CommandReport report) {
+    private void printText(CommandReport report) {
+        if (report.isNameList()) {
+            printNames(report);
+            return;
+        }
         IntSupplier columns = console.outTerminal() ? console.screen().columns() : () -> Integer.MAX_VALUE;
-        return report.text(format == OutputFormat.WIDE, outPalette, columns);
+        printLines(report.text(format == OutputFormat.WIDE, outPalette, columns));
     }
 
-    /** Prints one name per line. Names are escaped only on a terminal. */
+    /**
+     * Prints one name per line, escaped on a terminal. Elsewhere, a name that cannot be one exact line is omitted,
+     * because a script could not distinguish any escaped form from another name.
+     */
     private void printNames(CommandReport report) {
-        for (String name : report.names()) {
-            console.out().println(console.outTerminal() ? TerminalEscaper.escapeLine(name) : name);
+        for (CommandReport.Name name : report.names()) {
+            if (console.outTerminal()) {
+                console.out().println(TerminalEscaper.escapeLine(name.text()));
+            } else if (name.encoded() || BREAKS_LINE.matcher(name.text()).find()) {
+                namesOmitted = true;
+                warn("omitted a name that is not one line of text: " + TerminalEscaper.escapeLine(name.text()));
+            } else {
+                console.out().println(name.text());
+            }
         }
+    }
+
+    /** Ends the command with exit code 3 if a name was omitted. */
+    public void requireAllNames() {
+        if (namesOmitted) {
+            throw new CtlException(ExitCode.PARTIAL, "the list of names is incomplete", "use -o json");
+        }
+    }
+
+    /** Prints a user's value. It is exact in a pipe or file. On a terminal, it is escaped and ends with a newline. */
+    public void printValue(byte[] value) {
+        if (!console.outTerminal()) {
+            writeRaw(value);
+        } else if (value.length > 0) {
+            String text = new String(value, StandardCharsets.UTF_8);
+            printLine(text.endsWith("\n") ? text.substring(0, text.length() - 1) : text);
+        }
+    }
+
+    private String forStdout(String text) {
+        return console.outTerminal() ? TerminalEscaper.escapeMessage(text) : text;
     }
 
     private void printLines(List<String> lines) {
@@ -130,7 +172,7 @@ public final class Output {
         console.out().flush();
     }
 
-    /** Writes bytes unmodified, such as a value or an export stream. */
+    /** Writes bytes unmodified. */
     public void writeRaw(byte[] bytes) {
         console.out().write(bytes, 0, bytes.length);
         console.out().flush();

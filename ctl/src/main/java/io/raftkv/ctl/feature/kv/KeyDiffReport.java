@@ -117,6 +117,11 @@ final class KeyDiffReport {
                         + (listed.size() == limit ? "raise --limit" : "the output is too large, so select fewer keys"));
     }
 
+    /** Returns whether keys are missing for another reason than a limit that the user chose. */
+    boolean isIncomplete(boolean limitChosen) {
+        return omitted > 0 && !(limitChosen && listed.size() == limit);
+    }
+
     /** Returns the listed keys for structured output. */
     List<?> differences() {
         return listed;
@@ -138,7 +143,7 @@ final class KeyDiffReport {
                 listed,
                 omitted);
         CommandReport report = CommandReport.of("KeyDiff", data);
-        listed.forEach(key -> report.name(key.name()));
+        listed.forEach(key -> report.name(key.name(), key.keyEncoding() != null));
         if (values) {
             addDiffs(report);
         } else if (!listed.isEmpty()) {

@@ -28,6 +28,7 @@ import io.raftkv.ctl.feature.kv.KvCommand.KvGetCommand;
 import io.raftkv.ctl.feature.kv.KvCommand.KvListCommand;
 import io.raftkv.ctl.feature.kv.KvCommand.KvPutCommand;
 import io.raftkv.ctl.service.keys.KeyPager;
+import io.raftkv.ctl.service.keys.KeyPager.EncodedName;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import io.raftkv.ctl.service.keys.TtlSupportCheck;
 import io.raftkv.disk.OutputFile;
@@ -74,7 +75,7 @@ public final class KvCommand extends GroupCommand {
     @Command(
             name = "get",
             description = {
-                "Print a key's value to stdout, byte for byte.",
+                "Print a key's value, byte for byte. On a terminal, control characters are escaped.",
                 "With '-o wide', the command shows the key's revision, size, flags, and remaining TTL or session"
                         + " instead. With '-o json' or '-o yaml', the value is base64-encoded.",
                 "Up to 1000 keys are read at one revision. Several keys need '-o json', '-o yaml' or '-o wide'.",
@@ -130,8 +131,7 @@ public final class KvCommand extends GroupCommand {
             }
         }
 
-        /** @param revision {@code null} if the keys were not read at one revision */
-        private record Values(List<Value> keys, List<String> missing, Long revision) {}
+        private record Values(List<Value> keys, List<String> missing, long revision) {}
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
@@ -142,16 +142,19 @@ public final class KvCommand extends GroupCommand {
                     .map(exact -> invocation.client().readAt(key.bytes(), exact, stale))
                     .orElseGet(() -> invocation.client().read(key.bytes(), stale));
             int size = entry.value().length;
+            OutputFormat format = invocation.output().format();
+            if (file == null
+                    ? format == OutputFormat.TABLE
+                    : UserPath.isStandardOutput(file)
+                            && invocation.output().console().outTerminal()) {
+                invocation.output().printValue(entry.value());
+                return ExitCode.OK;
+            }
             if (file != null) {
                 try (OutputFile target = invocation.output().openFile(file, OutputMode.PRIVATE_IF_NEW)) {
                     target.commit(entry.value());
                 }
                 invocation.info(size + " bytes, revision " + entry.revision() + ", written to " + file);
-                return ExitCode.OK;
-            }
-            OutputFormat format = invocation.output().format();
-            if (format == OutputFormat.TABLE) {
-                writeRaw(invocation, entry.value());
                 return ExitCode.OK;
             }
             Table table = new KeyTable()
@@ -174,12 +177,7 @@ public final class KvCommand extends GroupCommand {
                     Stream.concat(Stream.of(key.text()), furtherKeys.stream()).toList();
             NamedKeys read = NamedKeys.read(
                     invocation.client(), names.stream().map(key::decode).toList(), revision.value(), stale);
-            if (read.revision().isEmpty()) {
-                invocation.warn(
-                        "this agent is older than 1.6.0, so the keys were read one by one, not at one revision");
-            }
-            Values values = new Values(
-                    new ArrayList<>(), new ArrayList<>(), read.revision().orElse(null));
+            Values values = new Values(new ArrayList<>(), new ArrayList<>(), read.revision());
             KeyTable table = new KeyTable();
             for (int i = 0; i < names.size(); i++) {
                 String name = names.get(i);
@@ -196,17 +194,10 @@ public final class KvCommand extends GroupCommand {
             invocation.print(CommandReport.of("KeyValueList", values)
                     .table(table.build(Column.left("REVISION"), Column.left("SIZE")))
                     .names(values.keys().stream().map(Value::key).toList()));
-            values.missing().forEach(name -> invocation.warn("no such key: " + name));
+            values.missing()
+                    .forEach(name ->
+                            invocation.warn("no such key: " + Cell.of(name).text()));
             return values.missing().isEmpty() ? ExitCode.OK : ExitCode.NOT_FOUND;
-        }
-
-        /** Writes the raw value. On a terminal, adds a missing newline so that the prompt starts on a new line. */
-        private static void writeRaw(Invocation invocation, byte[] value) {
-            invocation.output().writeRaw(value);
-            boolean lacksNewline = value.length > 0 && value[value.length - 1] != '\n';
-            if (lacksNewline && invocation.output().console().outTerminal()) {
-                invocation.output().writeRaw(new byte[] {'\n'});
-            }
         }
     }
 
@@ -322,6 +313,8 @@ public final class KvCommand extends GroupCommand {
                 "List keys in sorted order.",
                 "Keys are read in pages. Each page is consistent, but the whole list is consistent only with"
                         + " --consistent or --revision.",
+                "In a pipe or file, a name that is binary or has a line break is omitted, with exit code 3. Use"
+                        + " '--values -o json' to get every name.",
                 "--match and --grep print keys as they are found, so JSON and YAML have one document per key."
             },
             footer = {
@@ -422,7 +415,7 @@ public final class KvCommand extends GroupCommand {
                 if (!filter.test(next.get())) {
                     continue;
                 }
-                pending.add(search.needsValues() && !withValues ? next.get().get("key") : next.get());
+                pending.add(search.needsValues() && !withValues ? nameOf(next.get()) : next.get());
                 if (++found == limit) {
                     break;
                 }
@@ -436,19 +429,26 @@ public final class KvCommand extends GroupCommand {
             if (found == 0 || !pending.isEmpty()) {
                 output.printStreamed(report(pending, withValues));
             }
+            output.requireAllNames();
+        }
+
+        private static JsonNode nameOf(JsonNode key) {
+            JsonNode name = key.isTextual() ? key : key.path("key");
+            return key.has("key_encoding") ? new EncodedName(name.asText()) : name;
         }
 
         private static CommandReport report(List<JsonNode> keys, boolean withValues) {
             CommandReport report = CommandReport.of("KeyList", new Keys(keys, keys.size()));
             if (withValues) {
                 report.table(table(keys));
+            } else {
+                report.asNameList();
             }
             for (JsonNode key : keys) {
-                String name =
-                        key.isTextual() ? key.textValue() : key.path("key").asText();
-                report.name(name);
+                JsonNode name = nameOf(key);
+                report.name(name.asText(), name instanceof EncodedName);
                 if (!withValues) {
-                    report.line(Cell.of(name));
+                    report.line(name.asText());
                 }
             }
             return report;
@@ -459,7 +459,7 @@ public final class KvCommand extends GroupCommand {
             for (JsonNode each : keys) {
                 KeyRecord item = KeyRecord.parse(each);
                 String size = HumanSize.format(item.value().length);
-                table.add(each.path("key").asText(), item.revision(), size, item.life(), item.flags());
+                table.add(KeyRecord.text(item.key()), item.revision(), size, item.life(), item.flags());
             }
             return table.build(Column.right("REVISION"), Column.right("SIZE"));
         }

@@ -107,7 +107,7 @@ final class KvExportCommand extends CtlCommand {
             summary = directory != null ? toDirectory(keys, progress) : toFile(invocation, keys, progress);
         }
         for (RejectedKey rejectedKey : summary.refused()) {
-            invocation.warn(rejectedKey.key() + ": " + rejectedKey.reason());
+            invocation.warn(TerminalEscaper.escapeLine(rejectedKey.key()) + ": " + rejectedKey.reason());
         }
         String message = "exported " + summary.exported() + " keys"
                 + (summary.ofSessions() > 0 ? ", " + summary.ofSessions() + " skipped (attached to sessions)" : "")

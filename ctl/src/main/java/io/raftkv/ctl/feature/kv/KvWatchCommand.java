@@ -85,6 +85,7 @@ final class KvWatchCommand extends CtlCommand {
         resolvePrefix(invocation);
         if (command.isEmpty()) {
             printChanges(invocation);
+            invocation.output().requireAllNames();
         } else {
             runOnChange(invocation, program());
         }
@@ -184,7 +185,7 @@ final class KvWatchCommand extends CtlCommand {
                     value(change),
                     previousValue(change),
                     cause);
-            report.name(change.key());
+            report.name(key, change.keyEncoding() != null);
         }
         return report;
     }

@@ -9,23 +9,23 @@ import io.raftkv.ctl.base.client.StoredEntry;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * The result of reading several named keys.
  *
  * @param entries one element per key, in order; empty if the key does not exist
- * @param revision empty if an agent before 1.6.0 returned each key at its own revision
  */
-record NamedKeys(List<Optional<StoredEntry>> entries, Optional<Long> revision) {
+record NamedKeys(List<Optional<StoredEntry>> entries, long revision) {
     /** @param revision empty to read the current state */
     static NamedKeys read(AgentClient client, List<byte[]> keys, Optional<Long> revision, boolean stale) {
-        if (revision.isPresent()) {
-            return readEach(keys, key -> client.readAt(key, revision.get(), stale), revision);
+        if (revision.isEmpty()) {
+            return of(client.readAll(keys, stale));
         }
-        return unless(ErrorCode.UNKNOWN_PATH, () -> of(client.readAll(keys, stale)))
-                .orElseGet(() -> readEach(keys, key -> client.read(key, stale), Optional.empty()));
+        return new NamedKeys(
+                keys.stream()
+                        .map(key -> readAt(client, key, revision.get(), stale))
+                        .toList(),
+                revision.get());
     }
 
     private static NamedKeys of(BatchGetResponse response) {
@@ -36,23 +36,14 @@ record NamedKeys(List<Optional<StoredEntry>> entries, Optional<Long> revision) {
                                 .map(KeyRecord::parse)
                                 .map(key -> new StoredEntry(key.value(), key.revision(), key.life(), key.flags())))
                         .toList(),
-                Optional.of(response.revision()));
+                response.revision());
     }
 
-    private static NamedKeys readEach(List<byte[]> keys, Function<byte[], StoredEntry> read, Optional<Long> revision) {
-        return new NamedKeys(
-                keys.stream()
-                        .map(key -> unless(ErrorCode.KEY_NOT_FOUND, () -> read.apply(key)))
-                        .toList(),
-                revision);
-    }
-
-    /** Returns a request's result, or empty if the agent responds with the given error. */
-    private static <T> Optional<T> unless(ErrorCode code, Supplier<T> request) {
+    private static Optional<StoredEntry> readAt(AgentClient client, byte[] key, long revision, boolean stale) {
         try {
-            return Optional.of(request.get());
+            return Optional.of(client.readAt(key, revision, stale));
         } catch (AgentException e) {
-            if (e.errorCode() != code) {
+            if (e.errorCode() != ErrorCode.KEY_NOT_FOUND) {
                 throw e;
             }
             return Optional.empty();

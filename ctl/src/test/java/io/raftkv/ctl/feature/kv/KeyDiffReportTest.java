@@ -44,6 +44,8 @@ final class KeyDiffReportTest {
                 .contains("SHA-256 " + Sha256.of(new byte[1]), "1048576 bytes", "200000 bytes", "4 changed")
                 .doesNotContain("@@", "unlisted");
         assertThat(diff.truncationWarning()).contains("only 3 of 4 keys are listed; raise --limit");
+        assertThat(diff.isIncomplete(false)).isTrue();
+        assertThat(diff.isIncomplete(true)).isFalse();
     }
 
     @ParameterizedTest

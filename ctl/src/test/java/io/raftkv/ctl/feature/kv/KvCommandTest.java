@@ -11,6 +11,7 @@ import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,13 +77,9 @@ final class KvCommandTest {
         assertThat(run.err()).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldPrintExistingKeysAndExitFourIfAnotherIsMissing(boolean oldAgent) throws Exception {
+    @Test
+    void shouldPrintExistingKeysAndExitFourIfAnotherIsMissing() throws Exception {
         setup().run("kv", "put", "a", "1");
-        if (oldAgent) {
-            cluster.node(1).failNext(ErrorCode.UNKNOWN_PATH);
-        }
 
         CtlRun run = setup().run("kv", "get", "absent", "a", "-o", "json");
 
@@ -90,8 +87,44 @@ final class KvCommandTest {
         assertThat(run.code()).isEqualTo(ExitCode.NOT_FOUND);
         assertThat(document.path("keys").findValuesAsText("key")).containsExactly("a");
         assertThat(document.path("missing")).hasToString("[\"absent\"]");
-        assertThat(document.hasNonNull("revision")).isEqualTo(!oldAgent);
-        assertThat(run.err().contains("not at one revision")).isEqualTo(oldAgent);
+        assertThat(document.hasNonNull("revision")).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-o name", "-o table", "-o name --values", "--match *", "--grep v"})
+    void shouldPipeNoLineThatIsNotAListedKeysExactName(String options) {
+        for (String key : List.of("tmp/a\\n\tb", "tmp/x\nprod/db", "tmp/y\r", "tmp/y\0", "tmp/y\u2028", "tmp/z")) {
+            cluster.put(Bytes.utf8(key), new byte[] {'v'});
+        }
+        cluster.put(Bytes.wrap(new byte[] {'t', 'm', 'p', '/', '~', (byte) 0xff}), new byte[] {'v'});
+
+        CtlRun run = setup().run(("kv list tmp/ " + options).split(" "));
+
+        assertThat(run.out()).isEqualTo("tmp/a\\n\tb\ntmp/z\n");
+        assertThat(run.code()).isEqualTo(ExitCode.PARTIAL);
+        assertThat(run.err()).contains("tmp/x\\nprod/db", "-o json");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "get k",
+                "get k --to -",
+                "list",
+                "list --values",
+                "list --values -o yaml",
+                "list --values -o json",
+                "export"
+            })
+    void shouldSendNoControlSequenceToATerminal(String command) {
+        String hostile = "\033]52;c;eA==\007\u009b2J\r\u202e";
+        cluster.put(Bytes.utf8("k"), Bytes.utf8(hostile).unsafeArray());
+        cluster.put(Bytes.utf8("k" + hostile), Bytes.utf8("\u202e").unsafeArray());
+
+        CtlRun run = setup().terminal().environment("NO_COLOR", "1").run(("kv " + command).split(" "));
+
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
+        assertThat(run.out()).endsWith("\n").doesNotContainPattern("[\\p{Cc}\\p{Cf}&&[^\\n]]");
     }
 
     @Test

@@ -84,6 +84,18 @@ final class KvWatchCommandTest {
     }
 
     @Test
+    void shouldOmitNamesThatAScriptWouldMisread() throws IOException {
+        startNode("200 {'revision':3,'changes':[" + PUT.formatted("x\\nprod/db", "", 1)
+                + ",{'op':'put','key':'/w==','key_encoding':'base64','revision':2}," + PUT.formatted("b", "", 3)
+                + "]}\n");
+
+        CtlRun run = watch("a/", "--once", "-o", "name");
+
+        assertThat(run.outLines()).containsExactly("a/b");
+        assertThat(run.code()).isEqualTo(ExitCode.PARTIAL);
+    }
+
+    @Test
     void shouldPrintOneEscapedLinePerChange() throws IOException {
         startNode("200 {'reset':true}\n{'revision':3,'changes':[" + PUT.formatted("a", "x\\n\\u001b[2J", 1)
                 + ",{'op':'put','key':'/w==','key_encoding':'base64','omitted':true,'revision':2}]}\n");
