@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.bench;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.Cell;
@@ -102,8 +104,9 @@ public final class BenchCommand extends GroupCommand {
                 throw new CtlException(
                         ExitCode.USAGE, "--clients: expected numbers from 1 to " + CLIENTS_MAX + ", such as 1,64");
             }
-            measure(invocation, change, settings).ifPresent(result -> invocation.print(result.report()));
-            return ExitCode.OK;
+            Optional<BenchResult> result = measure(invocation, change, settings);
+            result.map(BenchResult::report).ifPresent(invocation::print);
+            return result.map(BenchResult::exitCode).orElse(ExitCode.OK);
         }
 
         private Duration measurementDuration() {
@@ -175,12 +178,12 @@ public final class BenchCommand extends GroupCommand {
                 throw new CtlException(
                         ExitCode.USAGE,
                         "the results cannot be compared, because they use different client counts",
-                        "raftkvctl bench compare " + before);
+                        command("raftkvctl bench compare %s", before));
             }
             invocation.print(report(new Comparison(earlier, later.get(), differences)));
             return differences.stream().anyMatch(each -> each.ratio() < REGRESSION_RATIO)
                     ? ExitCode.UNHEALTHY
-                    : ExitCode.OK;
+                    : later.get().exitCode();
         }
 
         private static List<Difference> differences(BenchResult earlier, BenchResult later) {

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.bench;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
@@ -37,13 +39,18 @@ record BenchResult(
         nodes = List.copyOf(nodes);
     }
 
+    /** Failed requests are missing from the throughput and the latencies. */
+    ExitCode exitCode() {
+        return parts.stream().anyMatch(part -> part.failed() > 0) ? ExitCode.PARTIAL : ExitCode.OK;
+    }
+
     /**
      * Reads a saved result.
      *
      * @throws CtlException if the file is not the output of {@code raftkvctl bench run -o json}
      */
     static BenchResult read(Path file) throws IOException {
-        String remedy = "raftkvctl bench run -o json > " + file;
+        String remedy = command("raftkvctl bench run -o json > %s", file);
         try {
             JsonNode document = Json.mapper().readTree(TextFileReader.read(file));
             if (!KIND.equals(document.path("kind").asText())) {

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.etcd;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.api.node.ReportedSetting;
@@ -59,7 +61,7 @@ record EtcdNodeSetup(
                         ExitCode.REFUSED,
                         id() + ": " + setting.key() + " is set by " + setting.origin()
                                 + ", which overrides the configuration file",
-                        "remove that setting, then: raftkvctl node restart " + id());
+                        command("remove that setting, then: raftkvctl node restart %s", id()));
             }
         }
     }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.kv;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.ctl.base.context.NamedRepository;
@@ -48,12 +50,16 @@ record ClusterArchives(
                     ExitCode.USAGE,
                     repository.location() + " has backups of " + clusters.size()
                             + " clusters, and no node is reachable to identify this cluster",
-                    "set the cluster ID in a context: raftkvctl context add NAME --cluster-id " + clusters.get(0)
-                            + " --endpoints URL");
+                    command(
+                            "set the cluster ID in a context: raftkvctl context add NAME --cluster-id %s --endpoints URL",
+                            clusters.get(0)));
         }
         String cluster = known.or(() -> clusters.stream().findFirst()).orElse("");
         if (!clusters.isEmpty() && !clusters.contains(cluster)) {
-            invocation.output().warnUnlessQuiet(repository.location() + " only has backups of other clusters");
+            throw new CtlException(
+                    ExitCode.NOT_COVERED,
+                    repository.location() + " only has backups of other clusters",
+                    "name this cluster's repository with --repo");
         }
         BranchTree tree = BranchTree.read(repository);
         BackupHistory history =
@@ -61,9 +67,8 @@ record ClusterArchives(
         if (!history.branches().containsAll(tree.branches(cluster))) {
             invocation
                     .output()
-                    .warnUnlessQuiet(
-                            "backups that are not known to be from the current branch are not read: raftkvctl backup branch list --repo "
-                                    + repository.location());
+                    .warnUnlessQuiet("backups that are not known to be from the current branch are not read: "
+                            + command("raftkvctl backup branch list --repo %s", repository.location()));
         }
         Optional<Path> configured = location.get().keyFile();
         Optional<Path> file = keyFile.file(invocation, configured);

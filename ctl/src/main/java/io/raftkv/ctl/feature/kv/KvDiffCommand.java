@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
             "Both states are read from the revision history if it covers the period. Otherwise, or with --repo, they are"
                     + " read from the repository's backups and the nodes' WALs. This machine then needs raftkv-agent and"
                     + " disk space for one unpacked backup chain and two copies of the selected keys.",
-            "Exits with code 0 whether or not keys differ, and with code 20 if the history does not cover the period's"
-                    + " start or end."
+            "Exits with code 0 whether or not keys differ, with code 3 if it omits keys that no --limit excludes, and"
+                    + " with code 20 if the history does not cover the period's start or end."
         },
         footer = {
             "raftkvctl kv diff --prefix config/ --since 2h",
@@ -68,7 +68,7 @@ final class KvDiffCommand extends CtlCommand {
         if (result.selectedKeys() == 0) {
             invocation.warn("no selected key existed at the period's start or end; check the keys and prefixes");
         }
-        return ExitCode.OK;
+        return result.diff().isIncomplete(isGiven("--limit")) ? ExitCode.PARTIAL : ExitCode.OK;
     }
 
     private Result read(

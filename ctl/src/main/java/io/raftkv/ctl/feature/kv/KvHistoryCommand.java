@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,7 +35,8 @@ import picocli.CommandLine.Option;
                     + " all of the cluster's data.",
             "Deletions caused by an expired TTL or the end of a session are marked. The history does not"
                     + " record who made a change; 'raftkvctl timeline' shows who changed many keys.",
-            "Exits with code 3 if a backup could not be read or no node was reachable."
+            "Exits with code 3 if a backup could not be read, no node was reachable, or the default"
+                    + " --limit hides changes."
         },
         footer = {
             "raftkvctl kv history config/color --values",
@@ -108,7 +110,8 @@ final class KvHistoryCommand extends CtlCommand {
         List<KeyHistoryItem> items = buffer.items();
         invocation.print(report(query, buffer, items));
         if (buffer.omitted() > 0) {
-            invocation.info(buffer.omitted()
+            complete &= isGiven("--limit");
+            invocation.warn(buffer.omitted()
                     + " older changes are not shown; raise --limit, or set --until to an earlier time");
         }
         new UndoHints(
@@ -175,7 +178,10 @@ final class KvHistoryCommand extends CtlCommand {
                     + (buffer.gaps().isEmpty() ? "" : " in the available history")
                     + "; use --since to search further back");
         }
-        changes.stream().map(KeyEvent::key).distinct().forEach(report::name);
+        changes.stream()
+                .map(event -> Map.entry(event.key(), !event.isText()))
+                .distinct()
+                .forEach(name -> report.name(name.getKey(), name.getValue()));
         return report;
     }
 

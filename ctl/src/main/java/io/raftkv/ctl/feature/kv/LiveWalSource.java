@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.kv;
 
+import static io.raftkv.ctl.base.output.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.WalResponse;
 import io.raftkv.backup.BackupProgressListener;
@@ -35,7 +37,7 @@ record LiveWalSource(String id, AgentClient agent, LiveWalRange log, boolean led
     static LiveWalSource choose(Invocation invocation, ClusterStatus status) {
         if (status.clusterId() == null || status.epoch() == null) {
             throw new CtlException(
-                    ExitCode.FAILURE, "no node is reachable", "raftkvctl status --context " + status.name());
+                    ExitCode.FAILURE, "no node is reachable", command("raftkvctl status --context %s", status.name()));
         }
         boolean led = status.hasLeader();
         List<SourceNode> nodes = led ? SourceNode.inPreferenceOrder(status) : SourceNode.mostUpToDateFirst(status);

@@ -98,6 +98,9 @@ final class CommandSupervisor {
                     command.name() + " was stopped, because the lock " + lock.key() + " was lost: " + stopped.get(),
                     "check how far the command got before you run it again, and whether the cluster is healthy and your token is valid; raftkvctl runbook show lock");
         }
+        if (!allExited && process.exitValue() == 0) {
+            throw new CtlException(ExitCode.PARTIAL, command.name() + " succeeded, but its processes outlive the lock");
+        }
         return process.exitValue();
     }
 
