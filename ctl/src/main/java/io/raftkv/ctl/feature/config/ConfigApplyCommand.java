@@ -143,7 +143,7 @@ final class ConfigApplyCommand extends SetupCommand {
                     throw new CtlException(
                             ExitCode.REFUSED,
                             node.id() + " is down, so its configuration file cannot be located",
-                            "raftkvctl doctor shows how to bring " + node.id() + " back or replace it");
+                            "raftkvctl doctor shows how to bring the node back or replace it");
                 });
     }
 

@@ -3,8 +3,10 @@ package io.raftkv.ctl.feature.data;
 import static io.raftkv.ctl.base.output.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.Quorum;
 import io.raftkv.api.node.SnapshotResponse;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.cluster.SourceNode;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -116,7 +118,10 @@ public final class SnapshotCommand extends GroupCommand {
             if (created.warning() != null) {
                 invocation.warn(created.warning());
             }
-            return created.warning() == null || status.hasLeader() ? ExitCode.OK : ExitCode.PARTIAL;
+            // A leader keeps its role for a moment after it has lost quorum.
+            long voting = status.nodes().stream().filter(NodeStatus::votes).count();
+            boolean confirmed = status.hasLeader() && new Quorum(status.voters()).isReachedBy(voting);
+            return confirmed || created.warning() == null ? ExitCode.OK : ExitCode.PARTIAL;
         }
 
         /**
