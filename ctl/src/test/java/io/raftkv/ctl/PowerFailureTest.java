@@ -100,6 +100,15 @@ final class PowerFailureTest {
                 .withEachFsyncFailing("spare-room");
     }
 
+    /** In a whole command, the fsync of a later file would hide a missing fsync. */
+    @Test
+    void shouldMakeASingleNewFileOfARepositoryDurable() throws IOException {
+        String repository = home.toString();
+
+        record(() -> DirectoryStorage.of(Path.of(repository)).create("marker", new byte[] {1}))
+                .atEveryStep(() -> {});
+    }
+
     @Test
     void shouldReplaceABackupFileOnlyWithAWholeBackup() throws IOException {
         addContext();
@@ -234,12 +243,32 @@ final class PowerFailureTest {
         addContext();
         String directory = home.resolve(".local/state/raftkvctl/ops").toString();
 
-        record(() -> store(directory).owner()).atEveryStep(() -> {});
+        Files.createDirectories(Path.of(directory).getParent());
+        record(() -> {
+                    Files.createDirectory(Path.of(directory)); // as a killed process leaves it, without an fsync
+                    store(directory).owner();
+                })
+                .atEveryStep(() -> {});
         record(() -> beginOperation(store(directory)))
                 .atEveryStep(() -> succeed("op list --local"), ".journal")
                 .withEachFsyncFailing();
         record("op abort --as-it-stands 9f2c --yes")
                 .atEveryStep(() -> assertThat(succeed("op list --local").out()).contains("1/2"), ".journal");
+    }
+
+    @Test
+    void shouldMakeAKilledProcessesJournalDurableBeforeResuming() throws IOException {
+        String directory = home.toString();
+        beginOperation(store(directory));
+        byte[] journal = Files.readAllBytes(home.resolve("9f2c.journal"));
+        Files.delete(home.resolve("9f2c.journal"));
+
+        PowerCuts resumed = record(() -> {
+            Files.write(Path.of(directory, "9f2c.journal"), journal);
+            store(directory).open("9f2c", takeover -> {}).close();
+        });
+
+        assertThat(resumed.durableFiles()).containsKey(home.resolve("9f2c.journal"));
     }
 
     private static OperationStore store(String directory) {

@@ -146,10 +146,12 @@ public final class PowerCuts {
 
     private Map<Path, String> reported(DiskImage image) {
         Map<Path, String> files = new TreeMap<>(image.files());
-        files.keySet()
-                .removeIf(file ->
-                        UNREPORTED.matcher(root.relativize(file).toString()).find());
+        files.keySet().removeIf(this::isUnreported);
         return files;
+    }
+
+    private boolean isUnreported(Path file) {
+        return UNREPORTED.matcher(root.relativize(file).toString()).find();
     }
 
     private static List<Path> differences(Map<Path, String> one, Map<Path, String> other) {
@@ -179,7 +181,17 @@ public final class PowerCuts {
         return disk;
     }
 
-    private static void apply(DiskStep step, SimulatedDisk disk, Map<Integer, DiskFile> files) throws IOException {
+    /** A file that leaves a staging directory is durable only after an fsync of its new directory. */
+    private void rename(SimulatedDisk disk, Path from, Path to) throws IOException {
+        if (isUnreported(from) && !from.getParent().equals(to.getParent())) {
+            disk.link(from, to);
+            disk.delete(from);
+        } else {
+            disk.rename(from, to);
+        }
+    }
+
+    private void apply(DiskStep step, SimulatedDisk disk, Map<Integer, DiskFile> files) throws IOException {
         if (step instanceof DiskStep.Open open && !disk.isDirectory(Path.of(open.path()))) {
             Path path = Path.of(open.path());
             files.put(open.handle(), disk.exists(path) ? disk.openForWriting(path) : disk.create(path));
@@ -194,7 +206,7 @@ public final class PowerCuts {
         } else if (step instanceof DiskStep.CreateDirectory create) {
             disk.createDirectoryWithoutSync(Path.of(create.path()));
         } else if (step instanceof DiskStep.Rename rename) {
-            disk.rename(Path.of(rename.from()), Path.of(rename.to()));
+            rename(disk, Path.of(rename.from()), Path.of(rename.to()));
         } else if (step instanceof DiskStep.Link link) {
             disk.link(Path.of(link.existing()), Path.of(link.link()));
         } else if (step instanceof DiskStep.Delete delete) {
