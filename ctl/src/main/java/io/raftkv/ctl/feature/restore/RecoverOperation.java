@@ -269,10 +269,10 @@ public final class RecoverOperation implements OperationKind {
                         + parameters.lost().stream()
                                 .map(id -> command("raftkvctl replace %s", id))
                                 .collect(Collectors.joining("; ")))
-                .line("  next: raftkvctl backup create; then "
+                .line("  next: raftkvctl backup create;"
                         + (spares.isEmpty()
-                                ? "add nodes (see the join runbook)"
-                                : "add voters as raftkvctl doctor advises")
+                                ? " then add nodes (see the join runbook)"
+                                : " then add voters as raftkvctl doctor advises")
                         + ": " + voters.size()
                         + (voters.size() == 1 ? " voter tolerates " : " voters tolerate ") + tolerated
                         + (tolerated == 1 ? " failure" : " failures"));

@@ -106,8 +106,8 @@ public final class RestoreCommand extends GroupCommand {
                         ExitCode.REFUSED,
                         "the backup is from another cluster, and would replace this one, " + other.get()
                                 + "; nothing was changed",
-                        "raftkvctl restore plan shows both clusters; to replace this cluster anyway: "
-                                + command("--confirm %s", other.get()));
+                        "raftkvctl restore plan shows both clusters;"
+                                + command(" to replace this cluster anyway: --confirm %s", other.get()));
             }
             return confirmation.confirm(restore.plan(), other.get());
         }

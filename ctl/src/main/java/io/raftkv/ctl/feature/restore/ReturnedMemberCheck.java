@@ -41,7 +41,7 @@ record ReturnedMemberCheck(Invocation invocation, List<String> lost) {
                     ExitCode.REFUSED,
                     "the lost members are back and serving clients, with " + status.leader()
                             + " as their leader; this recovery would discard their writes",
-                    "stop the writers, and save those writes with raftkvctl backup create; then stop "
+                    "stop the writers, and save those writes with raftkvctl backup create;" + " then stop "
                             + String.join(", ", lost) + command("\nthen: raftkvctl op resume %s", operation));
         }
     }
