@@ -188,14 +188,17 @@ final class KvCommandTest {
     }
 
     @Test
-    void shouldNotRetryWriteAfterConnectionLoss() {
-        cluster.node(1).dropConnections();
+    void shouldNotRetryWriteAfterConnectionLoss() throws Exception {
+        try (InterceptedCluster first = new InterceptedCluster(home)) {
+            first.intercept(request -> InterceptedCluster.Fate.KILLED_BEFORE);
 
-        CtlRun run = setup().run("kv", "put", "k", "v");
+            CtlRun run =
+                    setup().endpoints(first.url() + "," + cluster.endpoints()).run("kv", "put", "k", "v");
 
-        assertThat(run.code()).isEqualTo(ExitCode.TIMEOUT);
-        assertThat(run.err()).contains("may still have taken effect");
-        assertThat(cluster.node(2).requests()).isEmpty();
+            assertThat(run.code()).isEqualTo(ExitCode.TIMEOUT);
+            assertThat(run.err()).contains("may still have taken effect");
+            assertThat(cluster.node(1).requests()).isEmpty();
+        }
     }
 
     @Test
