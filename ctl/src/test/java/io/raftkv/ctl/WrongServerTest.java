@@ -46,7 +46,7 @@ final class WrongServerTest {
             cluster destroy --confirm {context}; cluster init; cluster nodes; cluster placement --zone node1=a; compact
             config apply --set cache.max_size=5000; config diff; consul enable; consul sessions; consul status
             context publish; context sync; doctor; doctor --fix; etcd enable; etcd status; health
-            join node4 node4:7000; kit create ~/new.kit; kv copy a b; kv delete a; kv delete --prefix a
+            join node4 node4:7000; kit create ~/new.kit --repo ~/repo; kv copy a b; kv delete a; kv delete --prefix a
             kv diff --prefix a --since 1h; kv edit a; kv export; kv get a; kv get a b -o json; kv history a
             kv import ~/keys.ndjson; kv list; kv move a b; kv put a 1; kv undo --prefix a --since 1h; kv watch a
             leader show; leader transfer; lease break; lease show; lock job -- true; login --token-file ~/token

@@ -66,7 +66,11 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
         }
         Optional<String> other = existing.flatMap(state -> other(state, point));
         if (other.isEmpty()) {
-            other = invocation.pinnedCluster().filter(id -> !id.equals(point.clusterId()));
+            // A learned ID may be that of an empty cluster, so it counts only if another cluster has taken its place.
+            boolean displaced = status.clusterId() != null
+                    && !invocation.expectedCluster().equals(Optional.of(status.clusterId()));
+            other = (displaced ? invocation.expectedCluster() : invocation.pinnedCluster())
+                    .filter(id -> !id.equals(point.clusterId()));
             other.ifPresent(id -> notes.add("the backup is from ANOTHER CLUSTER, " + point.clusterId()
                     + "; according to the context, the target cluster is " + id));
         }
