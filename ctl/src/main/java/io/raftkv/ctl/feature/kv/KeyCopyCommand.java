@@ -11,6 +11,7 @@ import io.raftkv.ctl.service.keys.KeyCursor;
 import io.raftkv.ctl.service.keys.KeyListPreview;
 import io.raftkv.ctl.service.keys.KeyPair;
 import io.raftkv.ctl.service.keys.KeyRecord;
+import io.raftkv.ctl.service.keys.KeyScan;
 import io.raftkv.ctl.service.keys.KeyState;
 import java.io.IOException;
 import java.time.Duration;
@@ -84,7 +85,7 @@ abstract class KeyCopyCommand extends CtlCommand {
     final ExitCode copy(Invocation invocation, boolean move) throws IOException {
         checkArguments();
         KeyState cluster = new AgentKeyState(invocation.client());
-        KeyCursor sources = select(cluster, source);
+        KeyCursor sources = prefix ? KeyScan.atOneRevision(invocation.client(), source) : select(cluster, source);
         KeyUpdate update = new KeyUpdate(
                 invocation,
                 false,

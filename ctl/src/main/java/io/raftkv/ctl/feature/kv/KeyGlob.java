@@ -24,8 +24,8 @@ final class KeyGlob {
         return matcher.matches(path) || (path.getFileName() != null && matcher.matches(path.getFileName()));
     }
 
-    /** A zero byte, which no path can contain, is matched only by a wildcard. */
+    /** Only a wildcard matches a zero byte, which no path can contain, or a line break, at which {@code **} would stop. */
     boolean matches(String key) {
-        return matches(Path.of(key.replace('\0', '\uFFFD')));
+        return matches(Path.of(key.replaceAll("[\\x00\\v]", "\uFFFD")));
     }
 }

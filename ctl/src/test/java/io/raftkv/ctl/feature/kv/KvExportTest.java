@@ -1,7 +1,6 @@
 package io.raftkv.ctl.feature.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,17 +11,12 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.kv.KeysResponse;
-import io.raftkv.ctl.base.client.AgentClient;
-import io.raftkv.ctl.base.context.Context;
-import io.raftkv.ctl.service.keys.KeyCursor;
-import io.raftkv.ctl.service.keys.KeyScan;
 import io.raftkv.ctl.testing.CtlRun;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,15 +88,13 @@ final class KvExportTest {
     @Test
     void shouldRefuseToReadAMixedStateForACopy() {
         export = Optional.empty();
-        try (AgentClient client =
-                AgentClient.of(Context.of("fake", List.of(url())), Optional.empty(), Duration.ofSeconds(10))) {
-            KeyCursor keys = KeyScan.atOneRevision(client, "");
 
-            assertThatThrownBy(() -> Stream.generate(keys::next)
-                            .takeWhile(Optional::isPresent)
-                            .toList())
-                    .hasMessageContaining("not read at one revision");
-        }
+        CtlRun run = CtlRun.with(home)
+                .endpoints(url())
+                .run("kv", "copy", "--prefix", "k/", "z/", "--dry-run", "--overwrite");
+
+        assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.err()).contains("not read at one revision");
     }
 
     @ParameterizedTest
