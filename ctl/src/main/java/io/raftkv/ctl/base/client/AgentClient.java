@@ -184,6 +184,10 @@ public final class AgentClient implements Closeable {
         return endpoints;
     }
 
+    boolean hasToken() {
+        return token.current().isPresent();
+    }
+
     public Duration timeout() {
         return timeout;
     }

@@ -29,7 +29,7 @@ public final class ClockCheck {
         HttpReply reply = sender.send(HttpCall.get("/health"), agent.timeout());
         HealthResponse health = sender.json(reply, HealthResponse.class);
         Duration skew = reply.header("date").flatMap(ClockCheck::skew).orElse(Duration.ZERO);
-        if (skew.abs().compareTo(SKEW_MAX) <= 0 || !rejectsToken(agent)) {
+        if (skew.abs().compareTo(SKEW_MAX) <= 0 || !agent.hasToken() || !rejectsToken(agent)) {
             return health;
         }
         String message = "rejects tokens, and its clock is " + HumanDuration.format(skew.abs())

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.backup;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
@@ -88,10 +88,7 @@ record PathDestination(Path archive, Optional<BackupKey> key, Output output) imp
             BackupResult result = procedure.run(origin::prepare, unfinished.file(), progress::step);
             unfinished.publish();
             if (key.isEmpty() && ArchivePermissionCheck.isReadableByOthers(archive, archive.getParent())) {
-                throw new CtlException(
-                        ExitCode.PARTIAL,
-                        "the backup was written and verified, but "
-                                + ArchivePermissionCheck.warning(archive.toString()));
+                output.warn(ArchivePermissionCheck.warning(archive.toString())); // A scheduled backup must not fail.
             }
             return BackupResultFormatter.created(archive, result, node.get());
         }

@@ -1,38 +1,20 @@
 package io.raftkv.ctl.feature.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.backup.BackupContent;
-import io.raftkv.backup.BackupProgressListener;
-import io.raftkv.backup.BackupStart;
-import io.raftkv.ctl.base.output.Console;
-import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.base.output.OutputFormat;
-import io.raftkv.ctl.base.output.Verbosity;
-import io.raftkv.ctl.cli.StepProgressDisplay;
-import io.raftkv.ctl.service.backup.BackupFetcher;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.ctl.testing.FakeCluster;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,52 +61,6 @@ final class BackupCommandTest {
     private CtlRun run(String... arguments) {
         // The data is fake, so no agent binary could rebuild a state from it.
         return CtlRun.with(home).environment("RAFTKV_AGENT", "/none").run(arguments);
-    }
-
-    /** The source makes the staged archive readable, as a file system that ignores permissions does. */
-    @Test
-    void shouldNotReportSuccessForAnArchiveThatOtherUsersCanRead() throws Exception {
-        assertThat(run("backup", "create", archive.toString()).code()).isEqualTo(ExitCode.OK);
-        Path open = Files.createDirectory(home.resolve("open"));
-        Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxr-xr-x"));
-        BackupFetcher origin = new BackupFetcher() {
-            @Override
-            public BackupContent prepare() {
-                return new BackupContent() {
-                    @Override
-                    public long sizeBytes() {
-                        return 1;
-                    }
-
-                    @Override
-                    public void writeTo(OutputStream target, BackupProgressListener progress) throws IOException {
-                        Files.copy(archive, target);
-                        try (Stream<Path> staged = Files.list(open)) {
-                            for (Path file : staged.toList()) {
-                                Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
-                            }
-                        }
-                    }
-                };
-            }
-
-            @Override
-            public BackupContent prepareIncremental(BackupStart.Continuation parent) {
-                throw new AssertionError();
-            }
-        };
-        PrintStream unread = new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
-        Console console = new Console(InputStream.nullInputStream(), unread, unread, false, false, false);
-        Output output = new Output(console, OutputFormat.TABLE, Verbosity.NORMAL, false);
-        PathDestination destination = PathDestination.of(open.resolve("b.tar.gz"), Optional.empty(), output);
-
-        try (StepProgressDisplay progress = new StepProgressDisplay(output)) {
-            assertThatThrownBy(() -> destination.create(origin, Optional.empty(), () -> "node1", progress))
-                    .hasMessageContaining("can be read by other users")
-                    .isInstanceOfSatisfying(
-                            CtlException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.PARTIAL));
-        }
-        assertThat(destination.archive()).exists();
     }
 
     private void damage(Path file, long offset) throws Exception {
