@@ -1,5 +1,7 @@
 package io.raftkv.auth;
 
+import static io.raftkv.util.ShellCommand.command;
+
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
@@ -98,7 +100,8 @@ public final class Authenticator {
         } catch (AuthException e) {
             throw new AuthException(
                             e.failure(),
-                            "the client certificate has no valid token. Remedy: raftkvctl token create " + commonName
+                            "the client certificate has no valid token. Remedy: "
+                                    + command("raftkvctl token create %s", commonName)
                                     + " --certificate, with its grants")
                     .attributedTo(commonName);
         }

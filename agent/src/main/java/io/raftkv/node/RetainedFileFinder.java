@@ -1,5 +1,7 @@
 package io.raftkv.node;
 
+import static io.raftkv.util.ShellCommand.command;
+
 import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.api.cluster.BackupPositionStatus;
 import io.raftkv.api.node.RetainedFiles;
@@ -93,7 +95,7 @@ record RetainedFileFinder(
                         + (backup.intervalMs() > 0
                                 ? "check that continuous backup is running with raftkvctl backup status --repo "
                                 : "raftkvctl backup create --incremental --repo ")
-                        + backup.name());
+                        + command("%s", backup.name()));
     }
 
     private boolean hasOldClientWrites(Wal wal) throws IOException {

@@ -1,5 +1,7 @@
 package io.raftkv.offline;
 
+import static io.raftkv.util.ShellCommand.command;
+
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.backup.ArchivedStateSummary;
@@ -123,7 +125,7 @@ final class BackupCommand extends OfflineSubcommand {
             throw new OfflineException(
                     AgentExitCode.DAMAGED,
                     e.getMessage(),
-                    "raftkv-agent offline check " + directory + " to list all corruption");
+                    command("raftkv-agent offline check %s to list all corruption", directory));
         }
     }
 
@@ -184,7 +186,7 @@ final class BackupCommand extends OfflineSubcommand {
         }
 
         private static String repairRemedy(DataDirectoryReport report) {
-            return "raftkv-agent offline repair --to DIR " + report.path()
+            return command("raftkv-agent offline repair --to DIR %s", report.path())
                     + " to copy what is still readable into DIR, then back up DIR";
         }
 

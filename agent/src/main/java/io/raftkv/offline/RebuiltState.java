@@ -1,5 +1,7 @@
 package io.raftkv.offline;
 
+import static io.raftkv.util.ShellCommand.command;
+
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.command.Lineage;
@@ -136,7 +138,7 @@ final class RebuiltState implements AutoCloseable {
         return new OfflineException(
                 AgentExitCode.DAMAGED,
                 reason,
-                "raftkv-agent offline check " + report.path() + " to list the corruption");
+                command("raftkv-agent offline check %s to list the corruption", report.path()));
     }
 
     private void build(DataDirectoryReport report, ReplayBase base, long index) throws IOException {

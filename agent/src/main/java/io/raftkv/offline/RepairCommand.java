@@ -1,5 +1,7 @@
 package io.raftkv.offline;
 
+import static io.raftkv.util.ShellCommand.command;
+
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.disk.Disk;
@@ -86,8 +88,8 @@ final class RepairCommand extends OfflineSubcommand {
                 disk, DataDirectoryReport.of(disk, target), null, List.of(), workDirectory.path(), 0, 0, reached -> {});
         RepairReport done = RepairReport.of(report.path(), salvage, notSaved, target.toString(), hashReport);
         print("Repair", done, done.lines());
-        printError("To restore the cluster from it: tar czf repaired.tar.gz -C " + target
-                + " . and then raftkvctl restore run repaired.tar.gz. Or start one agent on it with raft.bootstrap: true."
+        printError("To restore the cluster from it: " + command("tar czf repaired.tar.gz -C %s .", target)
+                + " and then raftkvctl restore run repaired.tar.gz. Or start one agent on it with raft.bootstrap: true."
                 + (notSaved.isEmpty() ? "" : " A newer backup or another member may have more data."));
         return AgentExitCode.OK;
     }

@@ -1,5 +1,7 @@
 package io.raftkv.offline;
 
+import static io.raftkv.util.ShellCommand.command;
+
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.command.KeyNamespace;
@@ -67,7 +69,7 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
                     .orElseThrow(() -> new OfflineException(
                             AgentExitCode.NOT_FOUND,
                             path + " has no usable snapshot",
-                            "raftkvctl snapshot list --data-dir " + path));
+                            command("raftkvctl snapshot list --data-dir %s", path)));
             return new LocatedSnapshot(newest.directory(), newest.manifest());
         }
         if (!disk.exists(path.resolve(SnapshotManifest.FILE_NAME))) {

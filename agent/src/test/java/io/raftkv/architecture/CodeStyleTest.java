@@ -18,6 +18,9 @@ final class CodeStyleTest {
 
     private static final Pattern SEEDED = Pattern.compile("Campaign\\.of\\(");
 
+    private static final Pattern UNQUOTED_ARGUMENT =
+            Pattern.compile("(?<!Written by )raftkvctl( [\\w-]+)+[ =]\"\\s*\\+\\s*(?!command\\()[a-z]\\w*");
+
     // The markers are concatenated so that this file does not match the pattern.
     private static final Pattern TODO_MARKER = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|X" + "XX)\\b");
 
@@ -43,6 +46,19 @@ final class CodeStyleTest {
         assertThat(sources()
                         .filter(file -> lines(file).stream().anyMatch(SEEDED.asPredicate()))
                         .filter(file -> !lines(file).contains("@Tag(\"seeded\")")))
+                .isEmpty();
+    }
+
+    /** An unquoted name with a space or a semicolon would turn a printed command into another command. */
+    @Test
+    void shouldAppendNoUnquotedArgumentToAPrintedCommand() throws IOException {
+        assertThat(sources()
+                        .filter(file -> file.toString().contains("/ctl/src/main/"))
+                        .flatMap(file -> UNQUOTED_ARGUMENT
+                                .matcher(String.join("\n", lines(file)))
+                                .results()
+                                .map(match -> file.getFileName() + ": " + match.group())))
+                .as("use ShellCommand.command")
                 .isEmpty();
     }
 

@@ -1,5 +1,7 @@
 package io.raftkv.backup;
 
+import static io.raftkv.util.ShellCommand.command;
+
 import io.raftkv.disk.OutputFile;
 import io.raftkv.disk.TextFileReader;
 import io.raftkv.disk.UserPath;
@@ -85,8 +87,9 @@ public final class BackupKey {
             throw new BackupKeyException("key file " + file + " does not exist");
         }
         if (isExposed(Files.getPosixFilePermissions(file), (int) Files.getAttribute(file, "unix:uid"))) {
-            throw new BackupKeyException("other users can read the key file " + file + "; run chmod 600 " + file
-                    + " (for a Kubernetes secret, set defaultMode: 0440), and check who may have read it");
+            throw new BackupKeyException(
+                    "other users can read the key file " + file + command("; run chmod 600 %s", file)
+                            + " (for a Kubernetes secret, set defaultMode: 0440), and check who may have read it");
         }
         if (Files.size(file) > FILE_BYTES_MAX) {
             throw new BackupKeyException(file + " is not a key file: it has more than " + FILE_BYTES_MAX + " bytes");

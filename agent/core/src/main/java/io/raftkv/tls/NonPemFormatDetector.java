@@ -1,5 +1,7 @@
 package io.raftkv.tls;
 
+import static io.raftkv.util.ShellCommand.command;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -27,20 +29,21 @@ final class NonPemFormatDetector {
         }
         if (header.startsWith("feedfeed")) {
             throw new IOException(file + " is a Java keystore, not PEM: convert it with keytool -importkeystore"
-                    + " -srckeystore " + file + " -destkeystore converted.p12, then " + fromPkcs12("converted.p12"));
+                    + command(" -srckeystore %s -destkeystore converted.p12, then ", file)
+                    + fromPkcs12("converted.p12"));
         }
         if (header.matches(SEQUENCE + "02010[01].*")) {
             throw new IOException(file + " is a private key in DER, not PEM: convert it with openssl pkey -inform DER"
-                    + " -in " + file + " -out converted.pem");
+                    + command(" -in %s -out converted.pem", file));
         }
         if (new String(content, 0, length, StandardCharsets.ISO_8859_1).startsWith("LS0tLS1CRUdJ")) {
-            throw new IOException(
-                    file + " is base64-encoded PEM, as in a Kubernetes secret: decode it with base64 -d " + file);
+            throw new IOException(file + " is base64-encoded PEM, as in a Kubernetes secret: decode it with "
+                    + command("base64 -d %s", file));
         }
     }
 
     private static String fromPkcs12(String file) {
-        return "openssl pkcs12 -in " + file + " -nodes -out converted.pem (add -nokeys for a CA file, and -legacy if"
-                + " OpenSSL reports an unsupported algorithm)";
+        return command("openssl pkcs12 -in %s -nodes -out converted.pem", file)
+                + " (add -nokeys for a CA file, and -legacy if OpenSSL reports an unsupported algorithm)";
     }
 }

@@ -1,5 +1,7 @@
 package io.raftkv.node.bootstrap;
 
+import static io.raftkv.util.ShellCommand.command;
+
 import io.raftkv.api.StopCause;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.util.SystemdSandboxDiagnostics;
@@ -48,7 +50,8 @@ public final class DirectoryLock implements AutoCloseable {
             throw new StartRefusedException(
                     StopCause.DATA_INACCESSIBLE,
                     "cannot write to the data directory " + dataDirectory + ": " + e,
-                    "make the agent's user its owner, for example chown -R raftkv:raftkv " + dataDirectory);
+                    "make the agent's user its owner, for example "
+                            + command("chown -R raftkv:raftkv %s", dataDirectory));
         } catch (IOException e) {
             throw new StartRefusedException(
                     StopCause.DATA_INACCESSIBLE,

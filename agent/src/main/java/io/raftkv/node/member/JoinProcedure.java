@@ -1,5 +1,7 @@
 package io.raftkv.node.member;
 
+import static io.raftkv.util.ShellCommand.command;
+
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.HealthProblem;
@@ -266,7 +268,7 @@ public final class JoinProcedure {
             throw new ApiException(
                     ErrorCode.CONFLICT,
                     id + " was removed from this cluster and cannot rejoin automatically. To add it back,"
-                            + " run: raftkvctl join " + id + " " + request.addr()
+                            + command(" run: raftkvctl join %s %s", id, request.addr())
                             + ", or POST /cluster/join without \"auto\"");
         }
         memberRecords

@@ -1,11 +1,11 @@
 package io.raftkv.ctl.cli;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.ABANDON;
 import static io.raftkv.ctl.base.remedy.ActionKind.ABORT;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPEAT;
 import static io.raftkv.ctl.base.remedy.ActionKind.RESUME;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;

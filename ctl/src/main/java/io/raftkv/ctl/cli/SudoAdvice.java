@@ -5,7 +5,7 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.ShellCommand;
+import io.raftkv.util.ShellCommand;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

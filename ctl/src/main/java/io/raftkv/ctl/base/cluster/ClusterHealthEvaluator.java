@@ -1,6 +1,5 @@
 package io.raftkv.ctl.base.cluster;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_NETWORK;
 import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
 import static io.raftkv.ctl.base.remedy.ActionKind.JOIN;
@@ -10,6 +9,7 @@ import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
 import static io.raftkv.ctl.base.remedy.ActionKind.STOP_SERVICE;
 import static io.raftkv.ctl.base.remedy.ActionKind.UNDRAIN;
 import static io.raftkv.ctl.base.remedy.ActionKind.WAIT;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;

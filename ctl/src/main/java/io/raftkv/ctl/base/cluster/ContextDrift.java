@@ -1,7 +1,7 @@
 package io.raftkv.ctl.base.cluster;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.SYNC_CONTEXT;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.Context;

@@ -1,10 +1,10 @@
 package io.raftkv.ctl.base.cluster;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
 import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
 import static io.raftkv.ctl.base.remedy.ActionKind.RECOVER_QUORUM;
 import static io.raftkv.ctl.base.remedy.ActionKind.REMOVE;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.HealthProblem;
 import io.raftkv.ctl.base.remedy.Remedy;

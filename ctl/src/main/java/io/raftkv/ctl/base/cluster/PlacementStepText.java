@@ -28,7 +28,7 @@ public final class PlacementStepText {
     /** Returns the predicate of a sentence about a step. */
     static String state(PlacementReason reason, long remainingMs, List<String> causingMembers) {
         String members = String.join(", ", causingMembers);
-        String ready = " that is reachable, caught up, not drained and has disk space";
+        String ready = " that is reachable, caught up, not drained or suspended, and has disk space";
         return reason == null
                 ? "is pending"
                 : switch (reason) {

@@ -1,12 +1,12 @@
 package io.raftkv.ctl.base.cluster;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_NETWORK;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
 import static io.raftkv.ctl.base.remedy.ActionKind.JOIN;
 import static io.raftkv.ctl.base.remedy.ActionKind.PROMOTE;
 import static io.raftkv.ctl.base.remedy.ActionKind.REMOVE;
 import static io.raftkv.ctl.base.remedy.ActionKind.WAIT;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.cluster.Placement;
 import io.raftkv.api.cluster.PlacementAction;

@@ -2,9 +2,9 @@ package io.raftkv.ctl.base.host;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.util.Check;
 import io.raftkv.util.InvalidUtf8Detector;
+import io.raftkv.util.ShellCommand;
 import java.time.Duration;
 import java.util.List;
 

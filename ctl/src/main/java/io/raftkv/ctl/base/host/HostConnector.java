@@ -1,9 +1,9 @@
 package io.raftkv.ctl.base.host;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.output.ShellCommand;
+import io.raftkv.util.ShellCommand;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

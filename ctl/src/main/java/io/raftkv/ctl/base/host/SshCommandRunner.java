@@ -1,9 +1,9 @@
 package io.raftkv.ctl.base.host;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.base.output.ShellCommand;
+import io.raftkv.util.ShellCommand;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.base.host;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.util.Check;
 import java.util.regex.Matcher;

@@ -1,13 +1,13 @@
 package io.raftkv.ctl.base.journal;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPEAT;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.base.output.TerminalEscaper;
 import io.raftkv.ctl.base.remedy.Remedy;
+import io.raftkv.util.ShellCommand;
 import java.io.IOException;
 import java.util.Optional;
 

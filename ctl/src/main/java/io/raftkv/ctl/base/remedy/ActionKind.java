@@ -6,7 +6,7 @@ import static io.raftkv.ctl.base.remedy.Prerequisite.LEADER;
 import static io.raftkv.ctl.base.remedy.Prerequisite.NO_OPERATION;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.raftkv.ctl.base.output.ShellCommand;
+import io.raftkv.util.ShellCommand;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

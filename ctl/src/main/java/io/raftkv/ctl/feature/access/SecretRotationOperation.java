@@ -2,7 +2,7 @@ package io.raftkv.ctl.feature.access;
 
 import static io.raftkv.ctl.base.host.ServiceEnvFile.SECOND_SECRET;
 import static io.raftkv.ctl.base.host.ServiceEnvFile.SECRET;
-import static io.raftkv.ctl.base.output.ShellCommand.command;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.host.ServiceEnvFile;

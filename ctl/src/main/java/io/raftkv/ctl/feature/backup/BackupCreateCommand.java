@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.backup;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.BackupPositionClient;
@@ -449,7 +449,6 @@ public final class BackupCreateCommand extends CtlCommand {
             return new OfflineBackupFetcher(
                     dataDirectoryLocation.agent(),
                     dataDirectoryLocation.directory(),
-                    true,
                     Optional.ofNullable(workDirectory).map(Path::toString));
         }
 

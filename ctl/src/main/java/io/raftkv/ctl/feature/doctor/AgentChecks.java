@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.doctor;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_NETWORK;
 import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
 import static io.raftkv.ctl.base.remedy.ActionKind.FIX_CONFIG;
@@ -11,6 +10,7 @@ import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
 import static io.raftkv.ctl.base.remedy.ActionKind.RESTART;
 import static io.raftkv.ctl.base.remedy.ActionKind.ROLLING;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.ctl.base.client.CertificateExpiry;

@@ -1,11 +1,11 @@
 package io.raftkv.ctl.feature.doctor;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_NETWORK;
 import static io.raftkv.ctl.base.remedy.ActionKind.LOGS;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
 import static io.raftkv.ctl.base.remedy.ActionKind.ROLLING;
 import static io.raftkv.ctl.base.remedy.ActionKind.WAIT;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.ctl.base.client.TlsHandshakeException;
 import io.raftkv.ctl.base.cluster.ClusterFinding;

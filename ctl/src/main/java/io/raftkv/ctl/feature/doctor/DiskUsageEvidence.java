@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.doctor;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.usage.ClientUsage;
 import io.raftkv.api.usage.PrefixUsage;

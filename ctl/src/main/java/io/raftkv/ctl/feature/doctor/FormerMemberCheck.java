@@ -1,8 +1,8 @@
 package io.raftkv.ctl.feature.doctor;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
 import static io.raftkv.ctl.base.remedy.ActionKind.STOP_SERVICE;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.FindingCode;

@@ -1,10 +1,10 @@
 package io.raftkv.ctl.feature.doctor;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_NETWORK;
 import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
 import static io.raftkv.ctl.base.remedy.ActionKind.ROLLING;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistorySample;

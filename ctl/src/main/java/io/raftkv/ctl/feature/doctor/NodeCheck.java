@@ -1,12 +1,12 @@
 package io.raftkv.ctl.feature.doctor;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.FIX_CONFIG;
 import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
 import static io.raftkv.ctl.base.remedy.ActionKind.LOGS;
 import static io.raftkv.ctl.base.remedy.ActionKind.REBUILD;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
 import static io.raftkv.ctl.base.remedy.ActionKind.START;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.StopCause;
 import io.raftkv.ctl.base.client.ExitReason;

@@ -1,9 +1,9 @@
 package io.raftkv.ctl.feature.doctor;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
 import static io.raftkv.ctl.base.remedy.ActionKind.STOP_SERVICE;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.ctl.base.client.ExitReason;

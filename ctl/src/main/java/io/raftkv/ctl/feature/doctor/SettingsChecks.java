@@ -1,9 +1,9 @@
 package io.raftkv.ctl.feature.doctor;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
 import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
 import static io.raftkv.ctl.base.remedy.ActionKind.ROLLING;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.cluster.FindingCode;

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.kv;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.feature.kv.ExpiryFormat.keys;
+import static io.raftkv.util.ShellCommand.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.member;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.RemovedNode;
@@ -65,7 +65,7 @@ record OldDataCheck(Invocation invocation, String id) {
         if (status.member(id)
                 .filter(node -> node.problems().stream().anyMatch(RejoinAdvice::isNeeded))
                 .isPresent()) {
-            throw new CtlException(exitCode, id + " " + problem, command("raftkvctl remove %s; then %s", id, remedy()));
+            throw new CtlException(exitCode, id + " " + problem, command("raftkvctl remove %s; then ", id) + remedy());
         }
     }
 

@@ -9,9 +9,9 @@ import io.raftkv.ctl.base.client.ConsulAdminClient;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.util.ShellCommand;
 import java.nio.file.Path;
 
 /**

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.playground;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Role;
@@ -15,7 +15,6 @@ import io.raftkv.ctl.base.context.StagedSecretFile;
 import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.ShellCommand;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.config.ConfigEdit;
@@ -25,6 +24,7 @@ import io.raftkv.ctl.service.revisions.RevisionHistoryEnabler;
 import io.raftkv.tls.CertificateGenerator;
 import io.raftkv.tls.IssuedCertificate;
 import io.raftkv.tls.PemFiles;
+import io.raftkv.util.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.playground;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.AgentBinaryInfo;

@@ -6,7 +6,6 @@ import io.raftkv.disk.AtomicFile;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
@@ -26,7 +25,7 @@ final class SignOffStore {
     }
 
     void record(ChecklistItem checklistItem, SignOff signOff) throws IOException {
-        Files.createDirectories(directory);
+        new LocalDisk().createDirectories(directory);
         file(checklistItem).write(Json.mapper().writeValueAsBytes(signOff));
     }
 

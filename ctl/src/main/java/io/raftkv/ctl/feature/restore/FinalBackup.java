@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.restore;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
@@ -170,7 +170,6 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
         BackupFetcher origin = new OfflineBackupFetcher(
                 invocation.hosts().offlineAgent(NodeArgument.entry(invocation.context(), source.node())),
                 directory.toString(),
-                true,
                 Optional.of(directory.getParent().toString()));
         long stoppedMillis = done.steps()
                 .get(RestoreParameters.STOP_STEP - 1)

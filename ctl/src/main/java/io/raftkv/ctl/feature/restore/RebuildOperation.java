@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CREATE_CLUSTER;
+import static io.raftkv.util.ShellCommand.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;

@@ -1,8 +1,8 @@
 package io.raftkv.ctl.feature.restore;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.RECOVER_QUORUM;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
+import static io.raftkv.util.ShellCommand.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.restore;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.command.Command;
@@ -67,8 +67,8 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
         Optional<String> other = existing.flatMap(state -> other(state, point));
         if (other.isEmpty()) {
             // A learned ID may be that of an empty cluster, so it counts only if another cluster has taken its place.
-            boolean displaced = status.clusterId() != null
-                    && !invocation.expectedCluster().equals(Optional.of(status.clusterId()));
+            boolean displaced =
+                    status.clusterId() != null && !invocation.expectedCluster().equals(Optional.of(status.clusterId()));
             other = (displaced ? invocation.expectedCluster() : invocation.pinnedCluster())
                     .filter(id -> !id.equals(point.clusterId()));
             other.ifPresent(id -> notes.add("the backup is from ANOTHER CLUSTER, " + point.clusterId()

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.timeline;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
+import static io.raftkv.util.ShellCommand.command;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkv.api.history.HistoryResolution;

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.service.backup;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
+import static io.raftkv.util.ShellCommand.command;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -37,15 +37,13 @@ public final class OfflineBackupFetcher implements BackupFetcher {
     /**
      * Creates an origin.
      *
-     * @param wholeLog must be true, or a 1.6.0 agent omits the entries after its last snapshot
      * @param workDirectory the directory on that host in which to rebuild the state, or empty for the system's
      *     temporary directory
      */
-    public OfflineBackupFetcher(
-            OfflineAgentRunner agent, String directory, boolean wholeLog, Optional<String> workDirectory) {
+    public OfflineBackupFetcher(OfflineAgentRunner agent, String directory, Optional<String> workDirectory) {
         this.agent = agent.exitWithParent();
         this.directory = directory;
-        this.options = new ArrayList<>(wholeLog ? List.of("--whole-log") : List.of());
+        this.options = new ArrayList<>(List.of("--whole-log")); // Otherwise, a 1.6.0 agent stops at its last snapshot.
         workDirectory.ifPresent(path -> options.add("--work-dir=" + path));
     }
 

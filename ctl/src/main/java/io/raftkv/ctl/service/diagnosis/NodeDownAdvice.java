@@ -1,6 +1,5 @@
 package io.raftkv.ctl.service.diagnosis;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_HOST;
 import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_NETWORK;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
@@ -13,6 +12,7 @@ import static io.raftkv.ctl.base.remedy.ActionKind.RESTART;
 import static io.raftkv.ctl.base.remedy.ActionKind.START;
 import static io.raftkv.ctl.base.remedy.ActionKind.STOP;
 import static io.raftkv.ctl.base.remedy.ActionKind.SYNC_CONTEXT;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.cluster.ClusterStatus;

@@ -1,8 +1,8 @@
 package io.raftkv.ctl.service.diagnosis;
 
-import static io.raftkv.ctl.base.output.ShellCommand.command;
 import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_HOST;
 import static io.raftkv.ctl.base.remedy.ActionKind.WAIT;
+import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.ctl.base.cluster.ClusterFinding;

@@ -1,4 +1,4 @@
-package io.raftkv.ctl.base.output;
+package io.raftkv.util;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  */
 public final class ShellCommand {
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_@%+:,./-]+");
+    private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
     private ShellCommand() {}
 
@@ -32,7 +33,7 @@ public final class ShellCommand {
 
     /** Output escapes control characters, which would change a single-quoted word, so such a word is dollar-quoted. */
     private static String printable(String word) {
-        if (TerminalEscaper.escapeLine(word).equals(word)) {
+        if (!INVISIBLE.matcher(word).find()) {
             return quote(word);
         }
         StringBuilder quoted = new StringBuilder("$'");
