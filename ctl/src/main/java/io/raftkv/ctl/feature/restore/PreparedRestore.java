@@ -298,12 +298,12 @@ record PreparedRestore(
             if (chosen.isEmpty()) {
                 throw new CtlException(ExitCode.USAGE, "there would be no node left to restore");
             }
-            drift.missing().forEach(this::requireDown);
             chosen.stream()
                     .flatMap(node -> status.node(node.id()).stream())
                     .forEach(node ->
                             node.requireResponsiveDisk(command("power off the host and add --without %s", node.id())));
             requireReachable(chosen);
+            drift.missing().forEach(this::requireDown);
             context.nodes().stream()
                     .filter(node -> !chosen.contains(node) && !drift.isRemoved(node.id()))
                     .forEach(other -> requireNotLiveMember(other, chosen));
