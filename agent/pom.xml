@@ -193,6 +193,8 @@
                 <include>io/raftkv/linearizability/**</include>
                 <include>io/raftkv/it/clients/**</include>
                 <include>io/raftkv/it/cluster/**</include>
+                <include>io/raftkv/it/faults/NodeNetwork*</include>
+                <include>io/raftkv/it/faults/Shell*</include>
                 <include>io/raftkv/node/bootstrap/ModeledStart*</include>
                 <include>io/raftkv/released/**</include>
               </includes>

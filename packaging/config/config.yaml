@@ -1,5 +1,8 @@
 # Configuration of raftkv-agent, installed as /etc/raftkv/config.yaml. Every value here is the default, and a key that you
 # leave out keeps it. Check a change before you restart: raftkv-agent --config /etc/raftkv/config.yaml --validate
+#
+# An address without a host means all interfaces if its port requires credentials, and otherwise only loopback. To serve
+# other hosts, run raftkvctl access enable, or admit anyone on the network with 0.0.0.0:8080 and 0.0.0.0:7000.
 server:
   http_addr: ":8080"
   # advertise_http: http://node1:8080   # default: from http_addr and raft.advertise_addr

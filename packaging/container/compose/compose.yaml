@@ -1,5 +1,5 @@
 # Three nodes and continuous backup on one machine; see runbooks/containers.md.
-# The cluster has neither TLS nor authentication, so its ports are published only on loopback.
+# The cluster has neither TLS nor authentication. Its own network can reach it, and its ports are published only on loopback.
 # After a change, use restart_nodes in functions.sh. "docker compose up" would restart all nodes at once.
 name: raftkv
 
@@ -17,8 +17,10 @@ x-node: &node
   environment:
     RAFTKV_RAFT__ENABLED: "true"
     RAFTKV_RAFT__INITIAL_MEMBERS: &members ${MEMBERS:-http://raftkv-0:8080,http://raftkv-1:8080,http://raftkv-2:8080}
+    RAFTKV_RAFT__RAFT_ADDR: 0.0.0.0:7000
+    RAFTKV_SERVER__HTTP_ADDR: 0.0.0.0:8080
     RAFTKV_SERVER__NAMES: auto
-    # RAFTKV_ETCD__ADDR: ":2379"
+    # RAFTKV_ETCD__ADDR: 0.0.0.0:2379
     # RAFTKV_LIMITS__MAX_REQUEST_SIZE: 3MiB
 
 x-client: &client

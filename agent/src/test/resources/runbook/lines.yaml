@@ -132,7 +132,9 @@ Cluster Operations:
         raft_addr: "node4:7000"
         join_addr: "http://node1:8080/cluster/join"
 
-      # ... other config ...
+      # ... other config ..., with the step that legacy-runbook.md names
+      server:
+        http_addr: 0.0.0.0:8080
       EOF
       raftkv --config /etc/raftkv/config.yaml --validate
     answer:

@@ -68,7 +68,10 @@ final class AgentProcess {
         try {
             agent = Agent.start(loaded, throwaway, build, historyRecorder, fatalHandler);
         } catch (StartRefusedException e) {
-            ExitLog.write(e.stopCause(), config.storage().dataDir(), e.dataOwner());
+            Path file = loaded.file()
+                    .filter(any -> e.stopCause() == StopCause.BAD_CONFIG)
+                    .orElse(config.storage().dataDir());
+            ExitLog.write(e.stopCause(), file, e.dataOwner());
             return failStartup(err, "refused to start: " + e.getMessage());
         } catch (IOException | RuntimeException e) {
             StopSignal stop = stopRequest.get();

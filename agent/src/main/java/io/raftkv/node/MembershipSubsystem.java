@@ -37,7 +37,7 @@ final class MembershipSubsystem {
 
         JoinProcedure join = new JoinProcedure(
                 self,
-                resources.config().raft().enabled(),
+                JoinProcedure.unreachable(resources.config()),
                 memberCache,
                 writer,
                 new JoinProbe(

@@ -13,6 +13,7 @@ import io.raftkv.config.LimitsConfig;
 import io.raftkv.config.ListenAddress;
 import io.raftkv.config.LoadedConfig;
 import io.raftkv.config.LoggingConfig;
+import io.raftkv.config.LoopbackPorts;
 import io.raftkv.config.RaftConfig;
 import io.raftkv.config.Secret;
 import io.raftkv.config.ServerConfig;
@@ -180,7 +181,8 @@ public final class TestServer implements AutoCloseable {
                 new WatchConfig(Optional.of(streamsMax), 1 << 20),
                 log,
                 audit,
-                etcd);
+                etcd,
+                LoopbackPorts.NONE);
     }
 
     private static Path freshDirectory() {

@@ -206,7 +206,7 @@ public final class SteppedNode {
                 RevisionFloor.NONE,
                 LONG);
         joining = new JoinProcedure(
-                self, true, directory, changes, new FakeAgents(Optional.empty(), false), Map::of, () -> {});
+                self, Optional.empty(), directory, changes, new FakeAgents(Optional.empty(), false), Map::of, () -> {});
         removal = new RemoveProcedure(self, directory, changes, transfer);
         PromoteProcedure promotion = new PromoteProcedure(directory, changes);
         reconciler = new MembershipReconciler(self, directory, changes, epoch, promotion, removal, upToDate);

@@ -210,6 +210,8 @@ final class Machine {
                 data.toString(),
                 "raft.enabled",
                 "true",
+                "server.http_addr",
+                "127.0.0.1:8080",
                 "raft.raft_addr",
                 "127.0.0.1:7000",
                 "raft.advertise_addr",

@@ -16,11 +16,13 @@ final class AddressResolver {
 
     private final SettingsParser settings;
     private final HostInfo host;
+    private final LoopbackPorts loopback;
     private final List<String> warnings;
 
-    AddressResolver(SettingsParser settings, HostInfo host, List<String> warnings) {
+    AddressResolver(SettingsParser settings, HostInfo host, LoopbackPorts loopback, List<String> warnings) {
         this.settings = settings;
         this.host = host;
+        this.loopback = loopback;
         this.warnings = warnings;
     }
 
@@ -32,6 +34,9 @@ final class AddressResolver {
     ListenAddress listenAddress(ConfigKey<ListenAddress> key) {
         ListenAddress configured = settings.value(key);
         String name = configured.host();
+        if (loopback.contains(key)) {
+            return new ListenAddress(LoopbackPorts.LOOPBACK, configured.port());
+        }
         if (WILDCARDS.contains(name)) {
             return new ListenAddress("", configured.port());
         }
@@ -67,7 +72,9 @@ final class AddressResolver {
                                 + JoinAddress.underscoreHint(explicit.get()));
             }
         }
-        String configured = settings.value(ConfigKeys.HTTP_ADDR).host();
+        String configured = loopback.contains(ConfigKeys.HTTP_ADDR)
+                ? httpAddr.host()
+                : settings.value(ConfigKeys.HTTP_ADDR).host();
         String name = WILDCARDS.contains(configured) ? hostOf(advertisedRaft()) : configured;
         String url = scheme + "://" + name.toLowerCase(Locale.ROOT) + ":" + httpAddr.port();
         if (name.contains("_") && settings.value(ConfigKeys.RAFT_ENABLED)) {

@@ -1,5 +1,6 @@
 package io.raftkv.config;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,7 +18,14 @@ public record AgentConfig(
         WatchConfig watch,
         LoggingConfig log,
         AuditConfig audit,
-        Optional<EtcdConfig> etcd) {
+        Optional<EtcdConfig> etcd,
+        LoopbackPorts loopback) {
+    /** Returns whether other members would look for this node at an address on which it does not listen. */
+    public boolean isUnreachableForPeers() {
+        return raft.enabled()
+                && (loopback.contains(ConfigKeys.HTTP_ADDR) || loopback.contains(ConfigKeys.RAFT_ADDR))
+                && !List.of("localhost", LoopbackPorts.LOOPBACK).contains(AddressResolver.hostOf(raft.advertiseAddr()));
+    }
 
     /** Returns whether the node requires authentication, and TLS on both ports. */
     public boolean isSecured() {

@@ -13,6 +13,7 @@ import io.raftkv.tls.PemFiles;
 import io.raftkv.util.InvariantViolation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -55,26 +56,23 @@ record AuthConfigReader(SettingsParser settings, List<String> warnings) {
                     "is true, but there is no JWT secret: set " + EnvironmentSettingsReader.JWT_SECRET + " or "
                             + EnvironmentSettingsReader.JWT_SECRET_FILE + ", at least 32 bytes");
         }
-        if (!auth.enabled()) {
-            warnings.add(
-                    "auth.enabled is false: anyone who can reach the HTTP port can read, write and change the cluster"
-                            + SECURE_CLUSTER_HINT);
-            if (settings.isSet(AUTH_ANONYMOUS)) {
-                settings.addProblem(
-                        AUTH_ANONYMOUS, "is set, but auth.enabled is false: requests would not be authenticated");
-            }
-        } else if (auth.anonymousAdmin()) {
-            warnings.add(
-                    "auth.anonymous is admin: anyone who can reach the HTTP port can read, write and change the cluster"
-                            + SECURE_CLUSTER_HINT);
+        if (!auth.enabled() && settings.isSet(AUTH_ANONYMOUS)) {
+            settings.addProblem(
+                    AUTH_ANONYMOUS, "is set, but auth.enabled is false: requests would not be authenticated");
         }
         return auth;
     }
 
-    /** Returns warnings about settings in other sections that allow access control to be bypassed. */
+    /** Returns warnings about settings that allow access control to be bypassed. */
     static List<String> securityWarnings(AgentConfig config) {
         List<String> securityWarnings = new ArrayList<>();
         TlsConfig raftTls = config.raft().tls();
+        if ((!config.auth().enabled() || config.auth().anonymousAdmin())
+                && !config.loopback().contains(ConfigKeys.HTTP_ADDR)) {
+            securityWarnings.add((config.auth().enabled() ? "auth.anonymous is admin" : "auth.enabled is false")
+                    + ": anyone who can reach the HTTP port can read, write and change the cluster"
+                    + SECURE_CLUSTER_HINT);
+        }
         if (config.auth().enabled() && config.raft().enabled() && !raftTls.enabled()) {
             securityWarnings.add(
                     "auth.enabled is true, but raft.tls.enabled is not: anyone who can reach the Raft port can read and"
@@ -93,25 +91,34 @@ record AuthConfigReader(SettingsParser settings, List<String> warnings) {
             securityWarnings.add("raft.tls.plain is " + plain(raftTls)
                     + ": anyone who can reach the Raft port can act as a member" + SECURE_CLUSTER_HINT);
         }
-        if (config.raft().enabled()
-                && raftTls.enabled()
-                && config.raft().peerName().isEmpty()
-                && config.tls().clientAuth()
-                && !Collections.disjoint(authorities(raftTls), authorities(config.tls()))) {
-            securityWarnings.add(
-                    "raft.tls.ca has a CA that also signs client certificates (tls.ca): any of those clients can"
-                            + " act as a member. Set raft.tls.peer_name to a name that only member certificates have");
-        }
         return securityWarnings;
+    }
+
+    /** Rejects a configuration in which a client's certificate would also be valid on the Raft port. */
+    static void checkMemberAuthority(SettingsParser settings, AgentConfig config) {
+        RaftConfig raft = config.raft();
+        if (!raft.enabled() || raft.peerName().isPresent()) {
+            return;
+        }
+        List<X509Certificate> ofMembers = authorities(raft.tls().ca());
+        if (Stream.of(
+                        config.tls().ca().filter(any -> config.tls().clientAuth()),
+                        config.etcd().flatMap(EtcdConfig::clientCa))
+                .anyMatch(ofClients -> !Collections.disjoint(ofMembers, authorities(ofClients)))) {
+            settings.addProblem(
+                    ConfigKeys.RAFT_TLS_CA,
+                    "has a CA that also signs client certificates, so any of those clients could act as a member. Set a name that"
+                            + " only member certificates have: raftkvctl config apply --set raft.tls.peer_name=NAME");
+        }
     }
 
     private static String plain(TlsConfig tls) {
         return tls.plain().name().toLowerCase(Locale.ROOT);
     }
 
-    private static List<X509Certificate> authorities(TlsConfig tls) {
+    private static List<X509Certificate> authorities(Optional<Path> file) {
         try {
-            return tls.ca().isPresent() ? PemFiles.certificates(tls.ca().get()) : List.of();
+            return file.isPresent() ? PemFiles.certificates(file.get()) : List.of();
         } catch (IOException reportedWithItsKey) {
             return List.of();
         }

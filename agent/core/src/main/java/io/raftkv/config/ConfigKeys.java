@@ -28,8 +28,11 @@ final class ConfigKeys {
     private static final Duration DAY = Duration.ofDays(1);
     private static final Duration YEAR = Duration.ofDays(365);
 
-    static final ConfigKey<ListenAddress> HTTP_ADDR =
-            key("server.http_addr", ":8080", ValueParsers::listenAddress, "listen address of the HTTP API");
+    static final ConfigKey<ListenAddress> HTTP_ADDR = key(
+            "server.http_addr",
+            ":8080",
+            ValueParsers::listenAddress,
+            "listen address of the HTTP API; without a host, [loopback unless the port authenticates](security.md#defaults)");
     static final ConfigKey<String> ADVERTISE_HTTP = derived(
             "server.advertise_http",
             "from `http_addr` and `raft.advertise_addr`",
@@ -38,7 +41,7 @@ final class ConfigKeys {
 
     static final ConfigKey<String> NAMES = derived(
             "server.names",
-            "any",
+            "`auto` on loopback without authentication, and otherwise any",
             text -> text,
             "host names that clients may use to reach this node; see [allowed host names](#allowed-host-names)");
 
@@ -134,8 +137,11 @@ final class ConfigKeys {
             "host name",
             ValueParsers::nodeId,
             "this node's ID; must be unique in the cluster and must never change");
-    static final ConfigKey<ListenAddress> RAFT_ADDR =
-            key("raft.raft_addr", ":7000", ValueParsers::listenAddress, "listen address for Raft traffic");
+    static final ConfigKey<ListenAddress> RAFT_ADDR = key(
+            "raft.raft_addr",
+            ":7000",
+            ValueParsers::listenAddress,
+            "listen address for Raft traffic; without a host, loopback unless the port requires TLS");
     static final ConfigKey<ListenAddress> ADVERTISE_ADDR = derived(
             "raft.advertise_addr",
             "`raft_addr` as written, or `<host name>:7000`",

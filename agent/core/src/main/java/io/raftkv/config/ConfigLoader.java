@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Merges flags, environment variables, the file and defaults into a validated configuration. Binds no ports and creates
@@ -19,6 +20,9 @@ import java.util.TreeMap;
 public final class ConfigLoader {
     private static final String FLAGS = "command line";
     private static final String AUTO = "auto";
+    /** The container image sets this variable. */
+    private static final String CONTAINER_VARIABLE = "KVSTORE_CONTAINER";
+
     private static final long AUTO_MEMORY_BYTES_MAX = 2L << 30;
     private static final long MEMORY_BYTES_MIN = 128L << 20;
     private static final ValueParser<Long> MEMORY_SIZE = ValueParsers.size(MEMORY_BYTES_MIN, 1L << 40);
@@ -74,6 +78,8 @@ public final class ConfigLoader {
         AgentConfig config = config();
         if (problems.isEmpty()) {
             new InitialMembersCheck(settings, config, host).report(warnings);
+            checkLoopbackPorts(config, sources.environment().containsKey(CONTAINER_VARIABLE));
+            AuthConfigReader.checkMemberAuthority(settings, config);
         }
         if (strict || !host.hasRaftState(config.storage().dataDir())) {
             problems.addAll(ambiguities);
@@ -95,6 +101,25 @@ public final class ConfigLoader {
                 ambiguities.stream().map(ConfigProblem::toString).toList(),
                 sources.file(),
                 EffectiveSettingsResolver.of(byKey, EffectiveSettingsResolver.derived(config)));
+    }
+
+    /** A node must not report that it is healthy while the other members, or a container's clients, cannot reach it. */
+    private void checkLoopbackPorts(AgentConfig config, boolean inContainer) {
+        LoopbackPorts loopback = config.loopback();
+        Stream.of(HTTP_ADDR, RAFT_ADDR, ConfigKeys.ETCD_ADDR)
+                .filter(loopback::contains)
+                .findFirst()
+                .ifPresent(key -> {
+                    String explanation = loopback.reason() + ". To change that, " + loopback.remedy();
+                    if (inContainer) {
+                        settings.addProblem(key, "no client outside the container could connect: " + explanation);
+                    } else if (config.isUnreachableForPeers()
+                            && !config.raft().joinAddr().isEmpty()) {
+                        settings.addProblem(key, "the other members could not connect: " + explanation);
+                    } else {
+                        warnings.add(explanation);
+                    }
+                });
     }
 
     private Map<String, RawSetting> read(ConfigSources sources) {
@@ -150,7 +175,8 @@ public final class ConfigLoader {
     }
 
     private AgentConfig config() {
-        AddressResolver addressResolver = new AddressResolver(settings, host, warnings);
+        LoopbackPorts loopback = LoopbackPorts.of(settings::text);
+        AddressResolver addressResolver = new AddressResolver(settings, host, loopback, warnings);
         TlsConfig tls = TlsConfigReader.HTTP.read(settings);
         String scheme = tls.scheme();
         ListenAddress httpAddr = addressResolver.listenAddress(HTTP_ADDR);
@@ -168,10 +194,14 @@ public final class ConfigLoader {
                 WatchConfig.of(settings),
                 LoggingConfig.of(settings),
                 AuditConfig.of(settings, storage.dataDir()),
-                EtcdConfig.read(settings, addressResolver, advertiseHttp, tls));
+                EtcdConfig.read(settings, addressResolver, advertiseHttp, tls),
+                loopback);
     }
 
     private List<String> names() {
+        if (LoopbackPorts.defaultsToLocalNames(settings::text)) {
+            return List.of(AUTO);
+        }
         List<String> names = settings.elements(ConfigKeys.NAMES).stream()
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .toList();

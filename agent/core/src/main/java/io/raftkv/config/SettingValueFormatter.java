@@ -30,9 +30,6 @@ final class SettingValueFormatter {
         if (value instanceof Duration duration) {
             return ValueParsers.formatDuration(duration);
         }
-        if (value instanceof ListenAddress address) {
-            return address.host() + ":" + address.port();
-        }
         if (value instanceof Secret secret) {
             return fingerprint(secret);
         }

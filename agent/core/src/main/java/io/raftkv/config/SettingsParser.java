@@ -44,6 +44,15 @@ public final class SettingsParser {
         }
     }
 
+    /** Returns the configured value of a key's name as text, or empty if the key is unset or invalid. */
+    Optional<String> text(String name) {
+        return ConfigKeys.all().stream()
+                .filter(key -> key.name().equals(name))
+                .findFirst()
+                .flatMap(this::optional)
+                .map(Object::toString);
+    }
+
     /** Returns a list's elements, or an empty list if the key is unset. */
     List<String> elements(ConfigKey<String> key) {
         RawSetting setting = byKey.get(key.name());

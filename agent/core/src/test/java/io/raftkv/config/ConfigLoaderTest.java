@@ -32,8 +32,7 @@ class ConfigLoaderTest {
     @Test
     void shouldStartWithoutAnyFile() throws Exception {
         AgentConfig config = load().config();
-        assertThat(config.server().httpAddr()).isEqualTo(new ListenAddress("", 8080));
-        assertThat(config.server().advertiseHttp()).isEqualTo("http://host4:8080");
+        assertThat(config.server().httpAddr()).isEqualTo(new ListenAddress("127.0.0.1", 8080));
         assertThat(config.storage().dataDir()).isEqualTo(Path.of("/var/lib/raftkv"));
         assertThat(config.storage().snapshotEvery()).isEqualTo(10_000);
         assertThat(config.wal().batchWaitTime()).isEqualTo(Duration.ofMillis(10));
@@ -229,7 +228,9 @@ class ConfigLoaderTest {
         String remedy = "a host name in a URL cannot contain an underscore: use another name for that host";
         assertProblem(remedy, "raft: {join_addr: 'raftkv_node1_1:8080'}");
         assertProblem(remedy, "server: {advertise_http: 'http://raftkv_node1_1:8080'}");
-        assertThat(load("raft: {enabled: true, advertise_addr: 'raftkv_node1_1:7000'}")
+        assertThat(load(
+                                "raft: {enabled: true, advertise_addr: 'raftkv_node1_1:7000'}",
+                                "server: {http_addr: '0.0.0.0:8080'}")
                         .warnings())
                 .anyMatch(warning -> warning.contains("http://raftkv_node1_1:8080") && warning.contains(remedy));
     }

@@ -27,8 +27,17 @@ class InitialMembersCheckTest {
     @TempDir
     private Path directory;
 
-    private final Map<String, String> flags =
-            new HashMap<>(Map.of("raft.enabled", "true", "raft.node_id", "host4", "etcd.addr", ":2379"));
+    private final Map<String, String> flags = new HashMap<>(Map.of(
+            "raft.enabled",
+            "true",
+            "raft.node_id",
+            "host4",
+            "etcd.addr",
+            ":2379",
+            "server.http_addr",
+            "0.0.0.0:8080",
+            "raft.raft_addr",
+            "0.0.0.0:7000"));
 
     @Test
     void shouldRejectRaftAddressesOnEmptyNode() {

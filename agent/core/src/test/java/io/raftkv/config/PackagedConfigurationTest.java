@@ -45,8 +45,7 @@ class PackagedConfigurationTest {
         assertThat(loaded.warnings())
                 .singleElement()
                 .asString()
-                .startsWith("auth.enabled is false")
-                .endsWith("secure the cluster with: raftkvctl access enable");
+                .contains("server.http_addr listens only on loopback", "runbook show access", "0.0.0.0:8080");
     }
 
     @SuppressWarnings("unchecked")

@@ -59,7 +59,7 @@ class StartupValidationTest {
     }
 
     @Test
-    void shouldRejectCertificateWithoutPeerNameAndWarnIfPeerNameIsUnset() throws Exception {
+    void shouldRejectCertificateWithoutPeerName() throws Exception {
         TestAuthority authority = TestAuthority.named("shared");
         Path ca = TestAuthority.put(directory.resolve("shared.pem"), authority.pem());
         TestAuthority.put(directory.resolve("member.pem"), authority.member().pem());
@@ -77,8 +77,6 @@ class StartupValidationTest {
         assertProblem("member.pem lacks the name *.db.corp");
         flags.put("raft.tls.peer_name", "CN=member");
         assertProblem("raft.tls.peer_name: must be a DNS name");
-        flags.remove("raft.tls.peer_name");
-        assertThat(load().warnings()).anyMatch(warning -> warning.contains("Set raft.tls.peer_name"));
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.raftkv.api.StopCause;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.RaftConfig;
 import io.raftkv.disk.Disk;
+import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotStore;
 import io.raftkv.wal.WalCorruptException;
 import io.raftkv.wal.WalListener;
@@ -71,6 +72,7 @@ public final class NodeStartup {
         DataDirectoryScan scan = DataDirectoryScan.of(
                 disk, directory, snapshots, Optional.of(context.config().raft()));
         if (scan.identity().isPresent()) {
+            requireReachable(context.config(), scan);
             scan = scan.withIdentity(
                     incrementBootCounter(disk, directory, scan.identity().get()));
         }
@@ -83,6 +85,20 @@ public final class NodeStartup {
                         .orElse("none"),
                 decision.text());
         return decision.accept(new StartDecisionExecutor(context, lock, snapshots, scan));
+    }
+
+    /** The configuration of a bootstrap node may name no peers, so only its data shows that it has any. */
+    private static void requireReachable(AgentConfig config, DataDirectoryScan scan) throws StartRefusedException {
+        if (config.isUnreachableForPeers()
+                && !StoredMembershipReader.isSoleMember(
+                        scan.identity().orElseThrow(),
+                        scan.log(),
+                        scan.snapshot().map(PublishedSnapshot::manifest))) {
+            throw new StartRefusedException(
+                    StopCause.BAD_CONFIG,
+                    "the other members could not connect: " + config.loopback().reason(),
+                    config.loopback().remedy());
+        }
     }
 
     private static StartDecision decide(StartupContext context, DataDirectoryScan scan)

@@ -39,6 +39,12 @@ final class StoredMembershipReader {
                 && (members.oldVoters().isEmpty() || members.oldVoters().equals(self));
     }
 
+    static boolean isSoleMember(
+            StoredIdentity identity, Optional<WalSummary> log, Optional<SnapshotManifest> snapshot) {
+        return isSoleVoter(identity, log, snapshot)
+                && of(identity, log, snapshot).nonvoters().isEmpty();
+    }
+
     private static Membership membership(SnapshotManifest snapshot) {
         return new Membership(addresses(snapshot, true), addresses(snapshot, false));
     }

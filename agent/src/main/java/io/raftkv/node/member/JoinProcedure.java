@@ -11,6 +11,7 @@ import io.raftkv.api.cluster.JoinResponse;
 import io.raftkv.api.node.NodeDescription;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.command.Condition;
+import io.raftkv.config.AgentConfig;
 import io.raftkv.node.bootstrap.ReplaceRemedy;
 import io.raftkv.node.cluster.FormatCompatibilityChecker;
 import io.raftkv.node.cluster.MemberIntent;
@@ -44,7 +45,7 @@ public final class JoinProcedure {
     private static final int MAX_TRACKED_REJECTIONS = 100;
 
     private final NodeIdentity self;
-    private final boolean raftEnabled;
+    private final Optional<String> unreachable;
     private final MemberRecordCache directory;
     private final MembershipWriter changes;
     private final PeerProbe probe;
@@ -54,25 +55,38 @@ public final class JoinProcedure {
     private final Map<String, String> lastRejections = new ConcurrentHashMap<>();
 
     /**
-     * @param raftEnabled false if this node opens no Raft port and is therefore unreachable for other nodes
+     * @param unreachable the result of {@link #unreachable(AgentConfig)}
      * @param writtenFormats the formats that the cluster writes in a version later than the first
      * @param beforeAdding runs before replication to a new member starts
      */
     public JoinProcedure(
             NodeIdentity self,
-            boolean raftEnabled,
+            Optional<String> unreachable,
             MemberRecordCache directory,
             MembershipWriter changes,
             PeerProbe probe,
             Supplier<Map<String, Integer>> writtenFormats,
             Runnable beforeAdding) {
         this.self = self;
-        this.raftEnabled = raftEnabled;
+        this.unreachable = unreachable;
         this.directory = directory;
         this.changes = changes;
         this.probe = probe;
         this.writtenFormats = writtenFormats;
         this.beforeAdding = beforeAdding;
+    }
+
+    /** Returns the reason that a new member could not connect to this node, with its remedy. */
+    public static Optional<String> unreachable(AgentConfig config) {
+        String id = config.raft().nodeId();
+        if (!config.raft().enabled()) {
+            return Optional.of(
+                    id + " runs standalone and has no Raft port. Set raft.enabled: true and raft.raft_addr on " + id
+                            + ", restart it (it keeps its data and starts a new epoch), then join again");
+        }
+        return Optional.of(config.loopback())
+                .filter(any -> config.isUnreachableForPeers())
+                .map(loopback -> loopback.reason() + ". On " + id + ", " + loopback.remedy());
     }
 
     /** @param fromMember whether the sender has the cluster token */
@@ -105,7 +119,7 @@ public final class JoinProcedure {
 
     private JoinResponse admit(JoinRequest request, boolean fromMember) {
         PeerAddress address = validate(request);
-        rejectIfStandalone(request);
+        rejectIfUnreachable(request);
         changes.requireLeadership();
         MemberRecords memberRecords = directory.contents();
         rejectDuplicateNodeId(request, memberRecords);
@@ -224,13 +238,11 @@ public final class JoinProcedure {
         }
     }
 
-    private void rejectIfStandalone(JoinRequest request) {
-        if (!raftEnabled && !request.nodeId().equals(self.nodeId())) {
+    private void rejectIfUnreachable(JoinRequest request) {
+        if (unreachable.isPresent() && !request.nodeId().equals(self.nodeId())) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
-                    self.nodeId() + " runs standalone and has no Raft port, so " + request.nodeId()
-                            + " could not reach it. Set raft.enabled: true and raft.raft_addr on " + self.nodeId()
-                            + ", restart it (it keeps its data and starts a new epoch), then join again");
+                    request.nodeId() + " could not reach " + self.nodeId() + ": " + unreachable.get());
         }
     }
 

@@ -70,7 +70,8 @@ public final class SteppedStart {
                     loaded.watch(),
                     loaded.log(),
                     loaded.audit(),
-                    Optional.empty());
+                    Optional.empty(),
+                    loaded.loopback());
         } catch (InvalidConfigException e) {
             throw new IllegalArgumentException(e);
         }

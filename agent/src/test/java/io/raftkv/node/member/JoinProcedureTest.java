@@ -9,6 +9,9 @@ import io.raftkv.api.SupportedFormats;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.node.NodeDescription;
+import io.raftkv.config.AgentConfig;
+import io.raftkv.config.ConfigLoader;
+import io.raftkv.config.ConfigSources;
 import io.raftkv.node.bootstrap.AgentFormats;
 import io.raftkv.node.cluster.FormatCompatibilityChecker;
 import io.raftkv.node.cluster.MemberIntent;
@@ -46,8 +49,12 @@ class JoinProcedureTest {
             "1.0.0");
 
     @Test
-    void shouldRejectJoinOnStandaloneNode() {
-        JoinProcedure procedure = new JoinProcedure(NODE1, false, null, null, null, null, null);
+    void shouldRejectJoinOnStandaloneNode() throws Exception {
+        AgentConfig standalone = ConfigLoader.load(
+                        new ConfigSources(Map.of("raft.node_id", "node1"), Map.of(), Optional.empty()))
+                .config();
+        JoinProcedure procedure =
+                new JoinProcedure(NODE1, JoinProcedure.unreachable(standalone), null, null, null, null, null);
 
         assertThatThrownBy(() -> procedure.join(request("node4"), true))
                 .asInstanceOf(InstanceOfAssertFactories.type(ApiException.class))
@@ -60,7 +67,7 @@ class JoinProcedureTest {
     @ParameterizedTest
     @ValueSource(strings = {"http://bad host:8080", "ftp://node4:8080", "node4:8080", "http://", ""})
     void shouldRejectInvalidHttpAddress(String http) {
-        JoinProcedure procedure = new JoinProcedure(NODE1, true, null, null, null, null, null);
+        JoinProcedure procedure = new JoinProcedure(NODE1, Optional.empty(), null, null, null, null, null);
         JoinRequest request = new JoinRequest("node4", "node4:7000", http, null, null, null, null, null, null);
 
         assertThatThrownBy(() -> procedure.join(request, true))
@@ -78,8 +85,8 @@ class JoinProcedureTest {
      */
     @Test
     void shouldWarnWhenJoiningNodeCannotBeProbed() {
-        JoinProcedure procedure =
-                new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), false), null, null);
+        JoinProcedure procedure = new JoinProcedure(
+                NODE1, Optional.empty(), null, null, new FakeAgents(Optional.empty(), false), null, null);
         PeerAddress address = PeerAddress.parse("node4:7000");
 
         assertThat(procedure.rejectForeignNode(request("node4"), address))
@@ -91,8 +98,8 @@ class JoinProcedureTest {
     /** A node that waits to join keeps its Raft port closed, so an open port means that it is already in a cluster. */
     @Test
     void shouldRejectNodeWithOpenRaftPortButNoHttpResponse() {
-        JoinProcedure procedure =
-                new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), true), null, null);
+        JoinProcedure procedure = new JoinProcedure(
+                NODE1, Optional.empty(), null, null, new FakeAgents(Optional.empty(), true), null, null);
 
         assertThatThrownBy(() -> procedure.rejectForeignNode(request("node4"), PeerAddress.parse("node4:7000")))
                 .asInstanceOf(InstanceOfAssertFactories.type(ApiException.class))
@@ -118,13 +125,19 @@ class JoinProcedureTest {
                 new JoinRequest("node1", "node1:7000", null, true, OTHER_INSTANCE_ID, null, null, null, null);
 
         assertThatThrownBy(() -> new JoinProcedure(
-                                NODE1, true, null, null, new FakeAgents(Optional.of(memberHello), true), null, null)
+                                NODE1,
+                                Optional.empty(),
+                                null,
+                                null,
+                                new FakeAgents(Optional.of(memberHello), true),
+                                null,
+                                null)
                         .rejectDuplicateNodeId(duplicate, memberRecords))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("set raft.node_id")
                 .hasMessageNotContaining("replace");
         // The member does not respond, so its disk may have been wiped, and this check passes.
-        new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), true), null, null)
+        new JoinProcedure(NODE1, Optional.empty(), null, null, new FakeAgents(Optional.empty(), true), null, null)
                 .rejectDuplicateNodeId(duplicate, memberRecords);
     }
 

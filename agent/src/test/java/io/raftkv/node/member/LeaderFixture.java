@@ -240,7 +240,13 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
 
     private JoinProcedure joinProcedure() {
         return new JoinProcedure(
-                HelloFixture.SELF, true, store.directory(), changes, probe, () -> writtenFormats, beforeAdding);
+                HelloFixture.SELF,
+                Optional.empty(),
+                store.directory(),
+                changes,
+                probe,
+                () -> writtenFormats,
+                beforeAdding);
     }
 
     /** Returns a service that handles every request except hellos. */

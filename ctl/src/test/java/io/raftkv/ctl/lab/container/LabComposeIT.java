@@ -3,6 +3,8 @@ package io.raftkv.ctl.lab.container;
 import static io.raftkv.ctl.lab.container.ContainerHost.runbook;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.ctl.testing.OpenPorts;
+import io.raftkv.util.ShellCommand;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,6 +100,30 @@ final class LabComposeIT {
             host.require("docker rm --force raftkv");
         }
         assertThat(identities.get(1)).contains("epoch").isEqualTo(identities.get(0));
+    }
+
+    @Test
+    void shouldAdmitClientsWithoutCredentialsOnlyOnRequest() throws Exception {
+        assertThat(host.requireFailure(1, "docker run --rm raftkv:local")).contains("server.http_addr=0.0.0.0:8080");
+
+        host.require(ContainerHost.commands("agent/docs/deployment.md", "Containers")
+                .replace("packaging/container/build", ""));
+        assertThat(openPorts("raftkv")).containsExactly(8080);
+
+        host.require(
+                "docker run --detach --name secured --env RAFTKV_AUTH__ENABLED=true --env RAFTKV_JWT_SECRET="
+                        + "s".repeat(32)
+                        + " --env RAFTKV_RAFT__ENABLED=true --env RAFTKV_RAFT__BOOTSTRAP=true --env RAFTKV_RAFT__RAFT_ADDR=127.0.0.1:7000 raftkv:local");
+        assertThat(openPorts("secured")).isEmpty();
+    }
+
+    private List<Integer> openPorts(String container) throws Exception {
+        host.await("docker exec " + container + " raftkv-probe ready");
+        return OpenPorts.of(
+                script -> host.require("docker exec " + container + " sh -c " + ShellCommand.quote(script)),
+                host.require("podman inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "
+                        + container),
+                host::require);
     }
 
     private void createCluster() throws Exception {
