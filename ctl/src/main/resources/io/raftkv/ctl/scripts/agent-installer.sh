@@ -207,35 +207,7 @@ keep_tree() {
     tar -cf - -C / "$@" | gzip -1 >"$package"
 }
 
-environment() { # prints systemd-run options, one per line
-    systemctl show --property=EnvironmentFiles --value "$unit" |
-        sed -n 's/ (ignore_errors=[a-z]*)$//; s/^\//--property=EnvironmentFile=-&/p'
-    systemctl show --property=Environment --value "$unit" | sed -n 's/^./--property=Environment=&/p'
-}
-# Runs a command in the service's environment, which comes from the unit and from files that only systemd parses
-# correctly. SELinux does not let systemd receive an SSH session's pipes or execute a file in /var/lib. systemd
-# therefore starts env, which runs unconfined like the service, and the output passes through files. The files are in
-# /run because the output can be a token.
-as_service() ( # as_service USER COMMAND...
-    user=$1
-    shift
-    output=$(mktemp -d /run/raftkvctl.XXXXXX) || exit
-    trap 'rm -rf "$output"' EXIT
-    trap 'exit 1' HUP INT PIPE TERM
-    # The user can write the files, but cannot replace them with links that root would follow.
-    touch "$output/out" "$output/err" && chown "${user:-root}" "$output"/* && chmod 711 "$output" || exit
-    status=0
-    IFS='
-'
-    set -f
-    # shellcheck disable=SC2046 # splits the options at line breaks only
-    systemd-run --quiet --wait --collect $(environment) --setenv=JAVA_OPTS=-Xmx64m \
-        --property=User="$user" /usr/bin/env /bin/sh -c 'exec "$@" '">$output/out 2>$output/err" sh "$@" \
-        </dev/null || status=$?
-    cat "$output/out"
-    cat "$output/err" >&2
-    exit $status
-)
+. ./as-service.sh
 complaints() { # complaints PROGRAM FILE [USER]: prints the configuration errors in FILE
     problems=$(as_service "${3:-}" "$1" --config "$2" --validate 2>&1 >/dev/null) ||
         echo "${problems:-no error message}" | sed 's/^raftkv-agent: //'

@@ -43,10 +43,12 @@ final class UpgradePreflight {
 
     private final Invocation invocation;
     private final ClusterStatus status;
+    private final ListenAddressCheck addresses;
 
     UpgradePreflight(Invocation invocation, ClusterStatus status) {
         this.invocation = invocation;
         this.status = status;
+        this.addresses = new ListenAddressCheck(invocation);
     }
 
     /** Copies the package to the nodes and checks its binary on each. */
@@ -141,6 +143,7 @@ final class UpgradePreflight {
                 return binaryReplacement;
             });
         }
+        addresses.requireAllPassed();
         Optional<String> oneWay = unreadable.isEmpty()
                 ? Optional.empty()
                 : Optional.of("NO ROLLBACK: once the new version has written data on a node, the previous"
@@ -192,7 +195,9 @@ final class UpgradePreflight {
         agentInstallation.saveForRollback();
         AgentBinaryReport report = agentInstallation.inspect(to);
         AgentBinaryInfo program = report.program();
-        if (!report.problems().isEmpty()) {
+        // The check of the addresses fails later, with the remedy for all nodes.
+        if (liveNode.stream().allMatch(live -> addresses.passes(live, program.version()))
+                && !report.problems().isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     node + ": raftkv-agent " + program.version() + " would not start with the node's configuration: "

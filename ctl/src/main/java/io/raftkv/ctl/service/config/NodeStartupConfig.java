@@ -159,11 +159,14 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
          * Merges the settings.
          *
          * @param running the active configuration; empty if the node is down
-         * @param hostConfig the file; empty if it is unreadable, in which case the active configuration applies
+         * @param hostConfig the file; empty if it is unreadable, in which case the active configuration applies, as it does to values
+         *     with variables
          */
         public NextStartSettings(Optional<ConfigResponse> running, Optional<ConfigFile> hostConfig) {
             running.ifPresent(config -> config.settings().stream()
-                    .filter(setting -> hostConfig.isEmpty() || OVERRIDING_SOURCES.contains(setting.source()))
+                    .filter(setting -> OVERRIDING_SOURCES.contains(setting.source())
+                            || hostConfig.stream()
+                                    .allMatch(file -> file.notKnown().contains(setting.key())))
                     .forEach(setting -> values.put(setting.key(), Optional.ofNullable(setting.value()))));
             running.ifPresent(
                     config -> config.settings().forEach(setting -> sources.put(setting.key(), setting.source())));

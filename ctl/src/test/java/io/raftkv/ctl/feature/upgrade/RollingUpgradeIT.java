@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,6 +67,27 @@ final class RollingUpgradeIT {
     @Test
     void shouldUpgradeLatestReleaseAndRollBackWithoutClientErrors() throws Exception {
         upgradeAndRollBack(ReleasedAgent.latest());
+
+        requireRefusalForAddressesWithoutAHost();
+    }
+
+    /** An upgrade restarts each node with its file, so the nodes need not listen on all interfaces during the test. */
+    private void requireRefusalForAddressesWithoutAHost() throws Exception {
+        try (Stream<Path> files = Files.walk(home)) {
+            for (Path file : files.filter(each -> each.toString().matches(".*/node[12]/config.yaml"))
+                    .toList()) {
+                Files.writeString(file, Files.readString(file).replace("http_addr: \"127.0.0.1", "http_addr: \""));
+            }
+        }
+
+        CtlRun refused = program.ctl(upgrade(KillableCtl.AGENT));
+
+        assertThat(refused.code()).as(refused.err()).isEqualTo(ExitCode.REFUSED);
+        assertThat(refused.err())
+                .contains("raftkvctl access enable --context playground")
+                .containsPattern("config apply --node node1 --set \\S*http_addr=0.0.0.0:\\d+\\S* --context playground")
+                .contains("--node node2")
+                .doesNotContain("node3");
     }
 
     @Test
