@@ -29,7 +29,8 @@ public record ProvisioningRequest(
 
         for (String host : tlsNames) {
             if (!secured) {
-                throw new CtlException(ExitCode.USAGE, "--tls-name requires a secured cluster", "add --access secured");
+                throw new CtlException(
+                        ExitCode.USAGE, "--tls-name requires a secured cluster", "omit --access unsecured");
             }
             if (!CertificateNames.isHost(host)) {
                 throw new CtlException(

@@ -30,7 +30,16 @@ final class LabAccessIT {
             LabOperator operator = new LabOperator(lab, directory, lab.sshConfiguration());
             String agent = Lab.built("raftkv-agent_*_amd64.deb").toString();
             operator.succeed(
-                    "cluster", "create", "node1", "node2", "node3", "--name", "lab", "--package", agent, "--yes");
+                    "cluster",
+                    "create",
+                    "node1",
+                    "node2",
+                    "node3",
+                    "--name=lab",
+                    "--access=unsecured",
+                    "--package",
+                    agent,
+                    "--yes");
             CountDownLatch stopWriting = new CountDownLatch(1);
             FutureTask<List<String>> written = new FutureTask<>(() -> write(operator, stopWriting));
             new Thread(written, "client").start();

@@ -60,7 +60,16 @@ final class LabMembershipIT {
     @Order(1)
     void shouldCreateClusterOnFreshHosts() throws Exception {
         operator.succeed(
-                "cluster", "create", "node1", "node2", "node3", "--name", "lab", "--package", agentPackage(), "--yes");
+                "cluster",
+                "create",
+                "node1",
+                "node2",
+                "node3",
+                "--name=lab",
+                "--access=unsecured",
+                "--package",
+                agentPackage(),
+                "--yes");
 
         assertThat(operator.succeed("status")).contains("HEALTHY", "voters 3");
         operator.succeed("kv", "put", "before", "1");

@@ -113,8 +113,7 @@ final class LabSecuredClusterCreateIT {
     @Order(4)
     void shouldReuseDestroyedClusterNameForSecuredAndUnsecuredClusters() throws Exception {
         operator.succeed("context", "remove", "lab");
-        assertThat(operator.succeed(create(agent, "node1 --name lab")))
-                .contains("will be unsecured", "--access secured");
+        operator.succeed(create(agent, "node1 --name lab --access unsecured"));
         assertThat(on("node1", "curl -s -X PUT -d 1 -o /dev/null -w '%{http_code}' http://node1:8080/keys/open"))
                 .startsWith("20");
 

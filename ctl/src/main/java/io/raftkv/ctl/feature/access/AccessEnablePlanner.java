@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.access;
 
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.config.ListenAddresses;
 import io.raftkv.ctl.service.credentials.SecurityStage;
 import java.io.IOException;
 import java.time.Duration;
@@ -68,6 +69,11 @@ final class AccessEnablePlanner {
                         : "LOCKED OUT afterward: every client without " + requirements);
         if (rounds.get(0).stage() != SecurityStage.CLOSED) {
             consequences.add("context " + name + " is updated to use " + requirements);
+        }
+        if (migration.before().members().stream()
+                .anyMatch(member -> !ListenAddresses.onLoopback(member.version(), member.config()::value)
+                        .isEmpty())) {
+            consequences.add("a port that is on loopback by default opens to the network once it requires credentials");
         }
         Plan preparation = Plan.of("Secure " + name, migration.credentials().steps(invocation), consequences);
         return RestartRoundCoordinator.withRounds(preparation, migration.before(), rounds);

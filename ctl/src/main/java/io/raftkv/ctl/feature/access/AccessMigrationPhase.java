@@ -6,6 +6,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.ReportedSetting;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.config.ConfigEdit;
+import io.raftkv.ctl.service.config.ListenAddresses;
 import io.raftkv.ctl.service.credentials.DesiredTlsSettings;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.credentials.SecurityStage;
@@ -113,6 +114,13 @@ record AccessMigrationPhase(boolean closing, boolean withTls, SecurityStage stag
                             }
                         });
             }
+        }
+        // With TLS, every port authenticates after the last phase, and until then stays where it is.
+        if (!closing || !withTls) {
+            edits.addAll(ListenAddresses.keepReachable(
+                    member.config()::value,
+                    member.securityMode().editsTo(next, files),
+                    ListenAddresses.onLoopback(member.version(), member.config()::value)));
         }
         edits.forEach(edit -> member.setting(edit.key()).ifPresent(setting -> requireInFile(member, setting)));
         return edits;

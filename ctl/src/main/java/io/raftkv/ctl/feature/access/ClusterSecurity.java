@@ -39,7 +39,7 @@ record ClusterSecurity(Invocation invocation, ClusterStatus status, List<MemberS
                                     .node(node.id())
                                     .map(NodeEntry::http)
                                     .orElse(node.http()));
-                    return new MemberSecurity(node.id(), agent, agent.config());
+                    return new MemberSecurity(node.id(), node.version(), agent, agent.config());
                 });
         return new ClusterSecurity(
                 invocation,

@@ -7,7 +7,7 @@ import io.raftkv.ctl.service.credentials.SecurityMode;
 import java.util.Optional;
 
 /** A reachable member's effective configuration, which determines its security mode, and a client for that member. */
-record MemberSecurity(String id, AgentClient agent, ConfigResponse config) {
+record MemberSecurity(String id, String version, AgentClient agent, ConfigResponse config) {
     SecurityMode securityMode() {
         return SecurityMode.of(config);
     }

@@ -42,12 +42,11 @@ import picocli.CommandLine.Parameters;
             "Installs, configures and starts an agent on each host, and saves a context on this"
                     + " machine. Each host needs an SSH user with sudo, and must be able to reach the other"
                     + " hosts on ports 7000 and 8080.",
-            "A secured cluster uses TLS on both ports and requires a token. Its CA and your token are stored with"
-                    + " the context. With --yes, the cluster is unsecured unless you add '--access secured'.",
+            "By default, the cluster uses TLS on both ports and requires a token. Its CA and your token are stored with the context.",
             "If the command is interrupted, continue with 'raftkvctl op resume' or roll back with 'raftkvctl op"
                     + " abort'."
         },
-        footer = {"raftkvctl cluster create kv1 kv2 kv3 --name prod --package raftkv-agent.deb --access secured"})
+        footer = {"raftkvctl cluster create kv1 kv2 kv3 --name prod --package raftkv-agent.deb"})
 final class ClusterCreateCommand extends SetupCommand {
 
     @Parameters(
@@ -70,9 +69,9 @@ final class ClusterCreateCommand extends SetupCommand {
             names = "--access",
             paramLabel = "MODE",
             completionCandidates = InitialAccessCompletions.class,
-            description = "Either 'secured' (TLS and authentication from the first start) or 'unsecured' (any"
-                    + " client can read and write). If you confirm at the prompt, the default is 'secured'. With"
-                    + " --yes, or if the command cannot prompt, the default is 'unsecured'.")
+            description =
+                    "Either 'secured' (default: TLS and authentication from the first start) or 'unsecured' (anyone on the"
+                            + " network can read and write).")
     private InitialAccess access;
 
     @Option(
@@ -93,8 +92,7 @@ final class ClusterCreateCommand extends SetupCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        boolean interactive = invocation.canPrompt() && !change.yes();
-        boolean secured = access == null ? interactive : access.isSecured();
+        boolean secured = access == null || access.isSecured();
         ProvisioningRequest.requireTlsNames(tlsNames, secured);
         AgentPackage agent = AgentPackage.of(file);
         HostClusterProvisioner provisioner = new HostClusterProvisioner(invocation);
@@ -111,12 +109,6 @@ final class ClusterCreateCommand extends SetupCommand {
                     ExitCode.REFUSED,
                     "context '" + name + "' already exists with different nodes",
                     command("choose another --name, or raftkvctl context remove %s", name));
-        }
-        if (access == null && !secured) {
-            invocation.warn(
-                    "the cluster will be unsecured: any client that can reach port " + HostClusterProvisioner.HTTP_PORT
-                            + " can read and write. Add --access secured to enable TLS and authentication, or --access"
-                            + " unsecured to suppress this warning");
         }
         List<JoiningNode> joiningNodes = provisioner.joiningNodes(
                 new ProvisioningRequest(name, nodes, agent, secured, tlsNames, Map.of()), StartGuard.Purpose.CREATE);

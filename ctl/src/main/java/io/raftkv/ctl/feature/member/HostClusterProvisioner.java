@@ -23,6 +23,7 @@ import io.raftkv.ctl.cli.ProvisioningRequest;
 import io.raftkv.ctl.cli.ProvisioningSteps;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.config.ConfigTemplate;
+import io.raftkv.ctl.service.config.ListenAddresses;
 import io.raftkv.ctl.service.credentials.DesiredTlsSettings;
 import io.raftkv.ctl.service.credentials.JwtSecretProvisioner;
 import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
@@ -281,6 +282,8 @@ public record HostClusterProvisioner(Invocation invocation) implements ClusterPr
                             certificates.nodeFile(node),
                             certificates.caFile(node),
                             NodeCertificateProvisioner.PEER_NAME)));
+        } else if (template.isEmpty()) {
+            edits.addAll(ListenAddresses.keepReachable(key -> Optional.empty(), edits, Set.of()));
         }
         return new JoiningNode(
                 MemberLocation.of(node),

@@ -40,6 +40,7 @@ import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.OperationCatalog;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.config.EtcdSettings;
+import io.raftkv.ctl.service.config.ListenAddresses;
 import io.raftkv.ctl.service.credentials.JoiningNodeCertificateIssuer;
 import io.raftkv.datadir.DataLocation;
 import java.io.IOException;
@@ -51,6 +52,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 
 /** Plans a membership change by inspecting the cluster and the hosts that join or leave. */
 final class MemberChangePlanner {
@@ -493,6 +495,9 @@ final class MemberChangePlanner {
                 new ConfigEdit("server.http_addr", httpAddress),
                 new ConfigEdit("server.advertise_http", entry.http())));
         edits.addAll(EtcdSettings.forAnotherHost(template.configuration(), httpAddress));
+        Function<String, Optional<String>> copied = template.configuration()::value;
+        edits.addAll(ListenAddresses.keepReachable(
+                copied, edits, ListenAddresses.onLoopback(template.node().version(), copied)));
         return edits;
     }
 

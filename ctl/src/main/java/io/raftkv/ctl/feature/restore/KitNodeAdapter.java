@@ -1,19 +1,23 @@
 package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.config.ConfigTemplate;
 import io.raftkv.ctl.service.config.EtcdSettings;
+import io.raftkv.ctl.service.config.ListenAddresses;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.kit.KitNode;
 import io.raftkv.ctl.service.kit.RecoveryKit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -21,8 +25,9 @@ import java.util.stream.Stream;
  * other host gets the first node's files with its own ID and addresses.
  *
  * @param securing whether TLS and authentication are added to an unsecured configuration
+ * @param alone whether the new cluster has only one node
  */
-record KitNodeAdapter(RecoveryKit kit, boolean securing, List<String> tlsNames) {
+record KitNodeAdapter(RecoveryKit kit, boolean securing, boolean alone, List<String> tlsNames) {
     private static final int RAFT_PORT = 7000;
 
     private Optional<KitNode> sameHost(NodeEntry node) {
@@ -90,6 +95,11 @@ record KitNodeAdapter(RecoveryKit kit, boolean securing, List<String> tlsNames) 
         if (securing) {
             Stream.of(SecurityMode.ANONYMOUS, "tls.plain", "raft.tls.plain")
                     .forEach(key -> edits.add(new ConfigEdit(key, null)));
+        } else { // Before version 2.0, an address without a host was reachable without authentication too.
+            ConfigFile saved = source(node).settings();
+            Set<String> except = new HashSet<>(moved ? Set.of() : saved.notKnown());
+            except.addAll(alone ? Set.of("raft.raft_addr") : Set.of());
+            edits.addAll(ListenAddresses.keepReachable(saved::value, edits, except));
         }
         return edits;
     }

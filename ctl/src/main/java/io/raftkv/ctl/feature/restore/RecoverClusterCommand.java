@@ -269,7 +269,9 @@ final class RecoverClusterCommand extends CtlCommand {
     }
 
     private Optional<KitNodeAdapter> adapter(RebuildTarget target) {
-        return target.kit().map(kit -> new KitNodeAdapter(kit, target.securing(), tlsNames));
+        return target.kit()
+                .map(kit -> new KitNodeAdapter(
+                        kit, target.securing(), target.nodes().size() == 1, tlsNames));
     }
 
     private void recover(

@@ -17,6 +17,8 @@ public final class EtcdSettings {
     /** Lets the native API write etcd's largest value, which has 1.5 MiB, or 2 MiB in a base64-encoded batch. */
     public static final ConfigEdit REQUEST_SIZE = new ConfigEdit("limits.max_request_size", "3MiB");
 
+    private static final String ON_EVERY_HOST = "(|0\\.0\\.0\\.0|127\\.0\\.0\\.1|localhost|\\[::1?]):\\d+";
+
     private EtcdSettings() {}
 
     /** Returns whether the node's request size limit is below {@link #REQUEST_SIZE}. */
@@ -36,11 +38,15 @@ public final class EtcdSettings {
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
-    /** Returns the edits that move a copied configuration's etcd port, if any, to the interface of {@code httpAddress}. */
+    /**
+     * Returns the edits that move a copied configuration's etcd port, if any, to the interface of {@code httpAddress}. An address
+     * that is valid on every host is kept, so that a port on loopback stays there.
+     */
     public static List<ConfigEdit> forAnotherHost(ConfigFile copied, String httpAddress) {
         return copied.value(ADDR)
                 .map(address -> List.of(
-                        new ConfigEdit(ADDR, withPort(httpAddress, port(address))),
+                        new ConfigEdit(
+                                ADDR, address.matches(ON_EVERY_HOST) ? address : withPort(httpAddress, port(address))),
                         new ConfigEdit(ADVERTISE_URL, null)))
                 .orElse(List.of());
     }

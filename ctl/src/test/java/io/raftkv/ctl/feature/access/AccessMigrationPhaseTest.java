@@ -110,11 +110,52 @@ final class AccessMigrationPhaseTest {
     }
 
     @Test
+    void shouldKeepASecuredNodeReachableFromTheFirstPhaseOfDisabling() {
+        String text = ConfigEdit.apply(
+                "f",
+                UNSECURED_CONFIG + "etcd:\n  addr: ':2479'\n",
+                SecurityMode.UNSECURED.editsTo(SecurityMode.SECURED, FILES));
+
+        text = after(
+                AccessMigrationPhase.toDisable(List.of(SecurityMode.SECURED)).get(0), text);
+
+        assertThat(addresses(text)).containsExactly("0.0.0.0:8080", "0.0.0.0:7000", "0.0.0.0:2479");
+    }
+
+    @Test
+    void shouldNeverOpenAPortOnLoopbackThatDoesNotAuthenticate() {
+        for (boolean withTls : List.of(true, false)) {
+            String text = UNSECURED_CONFIG;
+            for (AccessMigrationPhase phase : AccessMigrationPhase.toEnable(List.of(SecurityMode.UNSECURED), withTls)) {
+                text = after(phase, text);
+                assertThat(addresses(text)).containsExactly(":8080", ":7000");
+            }
+        }
+    }
+
+    @Test
+    void shouldKeepARaftPortWithoutTlsReachableThroughTheUpgradeOfAReleasedAgent() {
+        MemberSecurity released = new MemberSecurity(
+                "node2", "1.6.0", null, member(UNSECURED_CONFIG).config());
+        AccessMigrationPhase plain = new AccessMigrationPhase(true, false, SecurityStage.CHANGING);
+
+        String text = ConfigEdit.apply("f", UNSECURED_CONFIG, plain.edits(released, released.securityMode(), FILES));
+
+        assertThat(addresses(text)).containsExactly("0.0.0.0:8080", "0.0.0.0:7000");
+    }
+
+    private static List<String> addresses(String text) {
+        return Stream.of("server.http_addr", "raft.raft_addr", "etcd.addr")
+                .flatMap(key -> member(text).config().value(key).stream())
+                .toList();
+    }
+
+    @Test
     void shouldReportEnvironmentVariableThatOverridesConfigFile() {
         ReportedSetting variable =
                 new ReportedSetting("auth.enabled", "false", "environment", "RAFTKV_AUTH__ENABLED", false);
-        MemberSecurity member =
-                new MemberSecurity("node2", null, new ConfigResponse("node2", "f", List.of(variable), List.of()));
+        MemberSecurity member = new MemberSecurity(
+                "node2", "2.0.0", null, new ConfigResponse("node2", "f", List.of(variable), List.of()));
 
         assertThatThrownBy(() -> new AccessMigrationPhase(true, true, SecurityStage.ABLE)
                         .edits(member, member.securityMode(), FILES))
@@ -135,6 +176,6 @@ final class AccessMigrationPhaseTest {
                         each.origin(),
                         false))
                 .toList();
-        return new MemberSecurity("node2", null, new ConfigResponse("node2", "f", settings, List.of()));
+        return new MemberSecurity("node2", "2.0.0", null, new ConfigResponse("node2", "f", settings, List.of()));
     }
 }

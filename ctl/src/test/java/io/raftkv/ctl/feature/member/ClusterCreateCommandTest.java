@@ -35,16 +35,15 @@ final class ClusterCreateCommandTest {
     @ParameterizedTest
     @CsvSource({
         "true, --dry-run, true",
-        "true, --yes, false",
-        "true, --no-input, false",
+        "true, --yes, true",
+        "true, --no-input, true",
         "true, --access=unsecured, false",
         "true, --access=open, false",
-        "false, --dry-run, false",
+        "false, --dry-run, true",
         "false, --access=secured, true",
         "false, --access=closed, true"
     })
-    void shouldSecureClusterWhenInteractiveOrRequested(
-            boolean terminal, String option, boolean secured, @TempDir Path home) {
+    void shouldSecureClusterUnlessAskedNotTo(boolean terminal, String option, boolean secured, @TempDir Path home) {
         CtlRun.Setup setup = terminal ? CtlRun.with(home).terminal() : CtlRun.with(home);
         String missing = home.resolve("agent.deb").toString();
 

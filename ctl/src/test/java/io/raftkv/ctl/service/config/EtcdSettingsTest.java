@@ -20,6 +20,16 @@ final class EtcdSettingsTest {
         assertThat(moved.value(EtcdSettings.ADVERTISE_URL)).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1:2379", "[::1]:2379", ":2379", "0.0.0.0:2379"})
+    void shouldNotMoveAPortWhoseAddressIsValidOnEveryHost(String address) {
+        String text = "etcd:\n  addr: '" + address + "'\n";
+
+        ConfigFile moved = read(ConfigEdit.apply("copy", text, EtcdSettings.forAnotherHost(read(text), "node4:8080")));
+
+        assertThat(moved.value(EtcdSettings.ADDR)).contains(address);
+    }
+
     @Test
     void shouldAddNoSettingToAConfigurationWithoutThePort() {
         assertThat(EtcdSettings.forAnotherHost(read(""), ":8080")).isEmpty();
