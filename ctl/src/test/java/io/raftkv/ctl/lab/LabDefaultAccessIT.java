@@ -29,17 +29,16 @@ final class LabDefaultAccessIT {
                     () -> lab.run("exec", "node1", "raftkvctl kv put word kept").status() == 0);
             assertThat(openPorts(lab, "node1")).isEmpty();
 
-            assertThat(lab.run("exec", "node1", "raftkvctl access enable --yes").output())
-                    .contains("access enable");
-            assertThat(lab.require("exec", "node1", "raftkvctl access show")).contains("optional");
+            assertThat(lab.run("exec", "node1", "raftkvctl access enable --confirm local").output())
+                    .contains("not secured yet");
             assertThat(openPorts(lab, "node1")).isEmpty();
 
-            lab.require("exec", "node1", "raftkvctl access enable --anyway --yes");
+            lab.require("exec", "node1", "raftkvctl access enable --anyway --confirm local");
             assertThat(lab.require("exec", "lan", "curl -sk https://node1:8080/keys/word"))
                     .contains("UNAUTHENTICATED");
             assertThat(openPorts(lab, "node1")).isEmpty();
 
-            lab.require("exec", "node1", "raftkvctl access disable --yes");
+            lab.require("exec", "node1", "raftkvctl access disable --confirm local");
             assertThat(lab.require("exec", "lan", "curl -s http://node1:8080/keys/word"))
                     .isEqualTo("kept");
         }
@@ -52,7 +51,7 @@ final class LabDefaultAccessIT {
             String agent = Lab.built("raftkv-agent_*_amd64.deb").toString();
 
             operator.succeed("cluster", "create", "node1", "node2", "--name=default", "--package", agent, "--yes");
-            operator.succeed("etcd", "enable", "--context=default", "--yes");
+            operator.succeed("etcd", "enable", "--context=default", "--confirm=default");
             operator.succeed(
                     "cluster", "create", "node3", "--name=open", "--access=unsecured", "--package", agent, "--yes");
 

@@ -9,12 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * workstation keeps raftkvctl 1.6.0, on which the printed remedies must work.
  */
 @Tag("release-hosts")
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class LabDefaultsUpgradeIT {
     private static final ReleasedAgent RELEASE = ReleasedAgent.V1_6_0;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
