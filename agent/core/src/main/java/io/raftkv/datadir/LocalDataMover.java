@@ -187,6 +187,7 @@ public final class LocalDataMover {
             return;
         }
         try {
+            files.denyOthers(location.data());
             slot.moveOut(location.aside().orElseThrow());
         } catch (IOException e) {
             recoverAfter(e);

@@ -84,6 +84,14 @@ public class LocalFiles implements FileView {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
     }
 
+    /** Withdraws other users' access, which a directory may have if an agent before 2.0 or an operator created it. */
+    void denyOthers(Path directory) throws IOException {
+        String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(directory));
+        if (!mode.endsWith("---")) {
+            setMode(directory, mode.substring(0, "rwxrwx".length()) + "---");
+        }
+    }
+
     /** Creates a directory that only its owner can access. */
     void createPrivateDirectory(Path directory) throws IOException {
         disk.createDirectories(directory);
@@ -161,12 +169,13 @@ public class LocalFiles implements FileView {
     }
 
     /**
-     * Applies the data directory's owner and mode to a new tree. If there is no data directory, the service account
+     * Applies the data directory's owner and mode to a new tree, without access for other users. If there is no data directory, the service account
      * becomes the owner, provided that it exists.
      */
     void copyOwnership(Path dataDirectory, Path tree) throws IOException {
         Ownership.forDirectory(dataDirectory, tree).applyTo(tree);
         Files.setPosixFilePermissions(tree, Ownership.modeFor(dataDirectory));
+        denyOthers(tree);
     }
 
     /**

@@ -11,6 +11,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -113,6 +114,16 @@ abstract class DataMovesContract {
         assertThat(aside.resolve("deep/.er")).as(when).hasContent("y");
         assertThat(data.resolve("before")).as(when).doesNotExist();
         assertThat(data.resolve("snapshots/new")).as(when).hasContent("n");
+    }
+
+    @Test
+    void shouldLetNoOtherUserReadTheRestoredDataOrTheOldData() throws IOException {
+        Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        restore(movable());
+
+        assertThat(Files.getPosixFilePermissions(aside)).isEqualTo(PosixFilePermissions.fromString("rwxr-x---"));
+        assertThat(Files.getPosixFilePermissions(data)).isEqualTo(PosixFilePermissions.fromString("rwxr-x---"));
     }
 
     @Test

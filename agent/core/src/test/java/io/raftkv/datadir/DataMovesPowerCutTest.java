@@ -37,6 +37,9 @@ final class DataMovesPowerCutTest {
         void setMode(Path path, String mode) {}
 
         @Override
+        void denyOthers(Path directory) {}
+
+        @Override
         void copyOwnership(Path dataDirectory, Path tree) {}
     }
 
