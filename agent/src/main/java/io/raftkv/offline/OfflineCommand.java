@@ -30,6 +30,7 @@ public final class OfflineCommand {
             RepairCommand.class,
             UnpackCommand.class,
             RecoverCommand.class,
+            TokensCommand.class,
             MoveCommand.class);
 
     /**

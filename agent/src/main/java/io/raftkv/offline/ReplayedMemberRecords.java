@@ -8,12 +8,14 @@ import io.raftkv.node.cluster.MemberRecords;
 import io.raftkv.rocks.RocksKeySpace;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.statemachine.KeySpaceException;
+import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.KeySpaceView;
 import io.raftkv.statemachine.KvStateMachine;
 import io.raftkv.wal.WalCorruptException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The member records and tombstones at the end of a log, read without copying any files.
@@ -24,6 +26,12 @@ import java.util.Optional;
 record ReplayedMemberRecords(MemberRecords contents, Optional<StateHeader> state, String problem) {
     /** @throws IOException if a file cannot be read; corruption is reported in the result instead */
     static ReplayedMemberRecords of(Disk disk, DataDirectoryReport report) throws IOException {
+        return of(disk, report, state -> {});
+    }
+
+    /** @param otherRecords reads further system records from the state, if it can be rebuilt */
+    static ReplayedMemberRecords of(Disk disk, DataDirectoryReport report, Consumer<KeySpaceReader> otherRecords)
+            throws IOException {
         RecoverableRange recoverableRange = RecoverableRange.of(report);
         Optional<Long> end = recoverableRange.highest();
         if (end.isEmpty()) {
@@ -39,6 +47,7 @@ record ReplayedMemberRecords(MemberRecords contents, Optional<StateHeader> state
                     disk, report.path(), end.get(), new KvStateMachine(records), MetadataKeySpace::withPlaceholders);
             MemberRecordCache directory = new MemberRecordCache();
             directory.load(records);
+            otherRecords.accept(records);
             return new ReplayedMemberRecords(directory.contents(), Optional.of(header), "");
         } catch (KeySpaceException | WalCorruptException e) {
             return unavailable(e.getMessage());

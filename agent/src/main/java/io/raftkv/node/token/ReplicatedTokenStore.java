@@ -187,7 +187,7 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenLooku
     }
 
     /** @param revision the state's revision, read before this call */
-    TokensResponse list(long revision, boolean withHashes) {
+    public TokensResponse list(long revision, boolean withHashes) {
         Records now = records;
         return new TokensResponse(
                 nodeId,
