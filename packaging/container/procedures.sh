@@ -50,16 +50,29 @@ delete_volume() { # delete_volume NODE
     _require_removed "$1" && _delete_volume "$1"
 }
 
-# Renames the data directory of every other node, so that those nodes start empty and join NODE.
+# Renames the data directory of every other node, so that those nodes start empty and join NODE. NODE first imports
+# their tokens if those are newer, so that a revocation that NODE lacks is not lost.
 keep_only() { # keep_only NODE
-    local all node running
+    local all node running others
     all=$(nodes) && running=$(_running_nodes) || return
     grep -qxF -e "${1:-}" <<<"$all" || _fail "usage: keep_only NODE" || return
     [[ -z $running ]] || _fail "Some nodes are running. Run stop_nodes first." || return
-    # shellcheck disable=SC2013,SC2016
-    for node in $(grep -vxF -e "$1" <<<"$all"); do
-        on_volume "$node" sh -ec 'cd /var/lib/raftkv; test ! -e data || mv data "data.backup.$(date +%s)"; sync .' || return
+    others=$(grep -vxF -e "$1" <<<"$all")
+    _import_tokens "$1" "$others" || echo "Token revocations that only the other nodes have are unknown." >&2
+    # shellcheck disable=SC2016
+    for node in $others; do
+        on_volume "$node" sh -ec 'cd /var/lib/raftkv; test ! -e data || { chmod o= data; mv data "data.backup.$(date +%s)"; }; sync .' || return
     done
+}
+
+# shellcheck disable=SC2016
+_import_tokens() { # _import_tokens NODE OTHER_NODES
+    local node tokens='' result=0
+    for node in $2; do
+        tokens+=$(on_volume "$node" sh -c 'cd /var/lib/raftkv && set -- data/*.wal && test ! -e "$1" ||
+            timeout 60 raftkv-agent offline tokens -o json data')$'\n' || result=1
+    done
+    on_volume "$1" raftkv-agent offline tokens --import /var/lib/raftkv/data < <(grep '^{' <<<"$tokens") && return $result
 }
 
 _restart() { # _restart NODE

@@ -35,7 +35,8 @@ start_nodes() {
 }
 
 on_volume() { # on_volume NODE COMMAND...
-    local image result=0
+    local image result=0 input=--stdin=false
+    [[ " $* " != *' --import '* ]] || input=--stdin
     kubectl get "persistentvolumeclaim/data-$1" >/dev/null || return
     image=$(kubectl get statefulset/raftkv --output 'jsonpath={.spec.template.spec.containers[0].image}') || return
     if kubectl get pod/raftkv-maintenance >/dev/null 2>&1; then
@@ -44,7 +45,7 @@ on_volume() { # on_volume NODE COMMAND...
     fi
     sed "s|data-raftkv-0|data-$1|; s|image: .*|image: $image|" maintenance.yaml | kubectl create --filename - >&2 || return
     kubectl wait pod/raftkv-maintenance --for=condition=Ready --timeout="$(_timeout)s" >&2 &&
-        kubectl exec pod/raftkv-maintenance -- "${@:2}" || result=$?
+        kubectl exec $input pod/raftkv-maintenance -- "${@:2}" || result=$?
     kubectl delete pod/raftkv-maintenance >&2
     return $result
 }

@@ -42,6 +42,27 @@ final class KubernetesFunctionsTest {
     }
 
     @Test
+    void shouldPassTheOtherNodesTokensToTheKeptNodeBeforeSettingTheirDataAside() throws IOException {
+        String volumes = """
+ _running_nodes() { :; }
+ on_volume() {
+     case $* in
+         *--import*) echo "$1 imports $(tr -d '\\n')" ;;
+         *'offline tokens'*) echo "noise"; echo "{$1}"; [[ $1 != raftkv-2 ]] ;;
+         *) echo "$1 is set aside" ;;
+     esac
+ }
+ """;
+
+        assertThat(run(volumes + "SCALE=0; keep_only raftkv-0").lines())
+                .containsExactly(
+                        "raftkv-0 imports {raftkv-1}{raftkv-2}",
+                        "Token revocations that only the other nodes have are unknown.",
+                        "raftkv-1 is set aside",
+                        "raftkv-2 is set aside");
+    }
+
+    @Test
     void shouldStartAllNodesAfterAScaleDown() throws IOException {
         assertThat(run("SCALE=1; start_nodes")).contains("--replicas=3");
     }
