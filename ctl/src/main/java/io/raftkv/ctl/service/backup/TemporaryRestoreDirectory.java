@@ -1,6 +1,9 @@
 package io.raftkv.ctl.service.backup;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.api.access.TokenApi;
+import io.raftkv.api.access.TokensResponse;
 import io.raftkv.backup.BackupExtractor;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.BackupProgressListener;
@@ -11,6 +14,7 @@ import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.service.repository.ScratchDirectory;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -78,6 +82,9 @@ public final class TemporaryRestoreDirectory implements AutoCloseable {
         new BackupExtractor(new LocalDisk(), key)
                 .forDirectStart()
                 .extract(point, data(), Optional.empty(), interruptible(progress));
+        // An empty list replaces the backup's tokens, some of which may have been revoked.
+        TokensResponse none = new TokensResponse(null, point.clusterId().toString(), 0, 0, List.of(), List.of());
+        Files.write(data().resolve(TokenApi.PRESERVED_TOKENS_FILE), Json.bytes(none));
     }
 
     /** Adds an action to run on Ctrl-C before the files are deleted. */
