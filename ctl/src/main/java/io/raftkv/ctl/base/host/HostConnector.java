@@ -72,6 +72,12 @@ public final class HostConnector implements AutoCloseable {
         return new OfflineAgentRunner(host(node), program, node.sudo());
     }
 
+    /** Returns a runner for this machine's agent binary, which runs as the current user. */
+    public OfflineAgentRunner localOfflineAgent() {
+        return new OfflineAgentRunner(
+                thisMachine(), AgentBinaryLocator.find(environment).toString(), false);
+    }
+
     private CommandRunner runner(NodeEntry node) {
         if (node.ssh().isPresent()) {
             return new SshCommandRunner(

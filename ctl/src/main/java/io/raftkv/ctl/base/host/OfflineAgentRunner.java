@@ -66,6 +66,11 @@ public final class OfflineAgentRunner {
         return run(command(arguments), lines);
     }
 
+    /** Runs a command that reads standard input, and therefore cannot {@link #exitWithParent}. */
+    public OfflineRunResult run(List<String> arguments, CommandInput input, Consumer<String> lines) {
+        return run(command(arguments).withInput(input), lines);
+    }
+
     OfflineRunResult run(HostCommand command, Consumer<String> lines) {
         boolean[] hasOutput = {false};
         CommandOutcome outcome = host.stream(command, LINE_BYTES_MAX, line -> {

@@ -17,6 +17,8 @@ public enum Hazard {
     LOST_TTL("--drop-ttl"),
     /** An export may have been created without its values. */
     EMPTY_VALUES("--allow-empty-values"),
+    /** A secured cluster's data becomes readable without a token. */
+    UNSECURED("--accept-unsecured"),
     /** A risky change runs without a recent backup. */
     NO_BACKUP("--no-backup");
 

@@ -100,6 +100,15 @@ record PreparedRestore(
         Optional<HistoryPoint> overwritten = nodes == null
                 ? ReplacedCluster.historyIn(options.dataDirectory())
                 : Optional.ofNullable(status.leader()).flatMap(leader -> LiveHistory.find(invocation));
+        String source = subject.point().clusterId();
+        // A restore of the context's own cluster is a repair, which does not change how the cluster is secured.
+        boolean exposes = selector.unsecured
+                && !options.acceptsUnsecured()
+                && !source.equals(status.clusterId())
+                && !invocation.expectedCluster().equals(Optional.of(source));
+        if (exposes) {
+            SecuredBackupCheck.requireNoTls(RecoverClusterCommand.backedUpMembers(selection));
+        }
         RestoreParameters parameters = RestoreParameters.of(
                 selection,
                 subject,
@@ -110,7 +119,8 @@ record PreparedRestore(
                         : destinations(invocation, nodes),
                 overwritten.filter(
                         point -> point.clusterId().equals(subject.point().clusterId())),
-                selector.bootstrapConfig);
+                selector.bootstrapConfig,
+                exposes);
         OperationRunner operationRunner = new OperationRunner(invocation);
         String id = operationRunner.store().newId();
         RestoreSpaceCheck.requireOnAll(invocation, parameters, id, subject.cost());
@@ -124,16 +134,13 @@ record PreparedRestore(
         List<String> notes = new ArrayList<>(replaced.notes());
         notes.addAll(selection.notes());
         notes.add(subject.cost().describe());
-
-        String source = subject.point().clusterId();
         if (nodes != null) {
             notes.add(FinalBackup.describe(invocation, parameters, overwritten, id));
-            notes.add(
-                    selector.unsecured
-                            ? TokenPreserver.UNSECURED
-                            : new TokenPreserver(invocation, nodes)
-                                    .consequence(source, parameters.newCluster().isPresent()));
         }
+        notes.add(
+                selector.unsecured
+                        ? TokenPreserver.UNSECURED
+                        : new TokenPreserver(invocation, nodes, parameters).consequence());
         // If no node responds, these may be new machines while the source cluster is still running.
         if (parameters.newCluster().isEmpty() && !source.equals(status.clusterId())) {
             notes.add("if the backup's source cluster, " + source

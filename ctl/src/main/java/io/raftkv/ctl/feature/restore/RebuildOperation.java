@@ -153,7 +153,8 @@ public final class RebuildOperation implements OperationKind {
         steps.addAll(hosts.credentials());
         steps.add(data.unpackStep(epoch, () -> {}));
         steps.addAll(hosts.configure());
-        steps.add(RestoreSteps.swapStep(nodes.bootstrapNode().id() + ": move the restored data into place", epoch));
+        steps.add(RestoreSteps.swapStep(
+                nodes.bootstrapNode().id() + ": move the restored data into place", epoch, () -> {}));
         steps.add(new EnableAndStartStep(
                 new StartInNewEpochStep(bootstrapStepName(restore), epoch, NewEpochStarter.BOOTSTRAP_INDEX)));
         if (parameters.requiresTokens()) {
@@ -297,6 +298,10 @@ public final class RebuildOperation implements OperationKind {
                         " is running on " + String.join(", ", restore.nodes()),
                         ", restored to index " + point.index() + ", " + point.stamp());
         RestoredToken.addTo(report, tokens);
+        if (tokens.stream().anyMatch(token -> !token.revoked())) {
+            report.line(
+                    "  If an active token was revoked after the backup, revoke it again: raftkvctl token revoke NAME");
+        }
         locks.addTo(report);
         parameters.clientChanges().forEach(change -> report.line("  ", change));
         if (!parameters.formerHosts().isEmpty()) {

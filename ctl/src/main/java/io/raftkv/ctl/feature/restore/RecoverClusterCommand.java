@@ -365,7 +365,8 @@ final class RecoverClusterCommand extends CtlCommand {
                         target.name(),
                         places,
                         Optional.empty(),
-                        Optional.empty()),
+                        Optional.empty(),
+                        false),
                 provisioning,
                 kitReference(target).orElse(null),
                 target.requiresTokens(),
@@ -376,7 +377,7 @@ final class RecoverClusterCommand extends CtlCommand {
     }
 
     /** Returns the members in the full backup, if it is on this machine. Incremental backups list no members. */
-    private static List<SnapshotMember> backedUpMembers(RestoreSelection selection) throws IOException {
+    static List<SnapshotMember> backedUpMembers(RestoreSelection selection) throws IOException {
         Path full = selection.archives().get(0);
         if (!Files.exists(full)) {
             return List.of();

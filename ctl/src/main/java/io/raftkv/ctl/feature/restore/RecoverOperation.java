@@ -24,6 +24,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.UpdateInventoryStep;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -120,6 +121,13 @@ public final class RecoverOperation implements OperationKind {
         OfflineRecoveryRunner chosen = new OfflineRecoveryRunner(invocation, survivor);
         List<Step> steps = new ArrayList<>(RecoverySteps.of(parameters, id, nodes, chosen, beforeStart, index -> {
             if (index == NewEpochStarter.BOOTSTRAP_INDEX) {
+                // A survivor that is corrupt, or that --use passes over, may have later revocations. The plan confirms
+                // the loss of whatever cannot be read.
+                new OfflineTokens(invocation, survivor.id(), survivor.dataDirectory())
+                        .importNewest(parameters.joiners().stream()
+                                .filter(place -> place.isInEpoch(parameters.epoch()) || place.isInEpoch(0))
+                                .map(place -> new OfflineTokens(invocation, place.node(), Path.of(place.data())))
+                                .toList());
                 // The new epoch's own increase exceeds the revisions of the epoch that it continues.
                 new ReplacedRevisions(invocation, nodes)
                         .recordStopped(

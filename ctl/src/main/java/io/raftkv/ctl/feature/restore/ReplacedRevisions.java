@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -98,16 +99,21 @@ record ReplacedRevisions(Invocation invocation, NodeGroup nodes) {
     }
 
     private long stored(String node, String directory) {
-        FutureTask<Long> read =
-                new FutureTask<>(new OfflineRecoveryRunner(invocation, entry(node), directory)::revision);
-        DaemonThreads.start("replaced-revision", read);
+        return tryRead(new OfflineRecoveryRunner(invocation, entry(node), directory)::revision)
+                .orElse(0L);
+    }
+
+    /** Reads from replaced data, and returns empty if that fails or stalls. */
+    static <T> Optional<T> tryRead(Callable<T> reader) {
+        FutureTask<T> read = new FutureTask<>(reader);
+        DaemonThreads.start("replaced-data", read);
         try {
-            return read.get(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return Optional.of(read.get(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException unreadable) {
-            return 0;
+            return Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CtlException(ExitCode.INTERRUPTED, "interrupted while reading the old data of " + node);
+            throw new CtlException(ExitCode.INTERRUPTED, "interrupted while reading the replaced data");
         } finally {
             read.cancel(true);
         }

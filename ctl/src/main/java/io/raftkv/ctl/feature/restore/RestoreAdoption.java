@@ -65,6 +65,7 @@ record RestoreAdoption(Context context, Cluster cluster, Function<NodeEntry, Str
                 restore.contentBytes(),
                 null,
                 new RestoreOrigin(null, restore.origin().replaced()),
-                bootstrapConfig);
+                bootstrapConfig,
+                false);
     }
 }

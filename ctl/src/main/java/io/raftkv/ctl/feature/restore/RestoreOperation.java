@@ -139,7 +139,9 @@ public final class RestoreOperation implements OperationKind {
             throws IOException {
         RestoreSteps restore = steps(parameters, id, verified);
         boolean wholeCluster = parameters.cluster() != null;
-        List<Step> steps = wholeCluster ? ofCluster(restore, parameters) : restore.ofDirectory();
+        List<Step> steps = wholeCluster
+                ? ofCluster(restore, parameters)
+                : restore.ofDirectory(() -> new TokenPreserver(invocation, null, parameters).importReplaced(id));
         List<String> consequences = consequences(parameters, notes);
         String target =
                 wholeCluster ? parameters.cluster() : parameters.places().get(0).data();
@@ -163,6 +165,10 @@ public final class RestoreOperation implements OperationKind {
             }
             unpacker(parameters, verified, key).unpack(local, directory, listener);
             if (parameters.cluster() != null) {
+                if (parameters.refusesTokens()) {
+                    SecuredBackupCheck.requireNoTokens(
+                            new OfflineTokens(invocation, parameters.nodes().get(0), directory));
+                }
                 hostCheck(parameters, id).mark(directory);
             }
         };
@@ -178,13 +184,15 @@ public final class RestoreOperation implements OperationKind {
                         new RemoteFile(invocation.hosts().host(first), file)));
         String clusterId =
                 Objects.toString(parameters.newClusterId(), parameters.point().clusterId());
+        TokenPreserver tokens = new TokenPreserver(invocation, nodes, parameters);
         Consumer<Path> preserveEvents = new EventLogPreserver(invocation, nodes, clusterId)::writeTo;
         return restore.ofCluster(
                 epochStarter(restore, nodes, StartGuard.Purpose.RESTORE),
                 hostCheck(parameters, restore.operation())::requireRestorable,
                 preserveEvents
-                        .andThen(new TokenPreserver(invocation, nodes)::writeTo)
+                        .andThen(tokens::writeTo)
                         .andThen(new ReplacedRevisions(invocation, nodes)::recordRunning),
+                () -> tokens.importReplaced(restore.operation()),
                 configure);
     }
 
@@ -275,8 +283,7 @@ public final class RestoreOperation implements OperationKind {
         if (unverifiableReason(parameters).isPresent()) {
             return Optional.empty();
         }
-        String program = AgentBinaryLocator.find(invocation.environment()).toString();
-        return Optional.of(new OfflineAgentRunner(invocation.hosts().thisMachine(), program, false));
+        return Optional.of(invocation.hosts().localOfflineAgent());
     }
 
     /** Returns the reason why the restored keys cannot be verified against the archive, or empty if they can. */
@@ -425,7 +432,12 @@ public final class RestoreOperation implements OperationKind {
 
     @Override
     public void afterRollback(Operation aborted) {
-        new SuccessionRecorder(invocation, aborted).afterRollback(aborted.parameters(RestoreParameters.class));
+        RestoreParameters parameters = aborted.parameters(RestoreParameters.class);
+        new SuccessionRecorder(invocation, aborted).afterRollback(parameters);
+        if (parameters.cluster() != null) {
+            new AbortedRevocations(invocation, aborted.id())
+                    .repeat(parameters.places().get(0));
+        }
     }
 
     /**

@@ -35,8 +35,17 @@ final class RestoreOptions {
                     + " the context's whole cluster).")
     private Path dataDirectory;
 
+    @Option(
+            names = "--accept-unsecured",
+            description = "Restore a secured cluster's backup even if the target cluster requires no tokens.")
+    private boolean acceptUnsecured;
+
     @Mixin
     private RestoreNodeOptions nodes;
+
+    boolean acceptsUnsecured() {
+        return acceptUnsecured;
+    }
 
     RestorePointOptions point() {
         return point.withBackups(what);

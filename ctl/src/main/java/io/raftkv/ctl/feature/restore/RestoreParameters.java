@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * @param repository the remote source repository as a {@code --repo} argument, or {@code null} for local archives
  * @param origin unknown in journals from versions before 1.3.0
  * @param bootstrapConfig the file in which the bootstrap node needs {@code raft.bootstrap} enabled, or {@code null}
+ * @param refusesTokens whether a backup that contains tokens is refused; see {@link SecuredBackupCheck}
  */
 record RestoreParameters(
         String archive,
@@ -41,7 +42,8 @@ record RestoreParameters(
         long contentBytes,
         String repository,
         RestoreOrigin origin,
-        String bootstrapConfig) {
+        String bootstrapConfig,
+        boolean refusesTokens) {
     /** The number of the step that stops the cluster. */
     static final int STOP_STEP = 2;
 
@@ -58,7 +60,8 @@ record RestoreParameters(
             String cluster,
             List<RestoreDestination> places,
             Optional<HistoryPoint> replaced,
-            Optional<String> bootstrapConfig)
+            Optional<String> bootstrapConfig,
+            boolean refusesTokens)
             throws IOException {
         List<String> archives =
                 selection.journaledPaths(preview).stream().map(Path::toString).toList();
@@ -77,7 +80,8 @@ record RestoreParameters(
                         .map(Repository::location)
                         .orElse(null),
                 new RestoreOrigin(selection.address().orElse(null), replaced.orElse(null)),
-                bootstrapConfig.orElse(null));
+                bootstrapConfig.orElse(null),
+                refusesTokens);
     }
 
     /** Returns the archives in read order. */
@@ -102,7 +106,8 @@ record RestoreParameters(
                 contentBytes,
                 repository,
                 origin,
-                bootstrapConfig);
+                bootstrapConfig,
+                refusesTokens);
     }
 
     /** Returns the last archive's location for display. */

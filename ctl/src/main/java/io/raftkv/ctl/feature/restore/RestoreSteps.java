@@ -40,7 +40,7 @@ record RestoreSteps(
         RestoreParameters parameters, String operation, Unpacker unpacker, Optional<OfflineAgentRunner> prover) {
 
     /** Returns the steps for one local data directory, whose agent the operator stops and starts. */
-    public List<Step> ofDirectory() {
+    public List<Step> ofDirectory(Precondition beforeSwap) {
         MovableDataDirectory data = NodeFileAccess.LOCAL.data(destination(0));
         Precondition unused = () -> data.move(DataMove.REQUIRE_UNUSED);
         String swap = destination(0)
@@ -54,7 +54,7 @@ record RestoreSteps(
                 new UnpackStep("unpack the archive beside " + destination(0).data(), this, data, unused)
                         .describedAs("unpack and verify the backup next to "
                                 + destination(0).data()),
-                new SwapDataStep(swap, data, unused, Optional.empty())
+                new SwapDataStep(swap, data, unused, beforeSwap, Optional.empty())
                         .describedAs(destination(0)
                                         .aside()
                                         .map(aside -> "move the current data to " + aside + ", and ")
@@ -68,10 +68,15 @@ record RestoreSteps(
      *
      * @param unchanged checked before the nodes are stopped
      * @param beforeStop called with the unpacked directory while the cluster is still running
+     * @param beforeSwap called once all nodes are stopped, before the restored data is moved into place
      * @param configure the step that enables bootstrapping, if one is needed
      */
     public List<Step> ofCluster(
-            NewEpochStarter epoch, Precondition unchanged, Consumer<Path> beforeStop, Optional<Step> configure) {
+            NewEpochStarter epoch,
+            Precondition unchanged,
+            Consumer<Path> beforeStop,
+            Precondition beforeSwap,
+            Optional<Step> configure) {
         NodeGroup nodes = epoch.nodes();
         Cluster cluster = nodes.cluster();
         List<RestoreDestination> places = parameters.places();
@@ -108,7 +113,7 @@ record RestoreSteps(
         configure.ifPresent(steps::add);
         String aside =
                 destination(0).aside().isPresent() ? ": set its data aside, put the archive" : ": put the archive";
-        steps.add(swapStep(bootstrapNode + aside + " in its place", epoch)
+        steps.add(swapStep(bootstrapNode + aside + " in its place", epoch, beforeSwap)
                 .describedAs(bootstrapNode + (destination(0).aside().isPresent() ? ": set its data aside, and " : ": ")
                         + "move the restored data into place"));
         String startStepName = "start " + bootstrapNode + ": it founds a new epoch from the archive";
@@ -134,8 +139,9 @@ record RestoreSteps(
                 .describedAs(parameters.nodes().get(0) + ": unpack and verify the backup next to its data directory");
     }
 
-    static Step swapStep(String name, NewEpochStarter epoch) {
-        return new SwapDataStep(name, epoch.data(NewEpochStarter.BOOTSTRAP_INDEX), () -> {}, Optional.of(epoch));
+    static Step swapStep(String name, NewEpochStarter epoch, Precondition beforeSwap) {
+        return new SwapDataStep(
+                name, epoch.data(NewEpochStarter.BOOTSTRAP_INDEX), () -> {}, beforeSwap, Optional.of(epoch));
     }
 
     static StartInNewEpochStep joinStep(NewEpochStarter epoch, int node) {
@@ -243,7 +249,11 @@ record RestoreSteps(
      * @param epoch controls the bootstrap node's service; empty for a directory restore
      */
     record SwapDataStep(
-            String name, MovableDataDirectory data, Precondition requirement, Optional<NewEpochStarter> epoch)
+            String name,
+            MovableDataDirectory data,
+            Precondition requirement,
+            Precondition beforeSwap,
+            Optional<NewEpochStarter> epoch)
             implements Step {
         @Override
         public boolean isComplete() throws IOException {
@@ -261,6 +271,7 @@ record RestoreSteps(
             if (epoch.isEmpty()) {
                 ReplacedRevisions.recordLocal(data.location());
             }
+            beforeSwap.check();
             data.move(DataMove.PUT_IN_PLACE);
         }
 

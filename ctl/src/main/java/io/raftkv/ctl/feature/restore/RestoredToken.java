@@ -41,9 +41,5 @@ record RestoredToken(String name, List<Grant> grants, boolean revoked) {
                 token.name,
                 "  ",
                 token.grants.stream().map(Grant::describe).collect(Collectors.joining(", "))));
-        if (tokens.stream().anyMatch(token -> !token.revoked)) {
-            report.line(
-                    "  If an active token was revoked after the backup, revoke it again: raftkvctl token revoke NAME");
-        }
     }
 }

@@ -59,7 +59,8 @@ final class HostUnpackerTest {
                 0,
                 null,
                 null,
-                null);
+                null,
+                false);
         Path program = Files.writeString(home.resolve("agent"), AGENT.formatted(home));
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         Path staging = Files.createDirectory(home.resolve("staging"));

@@ -82,6 +82,7 @@ final class RestoreAdoptionTest {
             case "$*" in
                 *" inspect "*) sed 's/^{"identity"://; s/}$//' "$data/raft/identity" ;;
                 *" recover "*) echo '{"identity":{"epoch":2,"foundings":[{},{}]}}' | tee "$data/raft/identity" ;;
+                *" tokens "*) exit 2 ;;
                 *) read -r line; echo '{"state_hash":"%s","key_count":%d}' ;;
             esac
             """;
@@ -146,7 +147,7 @@ final class RestoreAdoptionTest {
 
     private RestoreParameters restore(String context) {
         return new RestoreParameters(
-                archive.toString(), List.of(), null, point, null, context, destinations, 0, null, null, null);
+                archive.toString(), List.of(), null, point, null, context, destinations, 0, null, null, null, false);
     }
 
     private RebuildParameters rebuild(String context) {

@@ -14,6 +14,10 @@ import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.ctl.testing.FakeCluster;
 import io.raftkv.ctl.testing.FakeHosts;
 import io.raftkv.disk.LocalDisk;
+import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotManifestCodec;
+import io.raftkv.snapshot.SnapshotMember;
+import io.raftkv.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,6 +124,41 @@ final class RestoreNodeSelectorTest {
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
         assertThat(run.err()).contains("to replace this cluster anyway: --confirm " + DataDirectoryFixture.CLUSTER);
         assertThat(hosts.calls()).doesNotContain(" stop ", " start ");
+    }
+
+    @Test
+    void shouldRestoreAnotherSecuredClustersBackupIntoAnUnsecuredClusterOnlyWithItsOption() throws Exception {
+        String archive = securedArchiveOf(UUID.randomUUID());
+
+        CtlRun refused = run("restore", "run", archive, "--yes");
+
+        assertThat(refused.code()).as(refused.err()).isEqualTo(ExitCode.REFUSED);
+        assertThat(refused.err()).contains("from a secured cluster", "access enable", "--accept-unsecured");
+        assertThat(hosts.calls()).doesNotContain(" stop ", " start ");
+        assertThat(run("restore", "plan", archive, "--accept-unsecured").out()).contains("is UNSECURED");
+    }
+
+    @Test
+    void shouldRestoreAClustersOwnBackupFromWhenItWasSecured() throws Exception {
+        CtlRun plan = run("restore", "plan", securedArchiveOf(DataDirectoryFixture.CLUSTER));
+
+        assertThat(plan.code()).as(plan.err()).isEqualTo(ExitCode.OK);
+    }
+
+    private String securedArchiveOf(UUID clusterId) throws Exception {
+        Path data = home.resolve("source");
+        Path archive = home.resolve("secured.tar.gz");
+        DataDirectoryFixture.create(data, clusterId, 60, 60);
+        Path file = data.resolve("snapshots/snapshot-60").resolve(SnapshotManifest.FILE_NAME);
+        SnapshotManifest manifest = SnapshotStore.withoutDigests(new LocalDisk(), data)
+                .newest()
+                .orElseThrow()
+                .manifest();
+        SnapshotMember member = new SnapshotMember("node1", "node1:7000", "https://node1:8080", "Voter");
+        Files.write(file, SnapshotManifestCodec.encode(manifest.withCluster(clusterId, 1, List.of(member))));
+        new BackupWriter(new LocalDisk(), Clock.systemUTC())
+                .write(DataDirectoryFixture.source(data, 60, 60), archive, BackupProgressListener.NONE);
+        return archive.toString();
     }
 
     @Test

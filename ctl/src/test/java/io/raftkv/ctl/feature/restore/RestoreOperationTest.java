@@ -49,7 +49,8 @@ final class RestoreOperationTest {
                 0,
                 null,
                 null,
-                null);
+                null,
+                false);
         assertThat(parameters.bootstrapStep()).isEqualTo(BOOTSTRAP_STEP);
         List<Step> steps = Stream.of("unpack", "stop", "put in place", "start node1", "start node2")
                 .<Step>map(NoOpStep::new)

@@ -43,7 +43,8 @@ final class RestoreParametersTest {
                 4096,
                 "sftp://host/srv",
                 null,
-                null);
+                null,
+                false);
 
         RestoreParameters read =
                 Procedure.readParameters(Json.mapper().valueToTree(parameters), RestoreParameters.class);

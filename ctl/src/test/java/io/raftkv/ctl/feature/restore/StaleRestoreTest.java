@@ -94,7 +94,8 @@ final class StaleRestoreTest {
                 0,
                 null,
                 null,
-                null);
+                null,
+                false);
         Procedure procedure = Procedure.ofContext(
                 "restore",
                 "Restore prod",
