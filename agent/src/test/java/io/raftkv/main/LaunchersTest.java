@@ -107,6 +107,19 @@ final class LaunchersTest {
         assertThat(stat.strip().split(" ")[40]).isEqualTo(policy);
     }
 
+    /** The packaged service's umask of 027 admits the group raftkv. */
+    @ParameterizedTest
+    @CsvSource({"022, 0077", "002, 0077", "027, 0027", "077, 0077"})
+    void shouldCreateNoFileThatOtherUsersCanRead(String inherited, String used) throws Exception {
+        assertThat(start(
+                        Path.of("src/main/dist/bin/raftkv-agent"),
+                        Map.of(),
+                        "#!/bin/sh\numask\n",
+                        List.of("sh", "-c", "umask " + inherited + "; exec \"$@\"", "sh"),
+                        0))
+                .isEqualToIgnoringNewLines(used);
+    }
+
     @Test
     void shouldNotAddASecondGarbageCollectorToOfflineCommands() throws Exception {
         String commandLine = start(

@@ -2,6 +2,7 @@ package io.raftkv.node.bootstrap;
 
 import io.raftkv.config.AgentConfig;
 import io.raftkv.disk.Disk;
+import io.raftkv.disk.LocalDisk;
 import io.raftkv.wal.RecoveredWal;
 import io.raftkv.wal.WalListener;
 import io.raftkv.wal.WalOptions;
@@ -20,7 +21,9 @@ public interface StartEnvironment {
     StartEnvironment SYSTEM = new StartEnvironment() {
         @Override
         public DirectoryLock lock(Path dataDirectory) throws StartRefusedException {
-            return DirectoryLock.acquire(dataDirectory);
+            DirectoryLock lock = DirectoryLock.acquire(dataDirectory);
+            DataPermissions.restrict(new LocalDisk(), dataDirectory);
+            return lock;
         }
 
         @Override
