@@ -5,6 +5,7 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.node.CompactResponse;
 import io.raftkv.disk.FsyncFailedException;
 import io.raftkv.node.cluster.ServingGate;
+import io.raftkv.node.watch.WatchHub;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.RevisionsRecord;
@@ -37,6 +38,7 @@ final class SpaceReclaimer implements AutoCloseable {
     private final DiskReserveGuard reserve;
     private final BackupLogRetention backupRetention;
     private final ServingGate gate;
+    private final Optional<WatchHub> watches;
     private final Consumer<Throwable> onFatalError;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("raftkv-compaction"));
@@ -51,12 +53,14 @@ final class SpaceReclaimer implements AutoCloseable {
             DiskReserveGuard reserve,
             BackupLogRetention backupRetention,
             ServingGate gate,
+            Optional<WatchHub> watches,
             Consumer<Throwable> onFatalError) {
         this.parts = parts;
         this.engine = engine;
         this.reserve = reserve;
         this.backupRetention = backupRetention;
         this.gate = gate;
+        this.watches = watches;
         this.onFatalError = onFatalError;
     }
 
@@ -136,6 +140,9 @@ final class SpaceReclaimer implements AutoCloseable {
             CompactResponse result = compaction.run();
             // The compaction's own pruning advances the revision, which must not trigger another run.
             compactedRevision = compaction.startRevision();
+            if (!compaction.isUrgent()) {
+                watches.ifPresent(hub -> hub.onPurged(compaction.startRevision()));
+            }
             LOG.info(
                     "data compacted free_bytes_before={} free_bytes_after={} duration_ms={}",
                     result.freeBytesBefore(),

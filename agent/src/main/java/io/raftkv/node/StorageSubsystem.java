@@ -58,6 +58,7 @@ final class StorageSubsystem {
                 replica.reserveGuard,
                 replica.backupLogRetention,
                 replica.gate,
+                replica.watchHub,
                 replica.onFatalError);
         compactionSupportTask = new CompactionSupportTask(
                 self.nodeId(),

@@ -78,6 +78,11 @@ final class WatchBuffer {
         newest = revision;
     }
 
+    /** Discards the changes up to a revision that has been appended. Any thread may call this method. */
+    synchronized void discardUpTo(long revision) {
+        oldest = Math.max(oldest, revision);
+    }
+
     /** @param revision the state's revision after these changes, including changes to the system key space */
     void append(AppliedChanges trail, long revision, long nowNanos) {
         if (trail.after() != newest) {
@@ -131,7 +136,7 @@ final class WatchBuffer {
             firstMark = slot(1);
             markCount--;
         }
-        oldest = markRevisions[firstMark];
+        discardUpTo(markRevisions[firstMark]);
         tail = markOffsets[firstMark];
         // A reader that sees a byte written after this fence also sees the new tail.
         VarHandle.storeStoreFence();

@@ -68,6 +68,11 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
+    /** Stops serving the changes up to a revision that has been applied, because their values were purged. */
+    public void onPurged(long revision) {
+        buffer.discardUpTo(revision);
+    }
+
     /** Returns whether any watch, blocking query or lock request is waiting for changes. */
     public boolean hasWatchers() {
         return hasWatchers;

@@ -45,6 +45,30 @@ final class WatchHubTest {
         Campaign.of("watchers against a scan", 10, 1000).forEachSeed(seed -> new Trial(seed).run());
     }
 
+    @Test
+    void shouldServeNoPurgedChangeButKeepWatchersThatAreUpToDate() {
+        Receiver idle = node.stream("idle");
+        Receiver following = node.stream("secret");
+        node.put("other", 5000);
+        long before = node.revision();
+        node.put("secret", 10);
+
+        node.watchHub.onPurged(node.revision());
+
+        // An eviction of older changes must not make the purged ones available again.
+        for (int i = 0; i < WatchBuffer.MIN_BYTES / 1000; i++) {
+            Receiver late =
+                    node.open(KeyRange.only(Bytes.utf8("secret")), Optional.of(before), false, Optional.empty());
+            node.put("other", 1000);
+            assertThat(late.keys()).isEmpty();
+            assertThat(late.watchTermination.code()).isEqualTo(ErrorCode.COMPACTED);
+        }
+        node.put("idle", 1);
+        node.put("secret", 1);
+        assertThat(idle.keys()).containsExactly("idle");
+        assertThat(following.keys()).containsExactly("secret", "secret");
+    }
+
     /** Interleaves writes, snapshots and new epochs with watchers on random ranges that connect, stall and resume. */
     private static final class Trial {
         private final SteppedWatches node = new SteppedWatches();

@@ -103,6 +103,7 @@ public final class CompactCommand extends CtlCommand {
         List<String> consequences = new ArrayList<>(List.of(
                 "deleted and overwritten values can then be recovered only from a backup",
                 "existing backups still hold the deleted values",
+                "a watch cannot resume from an earlier revision",
                 "a lagging node will need a snapshot"));
         if (mayHaveRevisionHistory(invocation)) {
             consequences.add("the revision history is emptied on every node: earlier revisions become unreadable,"

@@ -65,8 +65,13 @@ final class DataIT {
     void shouldPurgeADeletedValueFromEveryFile() throws IOException {
         String secret = "q7Zp1xLw9VbN3kTr";
         succeed("playground", "start", "--nodes", "1");
+        String revision = json(ctl("kv", "put", "kept", "still here", "-o", "json", "--context", "playground"))
+                .path("revision")
+                .asText();
+        String[] watch = {
+            "kv", "watch", "password", "--after", revision, "--once", "-o", "json", "--context", "playground"
+        };
         succeed("kv", "put", "password", secret, "--context", "playground");
-        succeed("kv", "put", "kept", "still here", "--context", "playground");
         succeed("snapshot", "create", "--context", "playground");
         succeed("kv", "delete", "password", "--context", "playground");
         assertThat(ctl("compact", "--context", "playground").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
@@ -74,10 +79,15 @@ final class DataIT {
                 .anyMatch(name -> name.endsWith(".wal"))
                 .anyMatch(name -> name.endsWith(".sst"));
 
+        assertThat(succeed(watch).out()).contains(secret);
+
         CtlRun compacted = ctl("compact", "--yes", "--context", "playground");
 
         assertThat(compacted.code()).as(compacted.err()).isEqualTo(ExitCode.OK);
         assertThat(compacted.err()).contains("existing backups still hold");
+        CtlRun watched = ctl(watch);
+        assertThat(watched.out()).doesNotContain(secret);
+        assertThat(watched.code()).as(watched.err()).isEqualTo(ExitCode.REFUSED);
         succeed("playground", "kill", "node1");
         assertThat(LiveFiles.containing(home, secret)).isEmpty();
         assertThat(data("verify").out()).contains("everything is intact");
