@@ -76,6 +76,13 @@ final class RepeatedCommandsIT {
             REFUSED | token create app --read a/ --write b/ --out ~/lost.token --if-not-exists
             REFUSED | token create app --read a/ --write b/ --certificate --if-not-exists
             twice | token revoke app --if-exists
+            prepare | token create api --certificate --read a/ --if-not-exists
+            prepare | token revoke api --yes
+            REFUSED | token create api --certificate --read a/ --if-not-exists
+            REFUSED | token create api --certificate --read a/
+            USAGE | token create api --certificate --read a/ --if-not-exists --reinstate
+            prepare | token create api --certificate --read a/ --reinstate
+            exists | token create api --certificate --read a/ --if-not-exists
             twice | repo init ~/repo --encrypt --key-file ~/backup.key --if-not-exists
             twice | repo init ~/repo --encrypt --key-file ~/backup.key --name main --if-not-exists
             REFUSED | repo init ~/repo --if-not-exists

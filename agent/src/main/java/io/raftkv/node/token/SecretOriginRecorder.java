@@ -3,6 +3,7 @@ package io.raftkv.node.token;
 import io.raftkv.api.access.SecretHash;
 import io.raftkv.api.access.SecretOrigin;
 import io.raftkv.api.access.StoredToken;
+import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.auth.Caller;
 import io.raftkv.auth.CallerKind;
 import io.raftkv.command.Mutation;
@@ -46,6 +47,8 @@ record SecretOriginRecorder(ReplicatedTokenStore store, Clock clock) {
         List<Mutation> mutations = new ArrayList<>();
         store.origins().stream()
                 .filter(origin -> store.find(origin.sha256()).isEmpty())
+                // A certificate's origin is the only record of its revocation.
+                .filter(origin -> !origin.sha256().equals(TokenSecretFormat.certificateHash(origin.token())))
                 .sorted(Comparator.comparingLong(SecretOrigin::updatedMs).reversed())
                 .skip(RETIRED_MAX - secrets.size())
                 .forEach(origin -> mutations.add(ReplicatedTokenStore.delete(origin)));

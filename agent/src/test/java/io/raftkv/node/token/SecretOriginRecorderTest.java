@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.access.SecretHash;
 import io.raftkv.api.access.SecretOrigin;
 import io.raftkv.api.access.StoredToken;
+import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.auth.Caller;
 import io.raftkv.auth.CallerKind;
 import io.raftkv.command.Mutation;
@@ -76,6 +77,20 @@ final class SecretOriginRecorderTest {
         assertThat(store.origins()).hasSize(SecretOriginRecorder.RETIRED_MAX + 2);
         assertThat(origin(app).issuedBy()).containsExactly("deploy", "bob");
         assertThat(origin(app).traced()).isTrue();
+    }
+
+    @Test
+    void shouldNeverPruneTheRecordOfARevokedCertificate() {
+        Caller bob = create("bob", jwt("bob"));
+        String hash = TokenSecretFormat.certificateHash("api");
+        List<SecretHash> secrets = List.of(new SecretHash(hash, 0, null));
+        apply(store, recorder().retire(new StoredToken("api", "c", List.of(), 0, "bob", null, secrets, null), secrets));
+
+        for (int i = 0; i <= SecretOriginRecorder.RETIRED_MAX; i++) {
+            revoke(create("job" + i, bob));
+        }
+
+        assertThat(store.origin(hash)).isPresent();
     }
 
     @Test

@@ -267,6 +267,8 @@ public final class FakeAgent {
                 send(exchange, 200, stats.remove().getBytes(StandardCharsets.UTF_8));
             } else if (cluster.records.serves(path)) {
                 answer(exchange, 200, cluster.records.respond(exchange, body));
+            } else if (cluster.tokens.serves(path)) {
+                answer(exchange, 200, cluster.tokens.respond(exchange, body));
             } else if (path.equals("/admin/backup")) {
                 backups.send(exchange, applied);
             } else {

@@ -24,6 +24,7 @@ public final class FakeCluster implements Closeable {
     final List<FakeAgent> members = new CopyOnWriteArrayList<>();
     final FakeLease lease = new FakeLease();
     final FakeRecords records = new FakeRecords();
+    final FakeTokenStore tokens = new FakeTokenStore();
     final List<RemovedNode> removed = new CopyOnWriteArrayList<>();
     final List<FakeAgent> all = new ArrayList<>();
     volatile String leader;
@@ -106,6 +107,10 @@ public final class FakeCluster implements Closeable {
 
     public FakeRecords records() {
         return records;
+    }
+
+    public FakeTokenStore tokens() {
+        return tokens;
     }
 
     public FakeLease lease() {

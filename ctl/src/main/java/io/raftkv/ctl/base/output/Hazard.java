@@ -19,6 +19,8 @@ public enum Hazard {
     EMPTY_VALUES("--allow-empty-values"),
     /** A secured cluster's data becomes readable without a token. */
     UNSECURED("--accept-unsecured"),
+    /** A revoked client certificate becomes valid again. */
+    REVOKED_CERTIFICATE("--reinstate"),
     /** A risky change runs without a recent backup. */
     NO_BACKUP("--no-backup");
 

@@ -17,6 +17,7 @@ import io.raftkv.ctl.base.context.StagedSecretFile;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
@@ -185,6 +186,9 @@ public final class TokenCommand extends GroupCommand {
                         "Issue no secret. Instead, accept any certificate from the etcd port's client CA whose common name is NAME. The token does not expire.")
         private boolean certificate;
 
+        @Option(names = "--reinstate", description = "With --certificate, accept a common name that was revoked.")
+        private boolean reinstate;
+
         @Option(
                 names = "--if-not-exists",
                 description =
@@ -198,6 +202,12 @@ public final class TokenCommand extends GroupCommand {
         protected ExitCode run(Invocation invocation) throws IOException {
             requireNotSecret(name);
             List<Grant> grants = grants();
+            if (reinstate && ifNotExists) { // a script would reinstate the certificate after every revocation
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "--reinstate cannot be used with --if-not-exists",
+                        "run the command once without --if-not-exists");
+            }
             readable.forEach(prefix -> KeyPrefixResolver.warnIfPattern(invocation, prefix));
             writable.forEach(prefix -> KeyPrefixResolver.warnIfPattern(invocation, prefix));
             for (StoredToken token : ifNotExists ? currentTokens(invocation).tokens() : List.<StoredToken>of()) {
@@ -260,6 +270,12 @@ public final class TokenCommand extends GroupCommand {
                         ExitCode.USAGE,
                         "with --certificate, there is no secret, and the certificate's own expiry applies",
                         "omit --out and --expires");
+            }
+            if (!reinstate && new TokenOrigins(currentTokens(invocation)).isCertificateRevoked(name)) {
+                throw Hazard.REVOKED_CERTIFICATE.refusal(
+                        "the token " + name
+                                + " was revoked, and every certificate with that common name would be valid again",
+                        "issue a certificate with another common name, and create its token");
             }
             String permissions = GrantFormat.describe(grants) + ", for etcd client certificates with CN=" + name;
             Plan plan = new Plan(
@@ -336,7 +352,7 @@ public final class TokenCommand extends GroupCommand {
             name = "rotate",
             description = {
                 "Replace a token's secret and renew its expiration time.",
-                "The token keeps its permissions. The previous secret stays valid for the --overlap"
+                "The token keeps its permissions and its TTL. The previous secret stays valid for the --overlap"
                         + " period so that clients have time to switch.",
                 "With '--overlap 0', exits with code 3 if a node has not confirmed the change. That node may still"
                         + " accept the previous secret."
@@ -362,14 +378,16 @@ public final class TokenCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             requireNotSecret(name);
-            Long expiryMillis = secret.lifetime.expiryMillis();
+            Long requestedMillis = secret.lifetime.expiryMillis();
             Duration overlap = OptionValueParser.parse("--overlap", () -> HumanDuration.parse(overlapText));
-            // A dry run sends no request that the agent could refuse.
-            if (secret.change.dryRun()
-                    && invocation.client().tokens(true).tokens().stream()
-                            .anyMatch(token -> token.name().equals(name) && token.usesCertificate())) {
+            StoredToken token = new TokenOrigins(invocation.client().tokens(true))
+                    .find(name)
+                    .orElseThrow(() -> new CtlException(
+                            ExitCode.NOT_FOUND, "there is no token '" + name + "'", "raftkvctl token list"));
+            if (token.usesCertificate()) {
                 throw new CtlException(ExitCode.REFUSED, TokenApi.certificateRotationRefusal(name));
             }
+            Long expiryMillis = isGiven("--expires") ? requestedMillis : TokenExpiryOption.renewedExpiryMillis(token);
             String before = "the previous secret expires "
                     + (overlap.isZero() ? "immediately" : "within " + HumanDuration.format(overlap));
             Plan plan = new Plan(

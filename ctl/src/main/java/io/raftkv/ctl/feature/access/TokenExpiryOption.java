@@ -26,7 +26,8 @@ final class TokenExpiryOption {
     @Option(
             names = "--expires",
             paramLabel = "TIME",
-            description = "Time until the token expires, such as 12h, 90d, 2y or 'never' (default: 1y).")
+            description =
+                    "Time until the token expires, such as 12h, 90d, 2y or 'never' (default: 1y for a new token, and the token's TTL for a rotation).")
     private String text = "1y";
 
     /** Returns the expiry time in epoch milliseconds, or {@code null} if the token never expires. */
@@ -57,8 +58,20 @@ final class TokenExpiryOption {
         if (expiry == null || token.expiresMs() == null) {
             return Objects.equals(expiry, token.expiresMs());
         }
+        return Math.abs(expiry - renewedExpiryMillis(token)) <= TTL_TOLERANCE.toMillis();
+    }
+
+    /**
+     * Returns the expiry time that gives a new secret the current secret's TTL, or {@code null} if the token never expires.
+     * The stored times come from two clocks, so the TTL is rounded. Otherwise, their offset would add up over rotations.
+     */
+    static Long renewedExpiryMillis(StoredToken token) {
+        if (token.expiresMs() == null) {
+            return null;
+        }
         long ttlMillis = token.expiresMs() - token.secrets().get(0).sinceMs();
-        return Math.abs(expiry - System.currentTimeMillis() - ttlMillis) <= TTL_TOLERANCE.toMillis();
+        long unitMillis = Duration.ofMillis(ttlMillis).toMinutes() < 20 ? 1000 : 60_000;
+        return System.currentTimeMillis() + Math.max(1, (ttlMillis + unitMillis / 2) / unitMillis) * unitMillis;
     }
 
     /**

@@ -232,8 +232,9 @@ record TokenOffboarding(
     }
 
     private void setSecret(StoredToken token, String hash) {
+        Long expiryMillis = TokenExpiryOption.renewedExpiryMillis(token);
         apply(agents ->
-                agents.rotateToken(new RotateTokenRequest(token.name(), hash, overlap.toMillis(), token.expiresMs())));
+                agents.rotateToken(new RotateTokenRequest(token.name(), hash, overlap.toMillis(), expiryMillis)));
     }
 
     private void apply(Function<AgentClient, TokenChangeResponse> change) {

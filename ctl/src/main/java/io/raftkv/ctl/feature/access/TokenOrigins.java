@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.access;
 import io.raftkv.api.access.SecretHash;
 import io.raftkv.api.access.SecretOrigin;
 import io.raftkv.api.access.StoredToken;
+import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.api.access.TokensResponse;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,6 +34,10 @@ final class TokenOrigins {
 
     Optional<StoredToken> find(String name) {
         return Optional.ofNullable(tokens.get(name));
+    }
+
+    boolean isCertificateRevoked(String name) {
+        return origins.containsKey(TokenSecretFormat.certificateHash(name)) && !tokens.containsKey(name);
     }
 
     /** Returns whether all of a secret's direct and indirect issuers are recorded. */
