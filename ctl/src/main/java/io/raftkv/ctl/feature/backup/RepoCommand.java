@@ -53,9 +53,8 @@ public final class RepoCommand extends GroupCommand {
                 "With --name, commands on this machine can use that name instead of the directory."
             },
             footer = {
-                "raftkvctl repo init /mnt/backup/raftkv --name main",
-                "raftkvctl repo init /mnt/backup/raftkv --encrypt --key-file ~/.config/raftkvctl/backup.key",
-                "raftkvctl repo init 's3://example-backups/raftkv?profile=raftkv' --name offsite --lock-for 30d"
+                "raftkvctl repo init /mnt/backup/raftkv --name main --encrypt --key-file ~/.config/raftkvctl/backup.key",
+                "raftkvctl repo init 's3://example-backups/raftkv?profile=raftkv' --name offsite --lock-for 30d --encrypt --key-file ~/.config/raftkvctl/backup.key"
             })
     static final class RepoInitCommand extends LocalSetupCommand {
         private static final Duration LOCK_MAX = Duration.ofDays(3650);
