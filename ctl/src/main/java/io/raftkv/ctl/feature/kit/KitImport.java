@@ -178,6 +178,14 @@ final class KitImport {
                     "use a newer kit, or import this kit under another name with --name");
         }
         kit.ca().forEach((path, content) -> files.put(caDirectory.resolve(path), content));
+        // A kit from the middle of a rotation that this machine has finished would trust the retired CA again.
+        Path trusted = caDirectory.resolve("ca.pem");
+        byte[] finished = PemFiles.text(imported.get()).getBytes(StandardCharsets.US_ASCII);
+        if (Files.exists(trusted)
+                && Arrays.equals(Files.readAllBytes(trusted), finished)
+                && files.remove(caDirectory.resolve("former.pem")) != null) {
+            files.remove(trusted);
+        }
         ROTATION_FILES.stream()
                 .map(caDirectory::resolve)
                 .filter(file -> Files.exists(file) && !files.containsKey(file))

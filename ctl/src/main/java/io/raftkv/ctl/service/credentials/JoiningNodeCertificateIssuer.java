@@ -47,7 +47,11 @@ public final class JoiningNodeCertificateIssuer {
         }
         Optional<X509Certificate> model =
                 memberDirectory.nodeCertificate().filter(NodeCertificateProvisioner::isFromBuiltInCa);
-        if (model.isEmpty() || NodeCertificateProvisioner.isAccepted(targetDirectory, memberDirectory)) {
+        // A host that left during a CA rotation has an accepted certificate, but still trusts the retired CA.
+        if (model.isEmpty()
+                || (NodeCertificateProvisioner.isAccepted(targetDirectory, memberDirectory)
+                        && targetDirectory.certificates(targetDirectory.caFile()).stream()
+                                .allMatch(memberDirectory::trusts))) {
             return Optional.empty();
         }
         CertificateAuthority authority = certificates.requireIssuerOf(model.get(), joiningNode);

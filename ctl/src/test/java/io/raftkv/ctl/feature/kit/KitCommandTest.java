@@ -187,6 +187,36 @@ final class KitCommandTest {
     }
 
     @Test
+    void shouldNotTrustARetiredCaAgainAfterImportingAKitFromTheMiddleOfItsRotation() throws IOException {
+        IssuedCertificate newCa = authority(2021);
+        String current = PemFiles.text(newCa.certificate());
+        String retired = PemFiles.text(authority(2020).certificate());
+        RecoveryKit finished = kit(newCa, BackupKey.generate());
+        RecoveryKit rotating = new RecoveryKit(
+                500,
+                finished.clusterId(),
+                Map.of(),
+                finished.context(),
+                Map.of(
+                        "ca.pem",
+                        bytes(current + retired),
+                        "former.pem",
+                        bytes(retired),
+                        "ca.key",
+                        finished.ca().get("ca.key")),
+                finished.nodes(),
+                finished.repositories());
+        importKit(rotating);
+        assertThat(local("ca/prod/former.pem")).exists();
+        importKit(finished);
+
+        importKit(rotating);
+
+        assertThat(local("ca/prod/ca.pem")).hasContent(current);
+        assertThat(local("ca/prod/former.pem")).doesNotExist();
+    }
+
+    @Test
     void shouldNotReplaceAnUnrelatedRepositoryOrContext() throws IOException {
         RecoveryKit kit = kit(authority(2020), BackupKey.generate());
         NamedRepository unrelated =

@@ -220,6 +220,16 @@ final class TlsCommandTest {
             assertThat(JoiningNodeCertificateIssuer.of(invocation.certificates(), member, config, newcomer))
                     .as("the new node already has a certificate")
                     .isEmpty();
+
+            Path trusted = home.resolve("host2/tls/ca.pem");
+            Files.writeString(
+                    trusted,
+                    Files.readString(trusted) + TestAuthority.named("retired").pem());
+            JoiningNodeCertificateIssuer.of(invocation.certificates(), member, config, newcomer)
+                    .ifPresent(issuer -> issuer.install(config, "# a mark"));
+            assertThat(trusted)
+                    .as("a CA that the members no longer trust")
+                    .hasSameTextualContentAs(ca.resolve("ca.pem"));
         }
     }
 
