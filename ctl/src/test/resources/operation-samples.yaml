@@ -61,6 +61,7 @@ kinds:
     - {cluster: prod, arrivals: [*joining], departures: [], remarks: []}
     - {cluster: prod, arrivals: [*joining], departures: [{id: node2}], remarks: []}
     - {cluster: prod, arrivals: [], departures: [{id: node2, place: *node2, aside: /var/lib/raftkv.removed.20270101-030000}], remarks: []}
+    - {cluster: prod, arrivals: [], departures: [{id: node2, place: *node2, deletes_credentials: true}], remarks: []}
     - cluster: prod
       arrivals: [{place: *node2, address: "host2:7000", instance: b2, aside: /var/lib/raftkv.removed.20270101-030000, ran: true, comes_back: true}]
       departures: []

@@ -104,6 +104,7 @@ final class LabMembershipIT {
         assertThat(operator.succeed("status")).contains("HEALTHY", "voters 3").doesNotContain("node4");
         assertThat(on("node4", "systemctl is-enabled raftkv; ls /var/lib; true"))
                 .contains("disabled", "raftkv.removed.");
+        assertThat(on("node4", "cat /etc/raftkv/raftkv.env*")).doesNotContain(SECRET);
     }
 
     @Test

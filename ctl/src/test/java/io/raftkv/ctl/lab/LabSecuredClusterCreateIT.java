@@ -98,6 +98,8 @@ final class LabSecuredClusterCreateIT {
     @Order(3)
     void shouldNotTrustPreviousClustersCaAndRestoreItOnRollback() throws Exception {
         operator.succeed("cluster", "destroy", "--confirm", "lab");
+        assertThat(on("node1", "grep -rlE 'PRIVATE KEY|^RAFTKV_JWT_SECRET' /etc/raftkv; true"))
+                .isBlank();
         String files = "cd /etc/raftkv; ls -A tls; cat tls/*.pem config.yaml | sha256sum";
         String before = on("node1", files);
 

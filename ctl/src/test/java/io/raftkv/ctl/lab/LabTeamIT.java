@@ -67,7 +67,12 @@ final class LabTeamIT {
         assertThat(run(alice, "context sync lab --yes")).contains("recorded by bob@");
         run(alice, "node logs node4");
 
+        lab.require("exec", "node3", "cp -a /etc/raftkv/tls/node.pem /root");
         run(alice, "remove node3 --wipe --yes");
+        assertThat(lab.require("exec", "node3", "grep -rlE 'PRIVATE KEY|^RAFTKV_JWT_SECRET' /etc/raftkv; true"))
+                .isBlank();
+        // The next tests need a host that has kept its certificate, as after a removal without a wipe.
+        lab.require("exec", "node3", "mv /root/node.pem /etc/raftkv/tls");
         assertThat(assertNoAlarm(bob)).contains("node3 was removed by alice@");
         String certificate = certificateHash("node.pem");
         run(bob, "tls renew");

@@ -21,7 +21,8 @@ public final class FakeHosts {
                 echo "ssh: connect to host $host port 22: No route to host" >&2; exit 255
             fi
             HOST=$host PATH=%1$s/bin:$PATH; export HOST PATH
-            eval "$(printf %%s "$last" | sed "s|/etc/systemd/system/|%1$s/$host/units/|g")"
+            eval "$(printf %%s "$last" | sed -e "s|/etc/systemd/system/|%1$s/$host/units/|g" \\
+                -e "s|/etc/raftkv\\\\b|%1$s/$host/config|g" -e "s|/var/lib/raftkvctl|%1$s/$host/packages|g")"
             """;
 
     private static final String SYSTEMCTL = """
@@ -63,6 +64,11 @@ public final class FakeHosts {
     /** Returns the data directory on the host, which does not have to exist. */
     public Path data(int host) {
         return home.resolve("host" + host + "/data");
+    }
+
+    /** Returns a path on the host, where {@code config} replaces {@code /etc/raftkv}. */
+    public Path file(int host, String path) {
+        return home.resolve("host" + host).resolve(path);
     }
 
     /** Creates the host, with its service in the given systemd state, such as {@code active} or {@code inactive}. */

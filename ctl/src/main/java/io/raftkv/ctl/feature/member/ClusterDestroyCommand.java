@@ -13,6 +13,7 @@ import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.service.credentials.HostCredentials;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,10 +25,10 @@ import picocli.CommandLine.Mixin;
         name = "destroy",
         description = {
             "Stop all nodes of a cluster permanently and set their data aside.",
-            "The data is moved to another directory on each host, and nothing is deleted. To confirm, type the"
-                    + " context's name or pass it to --confirm. The --yes option is not sufficient, even for an"
-                    + " unprotected context.",
-            "If the command is interrupted, 'raftkvctl op abort' brings the cluster back."
+            "The data is moved to another directory on each host. The JWT secret and the node keys that raftkvctl"
+                    + " issued are deleted. To confirm, type the context's name or pass it to --confirm. The --yes option"
+                    + " is not sufficient, even for an unprotected context.",
+            "If the command is interrupted before that deletion, 'raftkvctl op abort' brings the cluster back."
         },
         footer = {
             "raftkvctl cluster destroy --context staging --dry-run",
@@ -60,7 +61,8 @@ final class ClusterDestroyCommand extends CtlCommand {
             ManagedNode target = invocation.cluster().node(node);
             boolean running = !target.service().status().isDown();
             String aside = MemberChangePlanner.setAsidePath(target).orElse(null);
-            leavingNodes.add(new LeavingNode(node.id(), MemberLocation.of(node), aside, running, false));
+            boolean credentials = new HostCredentials(invocation.hosts(), node).planDeletion(invocation.output());
+            leavingNodes.add(new LeavingNode(node.id(), MemberLocation.of(node), aside, running, false, credentials));
         }
         MemberChangeParameters requested = new MemberChangeParameters(
                 context.name(),

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Defines the {@code cluster create} and {@code cluster destroy} operations as membership changes in which all nodes
@@ -63,7 +64,8 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
     @Override
     List<Step> steps(MemberChangeSteps members) {
         if (!isCreation(members.change())) {
-            return members.destroySteps();
+            return Stream.concat(members.destroySteps().stream(), credentialDeletions(members.change()).stream())
+                    .toList();
         }
         List<Step> steps = new ArrayList<>(List.of(contextStep(members.change())));
         if (members.change().closed() == null) {

@@ -7,5 +7,7 @@ package io.raftkv.ctl.feature.member;
  * @param ran whether the service was running and could be restarted with its data
  * @param aside the directory to move the data to, or {@code null} if there is no data
  * @param deletes whether the data is deleted
+ * @param deletesCredentials whether the host's credentials are deleted; false in a journal from before version 2.0
  */
-record LeavingNode(String id, MemberLocation place, String aside, boolean ran, boolean deletes) {}
+record LeavingNode(
+        String id, MemberLocation place, String aside, boolean ran, boolean deletes, boolean deletesCredentials) {}

@@ -137,7 +137,7 @@ record MemberChangeAdoption(
 
     private LeavingNode departure(LeavingNode node, RecordCheck check) {
         if (node.place() == null) {
-            return new LeavingNode(check.word(node.id()), null, null, false, false);
+            return new LeavingNode(check.word(node.id()), null, null, false, false, false);
         }
         NodeEntry entry = inventoryEntry(node.id(), check);
         return new LeavingNode(
@@ -145,7 +145,8 @@ record MemberChangeAdoption(
                 MemberLocation.of(entry),
                 check.setAsidePath(entry, node.aside()),
                 node.ran(),
-                node.deletes());
+                node.deletes(),
+                node.deletesCredentials());
     }
 
     private NodeEntry inventoryEntry(String id, RecordCheck check) {

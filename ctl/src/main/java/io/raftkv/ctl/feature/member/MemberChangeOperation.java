@@ -22,6 +22,7 @@ import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.cli.OperationTakeover;
 import io.raftkv.ctl.cli.UpdateInventoryStep;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
+import io.raftkv.ctl.service.credentials.HostCredentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -170,8 +171,17 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
 
     List<Step> steps(MemberChangeSteps members) {
         List<Step> steps = new ArrayList<>(members.changeSteps());
+        steps.addAll(credentialDeletions(members.change()));
         inventoryStep(members.change()).ifPresent(steps::add);
         return steps;
+    }
+
+    List<Step> credentialDeletions(MemberChangeParameters change) {
+        return change.departures().stream()
+                .filter(LeavingNode::deletesCredentials)
+                .<Step>map(node -> new DeleteCredentialsStep(
+                        new HostCredentials(invocation.hosts(), node.place().entry())))
+                .toList();
     }
 
     String title(MemberChangeParameters change) {
@@ -211,17 +221,19 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
                                         .collect(Collectors.joining(", "))));
     }
 
-    /** Rejects a rollback once a node has been removed, because the node cannot rejoin with its old data. */
+    /** Rejects a rollback once a node has been removed or has lost its credentials, because the node cannot rejoin. */
     @Override
     public void requireRollbackPossible(Operation operation) {
         List<Step> steps = rebuild(operation).steps();
         for (int i = 0; i < steps.size(); i++) {
+            boolean acted = operation.steps().get(i).mayHaveActed();
             if (steps.get(i) instanceof MemberRemovalStep removal
-                    && (operation.steps().stream().skip(i + 1L).anyMatch(StepState::mayHaveActed)
-                            || (operation.steps().get(i).mayHaveActed() && isRemoved(removal)))) {
+                    ? operation.steps().stream().skip(i + 1L).anyMatch(StepState::mayHaveActed)
+                            || (acted && isRemoved(removal))
+                    : acted && steps.get(i) instanceof DeleteCredentialsStep) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        "cannot roll back after '" + removal.description() + "'; nothing was changed",
+                        "cannot roll back after '" + steps.get(i).description() + "'; nothing was changed",
                         command(
                                 "raftkvctl op resume %s; to stop here and keep everything as it is:"
                                         + " raftkvctl op abort --as-it-stands %s",

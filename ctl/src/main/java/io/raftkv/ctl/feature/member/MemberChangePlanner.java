@@ -41,6 +41,7 @@ import io.raftkv.ctl.cli.OperationCatalog;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.config.EtcdSettings;
 import io.raftkv.ctl.service.config.ListenAddresses;
+import io.raftkv.ctl.service.credentials.HostCredentials;
 import io.raftkv.ctl.service.credentials.JoiningNodeCertificateIssuer;
 import io.raftkv.datadir.DataLocation;
 import java.io.IOException;
@@ -604,7 +605,7 @@ final class MemberChangePlanner {
             throws IOException {
         if (!wipes) {
             remarks.add("the service and data of " + id + " are left in place; its agent no longer serves requests");
-            return new LeavingNode(id, null, null, false, false);
+            return new LeavingNode(id, null, null, false, false, false);
         }
         status.requireCurrentHost(id);
         NodeEntry entry = retiredHost(id).orElseGet(() -> NodeArgument.entry(invocation.context(), id));
@@ -623,7 +624,9 @@ final class MemberChangePlanner {
                             ? "THE DATA OF " + id + " IS DELETED; the other members have a full copy"
                             : "the data of " + id + " is kept on its host, in " + path)
                     .orElse("there is no data on the host of " + id));
-            return new LeavingNode(id, MemberLocation.of(entry), setAsidePath.orElse(null), false, deletes);
+            boolean credentials = new HostCredentials(invocation.hosts(), entry).planDeletion(invocation.output());
+            return new LeavingNode(
+                    id, MemberLocation.of(entry), setAsidePath.orElse(null), false, deletes, credentials);
         } catch (HostException e) {
             if (!e.isUnreachable()) {
                 throw e;
@@ -644,7 +647,7 @@ final class MemberChangePlanner {
                 + ", so it is not wiped. If the host comes back, its agent is fenced; stop the agent with: "
                 + (entry.ssh().isPresent() ? invocation.hosts().manualCommand(entry, stop) : stop));
         remarks.add("the host of " + entry.id() + " is not changed");
-        return new LeavingNode(entry.id(), null, null, false, false);
+        return new LeavingNode(entry.id(), null, null, false, false, false);
     }
 
     /** A rebuild stops the node before removing it, so the other voters must be a quorum of the current membership. */

@@ -18,6 +18,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.config.JoinAddressEditor;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
+import io.raftkv.ctl.service.credentials.HostCredentials;
 import io.raftkv.datadir.FileView;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
         boolean ran = service.get().state() == ServiceState.RUNNING;
         NodeStartupConfig next =
                 NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), entry);
-        if (isUnconfigured(node, next)) {
+        if (isUnconfigured(node, next) || (member.isEmpty() && !hasCurrentCredentials(entry))) {
             return planReinstallation(entry);
         }
         requireCanRejoin(node, next);
@@ -115,6 +116,14 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
                         .settings(next.file()) // includes the service's environment
                         .flatMap(settings -> settings.value("raft.enabled"))
                         .equals(Optional.of("false"));
+    }
+
+    /** A former member may have been wiped, or still accept a JWT secret or a CA that the cluster has since retired. */
+    private boolean hasCurrentCredentials(NodeEntry entry) {
+        return members.peers(Optional.of(entry.id())).stream()
+                .flatMap(peer -> invocation.context().node(peer.id()).stream())
+                .limit(1)
+                .allMatch(new HostCredentials(invocation.hosts(), entry)::match);
     }
 
     /** Sets up a reinstalled or half-installed host like a new host. */

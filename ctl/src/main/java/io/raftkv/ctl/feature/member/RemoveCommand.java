@@ -46,7 +46,7 @@ public class RemoveCommand extends SetupCommand {
 
     @Option(
             names = "--wipe",
-            description = "Also stop and disable the node's service, and set its data aside on its host."
+            description = "Also stop and disable the node's service, set its data aside, and delete its credentials."
                     + " Works for a node that was already removed, too.")
     private boolean wipe;
 

@@ -75,7 +75,7 @@ public final class ReplaceCommand extends CtlCommand {
 
     @Option(
             names = "--wipe",
-            description = "Also stop and disable the old node's service, and set its data aside on its host.")
+            description = "Also disable the old node's service, set its data aside, and delete its credentials.")
     private boolean wipe;
 
     @Mixin
@@ -166,7 +166,7 @@ public final class ReplaceCommand extends CtlCommand {
         remarks.add(
                 joiningNode.outfit() == null
                         ? "it joins through the current members; an outdated raft.join_addr is updated"
-                        : "its host has no agent for this cluster, and is set up like "
+                        : "its host lacks this cluster's agent or credentials, and is set up like "
                                 + joiningNode.outfit().source());
         return new MemberChangeParameters(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);
     }

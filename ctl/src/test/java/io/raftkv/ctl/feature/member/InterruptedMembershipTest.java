@@ -47,7 +47,7 @@ final class InterruptedMembershipTest {
     }
 
     private static LeavingNode leavingNode2(boolean deletes) {
-        return new LeavingNode("node2", location("node2"), SET_ASIDE, false, deletes);
+        return new LeavingNode("node2", location("node2"), SET_ASIDE, false, deletes, false);
     }
 
     record FakeProvisioner(SimulatedCluster cluster, String id, Set<String> configured) implements NodeProvisioner {

@@ -98,7 +98,7 @@ final class MemberChangeAdoptionTest {
                 FIRST,
                 SimulatedCluster.ID,
                 List.of(new JoiningNode(location, "new:7000", "a1", null, false, false, false, 0, INSTALLATION)),
-                List.of(new LeavingNode("node2", MemberLocation.of(old), setAsidePath(old), false, false)),
+                List.of(new LeavingNode("node2", MemberLocation.of(old), setAsidePath(old), false, false, false)),
                 List.of());
     }
 
