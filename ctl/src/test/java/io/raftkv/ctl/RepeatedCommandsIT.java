@@ -82,7 +82,7 @@ final class RepeatedCommandsIT {
             REFUSED | token create api --certificate --read a/
             USAGE | token create api --certificate --read a/ --if-not-exists --reinstate
             prepare | token create api --certificate --read a/ --reinstate
-            exists | token create api --certificate --read a/ --if-not-exists
+            OK | token create api --certificate --read a/ --if-not-exists
             twice | repo init ~/repo --encrypt --key-file ~/backup.key --if-not-exists
             twice | repo init ~/repo --encrypt --key-file ~/backup.key --name main --if-not-exists
             REFUSED | repo init ~/repo --if-not-exists

@@ -31,7 +31,7 @@ public record HostCredentials(HostConnector hosts, NodeEntry node) {
         }
         Stream.concat(keys().filter(key -> !isIssued(key)), run("others", Stream.empty()))
                 .forEach(file -> output.warn(node.id() + " keeps " + file
-                        + ", which holds or names a credential that raftkvctl did not issue to the node"));
+                        + ", which holds or names a credential that you must delete yourself"));
         return true;
     }
 
