@@ -29,7 +29,8 @@ final class LabDefaultAccessIT {
                     () -> lab.run("exec", "node1", "raftkvctl kv put word kept").status() == 0);
             assertThat(openPorts(lab, "node1")).isEmpty();
 
-            assertThat(lab.run("exec", "node1", "raftkvctl access enable --confirm local").output())
+            assertThat(lab.run("exec", "node1", "raftkvctl access enable --confirm local")
+                            .output())
                     .contains("not secured yet");
             assertThat(openPorts(lab, "node1")).isEmpty();
 
