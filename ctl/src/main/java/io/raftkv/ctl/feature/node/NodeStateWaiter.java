@@ -40,6 +40,10 @@ final class NodeStateWaiter {
                         + " command again");
     }
 
+    Duration timeout() {
+        return timeout;
+    }
+
     Duration remaining() {
         return deadline.remaining();
     }

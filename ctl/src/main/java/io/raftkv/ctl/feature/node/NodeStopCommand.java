@@ -97,7 +97,7 @@ final class NodeStopCommand extends SetupCommand {
             if (refusal.isPresent()) {
                 throw refused(refusal.get());
             }
-            service.stop(waiter.remaining());
+            service.stop(waiter.timeout()); // An unresponsive leader may have used up the deadline.
         }
     }
 
