@@ -25,7 +25,8 @@ final class AccessMigrationSettingsTest {
     @TempDir
     private Path directory;
 
-    private final Map<String, String> flags = new HashMap<>(Map.of("raft.enabled", "true"));
+    private final Map<String, String> flags = new HashMap<>(
+            Map.of("raft.enabled", "true", "server.http_addr", "0.0.0.0:8080", "raft.raft_addr", "0.0.0.0:7000"));
 
     @ParameterizedTest
     @CsvSource({"tls.plain, used, tls", "raft.tls.plain, refused, raft.tls", "auth.anonymous, admin, auth"})

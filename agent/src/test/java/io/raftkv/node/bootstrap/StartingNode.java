@@ -49,6 +49,7 @@ public final class StartingNode {
         settings.put("raft.node_id", id);
         settings.put("storage.data_dir", data.toString());
         settings.put("raft.enabled", "true");
+        settings.put("server.http_addr", "0.0.0.0:8080"); // These nodes open no HTTP port.
         settings.put("raft.raft_addr", "127.0.0.1:" + FreePorts.next());
         settings.put("raft.advertise_addr", id + ":7000");
         settings.put("raft.election_timeout", "100ms");
