@@ -10,6 +10,7 @@ import io.raftkv.config.ConfigSources;
 import io.raftkv.config.EnvironmentFileReader;
 import io.raftkv.config.InvalidConfigException;
 import io.raftkv.config.LoadedConfig;
+import io.raftkv.config.LoopbackPorts;
 import io.raftkv.config.PortTlsFilesResolver;
 import io.raftkv.history.HistoryRecorder;
 import io.raftkv.util.ErrorMessages;
@@ -47,6 +48,8 @@ import picocli.CommandLine.Spec;
             "  raftkv-agent --data-dir ./data --http-addr 127.0.0.1:8080"
         })
 final class AgentCommand implements Callable<Integer> {
+    /** The container image sets this variable. A node on loopback would be healthy there, but unreachable. */
+    private static final String CONTAINER_VARIABLE = "KVSTORE_CONTAINER";
 
     @Spec
     private CommandSpec spec;
@@ -144,6 +147,11 @@ final class AgentCommand implements Callable<Integer> {
                                                         : "the configuration is invalid"));
             }
             e.problems().forEach(problem -> err.println("raftkv-agent: " + problem));
+            return AgentExitCode.FAILURE.value();
+        }
+        LoopbackPorts loopback = loaded.config().loopback();
+        if (System.getenv(CONTAINER_VARIABLE) != null && !loopback.byKey().isEmpty() && !printSettings) {
+            err.println("raftkv-agent: no client outside the container could connect: " + loopback.explain());
             return AgentExitCode.FAILURE.value();
         }
         if (validate) {

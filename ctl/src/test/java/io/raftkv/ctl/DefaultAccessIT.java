@@ -98,6 +98,19 @@ final class DefaultAccessIT {
     }
 
     @Test
+    void shouldMakeAContainersNodeChooseItsAddressButStillSignTokens() throws Exception {
+        String image = "export KVSTORE_CONTAINER=1 config=\"$PROJECT\"/packaging/container/config.yaml; ";
+
+        assertThat(run("node", image + "! timeout 60 raftkv-agent --config \"$config\" --data-dir data 2>&1"))
+                .contains("outside the container", "server.http_addr=0.0.0.0:8080");
+        assertThat(run(
+                        "node",
+                        image + "RAFTKV_JWT_SECRET=" + "s".repeat(32)
+                                + " raftkv-agent token eva --role read --config \"$config\""))
+                .startsWith("ey");
+    }
+
+    @Test
     void shouldNeverRunOnLoopbackWithAnotherMember() throws Exception {
         String join =
                 "curl -s -H 'Content-Type: application/json' http://localhost:8080/cluster/join -d '{\"node_id\":\"other\",\"addr\":\""

@@ -11,7 +11,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Merges flags, environment variables, the file and defaults into a validated configuration. Binds no ports and creates
@@ -20,9 +19,6 @@ import java.util.stream.Stream;
 public final class ConfigLoader {
     private static final String FLAGS = "command line";
     private static final String AUTO = "auto";
-    /** The container image sets this variable. */
-    private static final String CONTAINER_VARIABLE = "KVSTORE_CONTAINER";
-
     private static final long AUTO_MEMORY_BYTES_MAX = 2L << 30;
     private static final long MEMORY_BYTES_MIN = 128L << 20;
     private static final ValueParser<Long> MEMORY_SIZE = ValueParsers.size(MEMORY_BYTES_MIN, 1L << 40);
@@ -78,7 +74,7 @@ public final class ConfigLoader {
         AgentConfig config = config();
         if (problems.isEmpty()) {
             new InitialMembersCheck(settings, config, host).report(warnings);
-            checkLoopbackPorts(config, sources.environment().containsKey(CONTAINER_VARIABLE));
+            checkLoopbackPorts(config);
             AuthConfigReader.checkMemberAuthority(settings, config);
         }
         if (strict || !host.hasRaftState(config.storage().dataDir())) {
@@ -103,23 +99,16 @@ public final class ConfigLoader {
                 EffectiveSettingsResolver.of(byKey, EffectiveSettingsResolver.derived(config)));
     }
 
-    /** A node must not report that it is healthy while the other members, or a container's clients, cannot reach it. */
-    private void checkLoopbackPorts(AgentConfig config, boolean inContainer) {
+    /** A member must not run isolated on loopback. */
+    private void checkLoopbackPorts(AgentConfig config) {
         LoopbackPorts loopback = config.loopback();
-        Stream.of(HTTP_ADDR, RAFT_ADDR, ConfigKeys.ETCD_ADDR)
-                .filter(loopback::contains)
-                .findFirst()
-                .ifPresent(key -> {
-                    String explanation = loopback.reason() + ". To change that, " + loopback.remedy();
-                    if (inContainer) {
-                        settings.addProblem(key, "no client outside the container could connect: " + explanation);
-                    } else if (config.isUnreachableForPeers()
-                            && !config.raft().joinAddr().isEmpty()) {
-                        settings.addProblem(key, "the other members could not connect: " + explanation);
-                    } else {
-                        warnings.add(explanation);
-                    }
-                });
+        if (config.isUnreachableForPeers() && !config.raft().joinAddr().isEmpty()) {
+            settings.addProblem(
+                    loopback.contains(HTTP_ADDR) ? HTTP_ADDR : RAFT_ADDR,
+                    "the other members could not connect: " + loopback.explain());
+        } else if (!loopback.byKey().isEmpty()) {
+            warnings.add(loopback.explain());
+        }
     }
 
     private Map<String, RawSetting> read(ConfigSources sources) {

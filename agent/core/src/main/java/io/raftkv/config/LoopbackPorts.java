@@ -56,6 +56,10 @@ public record LoopbackPorts(Map<String, Integer> byKey) {
         return addresses;
     }
 
+    public String explain() {
+        return reason() + ". To change that, " + remedy();
+    }
+
     public String reason() {
         return "without a host or authentication, " + String.join(", ", byKey.keySet())
                 + (byKey.size() == 1 ? " listens" : " listen") + " only on loopback";

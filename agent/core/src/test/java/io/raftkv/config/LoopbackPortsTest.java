@@ -117,22 +117,6 @@ final class LoopbackPortsTest {
                 .hasSize(1);
     }
 
-    @Test
-    void shouldMakeAContainerChooseItsAddresses() throws Exception {
-        environment.put("KVSTORE_CONTAINER", "1");
-
-        assertThatThrownBy(() -> load("")).hasMessageContainingAll("container", "server.http_addr=0.0.0.0:8080");
-        assertThatThrownBy(() -> load("server.http_addr=0.0.0.0:8080 ETCD"))
-                .hasMessageContaining("etcd.addr=0.0.0.0:2379");
-        assertThat(load("TOKENS").config().server().httpAddr().host()).isEmpty();
-        assertThat(load("server.http_addr=127.0.0.1:8080")
-                        .config()
-                        .server()
-                        .httpAddr()
-                        .host())
-                .isEqualTo("127.0.0.1");
-    }
-
     @ParameterizedTest
     @CsvSource({
         "tls.client_auth=true, true",

@@ -12,6 +12,7 @@ import io.raftkv.api.node.NodeDescription;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.command.Condition;
 import io.raftkv.config.AgentConfig;
+import io.raftkv.config.LoopbackPorts;
 import io.raftkv.node.bootstrap.ReplaceRemedy;
 import io.raftkv.node.cluster.FormatCompatibilityChecker;
 import io.raftkv.node.cluster.MemberIntent;
@@ -86,7 +87,7 @@ public final class JoinProcedure {
         }
         return Optional.of(config.loopback())
                 .filter(any -> config.isUnreachableForPeers())
-                .map(loopback -> loopback.reason() + ". On " + id + ", " + loopback.remedy());
+                .map(LoopbackPorts::explain);
     }
 
     /** @param fromMember whether the sender has the cluster token */
