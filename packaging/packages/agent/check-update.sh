@@ -6,6 +6,8 @@ check_update() {
     unit=raftkv.service installed=/usr/lib/raftkv-agent
     set -- "$installed"/lib/raftkv-agent-1.*.jar
     [ -e "$1" ] || return 0
+    # raftkvctl is rebuilding a node that has a start guard, and replaces its configuration next.
+    [ ! -e "/etc/systemd/system/$unit.d/start-guard.conf" ] || return 0
     set -- "$installed/bin/raftkv-agent" --settings
     [ ! -d /run/systemd/system ] || set -- as_service "" "$@"
     options=$(systemctl show --property=ExecStart --value "$unit" 2>/dev/null | sed -n 's/.* argv\[\]=[^ ]* \(-[^;]*\) ;.*/\1/p')

@@ -3,6 +3,7 @@ package io.raftkv.ctl.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.released.ReleasedAgent;
 import java.nio.file.Files;
@@ -87,7 +88,6 @@ final class LabDefaultsUpgradeIT {
     void shouldStopAptUntilAnUnsecuredNodeHasExplicitAddresses() throws Exception {
         create("unsecured");
         startWriter("http", false);
-        ops(INSTALL + "next.deb && " + INSTALL + "released.deb"); // The workstation's agent has never run.
 
         for (String node : LabOperator.NODES) {
             Lab.Result refused = lab.run("exec", node, INSTALL + "next.deb");
@@ -106,6 +106,16 @@ final class LabDefaultsUpgradeIT {
             lab.require("exec", node, INSTALL + "released.deb");
         }
         requireServing(true);
+    }
+
+    @Test
+    void shouldUpdateAHostWhoseAgentHasNeverRunOrIsBeingRebuilt() throws Exception {
+        lab.require("exec", "node1", INSTALL + "next.deb");
+
+        String guard = "/etc/systemd/system/raftkv.service.d/" + StartGuard.FILE_NAME;
+        lab.require("exec", "node2", "mkdir /var/lib/raftkv/raft");
+        assertThat(lab.run("exec", "node2", INSTALL + "next.deb").output()).contains("the update was stopped");
+        lab.require("exec", "node2", "install -D /dev/null " + guard + " && " + INSTALL + "next.deb");
     }
 
     @Test
