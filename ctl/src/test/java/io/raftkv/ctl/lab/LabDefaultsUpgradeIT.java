@@ -109,6 +109,18 @@ final class LabDefaultsUpgradeIT {
     }
 
     @Test
+    void shouldStopRpmBeforeItReplacesTheProgram() throws Exception {
+        Files.copy(Lab.built("raftkv-agent-*.x86_64.rpm"), lab.file("node1", "/root/next.rpm"));
+        lab.require("exec", "node1", "systemctl start raftkv");
+
+        Lab.Result refused = lab.run("exec", "node1", "rpm --upgrade --nodeps /root/next.rpm");
+
+        assertThat(refused.status()).isNotZero();
+        assertThat(refused.output()).contains("--set server.http_addr=0.0.0.0:8080");
+        assertThat(lab.require("exec", "node1", "raftkv-agent --version")).contains("1.6.0");
+    }
+
+    @Test
     void shouldUpdateAHostWhoseAgentHasNeverRunOrIsBeingRebuilt() throws Exception {
         lab.require("exec", "node1", INSTALL + "next.deb");
 

@@ -138,6 +138,7 @@ final class LabStartGuardIT {
         try (Lab lab = Lab.up(1, LabOption.DEBIAN_13)) {
             operator = LabOperator.account(lab, directory, "alice");
             reinstall(lab, "node1");
+            lab.require("exec", "node1", "echo RAFTKV_SERVER__HTTP_ADDR=0.0.0.0:8080 >>/etc/raftkv/raftkv.env");
             run("context add solo --node id=node1,http=http://node1:8080,ssh=node1,sudo=true");
             run("node start node1");
             run("kv put kept 1");
