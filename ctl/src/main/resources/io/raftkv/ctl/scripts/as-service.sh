@@ -12,6 +12,7 @@ environment() { # prints systemd-run options, one per line
 as_service() ( # as_service USER COMMAND...
     user=$1
     shift
+    umask 077
     output=$(mktemp -d /run/raftkvctl.XXXXXX) || exit
     trap 'rm -rf "$output"' EXIT
     trap 'exit 1' HUP INT PIPE TERM
