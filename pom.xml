@@ -38,6 +38,8 @@
     <etcd-java.version>0.0.24</etcd-java.version>
     <grpc.version>1.84.3</grpc.version>
     <guava.version>33.4.8-jre</guava.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <httpcore.version>5.4.4</httpcore.version>
     <jackson.version>2.21.9</jackson.version>
     <jansi.version>3.30.16</jansi.version>
     <java-diff-utils.version>4.16</java-diff-utils.version>
@@ -53,11 +55,13 @@
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
     <protobuf.version>3.25.9</protobuf.version>
+    <re2j.version>1.8</re2j.version>
     <rocksdb.version>10.10.1</rocksdb.version>
     <rocksdb.classifier>linux64</rocksdb.classifier>
     <s3proxy.version>4.1.0</s3proxy.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
+    <sshj.version>0.41.2</sshj.version>
     <raftkv.classArchive.skip>false</raftkv.classArchive.skip>
     <raftkv.it.forks>3</raftkv.it.forks>
     <!-- The first test tier, which plain "mvn verify" runs. packaging/verify selects the others. -->
@@ -191,6 +195,33 @@
         <groupId>io.github.java-diff-utils</groupId>
         <artifactId>java-diff-utils</artifactId>
         <version>${java-diff-utils.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>${httpcore.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>${re2j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.hdrhistogram</groupId>
+        <artifactId>HdrHistogram</artifactId>
+        <version>${hdrhistogram.version}</version>
+      </dependency>
+      <!-- Only sshj's SFTP client is used, over the operator's ssh, so its cryptography is excluded. -->
+      <dependency>
+        <groupId>com.hierynomus</groupId>
+        <artifactId>sshj</artifactId>
+        <version>${sshj.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>
