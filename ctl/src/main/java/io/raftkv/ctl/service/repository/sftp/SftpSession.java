@@ -7,37 +7,45 @@ import io.raftkv.ctl.base.host.SftpChannel;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.util.DaemonThreads;
-import java.io.ByteArrayOutputStream;
+import java.io.BufferedInputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.InputStream;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import net.schmizz.concurrent.Promise;
+import net.schmizz.sshj.common.LoggerFactory;
+import net.schmizz.sshj.common.SSHException;
+import net.schmizz.sshj.connection.channel.direct.Session;
+import net.schmizz.sshj.connection.channel.direct.SessionFactory;
+import net.schmizz.sshj.sftp.Request;
+import net.schmizz.sshj.sftp.Response;
+import net.schmizz.sshj.sftp.Response.StatusCode;
+import net.schmizz.sshj.sftp.SFTPEngine;
+import net.schmizz.sshj.sftp.SFTPException;
+import net.schmizz.sshj.sftp.SFTPPacket;
 
 /**
- * Sends requests and receives replies using SFTP version 3 (draft-ietf-secsh-filexfer-02), which all servers support.
- * Multiple threads can have requests in flight at the same time.
+ * Runs sshj's SFTP engine over the pipes of an {@code ssh} process, and reports why the connection ended. Multiple
+ * threads can have requests in flight at the same time.
  */
 final class SftpSession implements AutoCloseable {
-    private static final int INIT = 1;
-    private static final int VERSION_REPLY = 2;
-    private static final int VERSION = 3;
-    /** The largest valid packet size. OpenSSH sends at most 256 KiB. */
+    /** The largest valid packet size. OpenSSH sends at most 256 KiB, but sshj would allocate up to 1 GiB. */
     private static final int PACKET_BYTES_MAX = 1 << 20;
 
     /** The reply timeout. SSH keepalives are not enough, because a server with a hung disk still responds to them. */
     private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
+
     /** The reply timeout during an fsync, which can take longer. */
     private static final Duration FSYNC_TIMEOUT = Duration.ofMinutes(2);
 
@@ -45,32 +53,45 @@ final class SftpSession implements AutoCloseable {
 
     private final SftpChannel channel;
     private final String server;
-    private final DataOutputStream out;
-    private final DataInputStream in;
-    private final AtomicInteger ids = new AtomicInteger();
-    private final Map<Integer, PendingSftpRequest> inFlight = new ConcurrentHashMap<>();
-    private final CompletableFuture<Map<String, String>> handshake = new CompletableFuture<>();
-    private final ScheduledExecutorService watchdog;
+    private final SFTPEngine engine;
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final ScheduledExecutorService watchdog =
+            Executors.newSingleThreadScheduledExecutor(task -> DaemonThreads.create("sftp watch", task));
     private volatile long lastActivityNanos = System.nanoTime();
-    private SftpConnectionLostException failure;
+    private volatile Promise<Response, SFTPException> lastFsync;
+    private HostException failure;
 
-    private SftpSession(SftpChannel channel, String server) {
-        this.channel = channel;
-        this.server = server;
-        this.out = new DataOutputStream(channel.out());
-        this.in = new DataInputStream(channel.in());
-        this.watchdog = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "sftp watch"));
+    /** One or more calls of the engine. */
+    @FunctionalInterface
+    interface Call<T> {
+        T run() throws IOException;
     }
 
-    static <T> T awaitResult(CompletableFuture<T> future) throws IOException {
-        try {
-            return future.get();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CtlException(ExitCode.INTERRUPTED, "interrupted while waiting for a server", null, e);
-        } catch (ExecutionException e) {
-            throw new SftpConnectionLostException(((SftpConnectionLostException) e.getCause()).reason);
-        }
+    /** A {@link Call} without a result. */
+    @FunctionalInterface
+    interface Action {
+        void run() throws IOException;
+    }
+
+    private SftpSession(SftpChannel channel, String server) throws IOException {
+        this.channel = channel;
+        this.server = server;
+        this.engine = new SFTPEngine(pipes()) {
+            @Override
+            protected synchronized void transmit(SFTPPacket<Request> packet) throws IOException {
+                if (inFlight.get() == 0) {
+                    lastActivityNanos = System.nanoTime();
+                }
+                inFlight.incrementAndGet();
+                try {
+                    super.transmit(packet);
+                } catch (IOException e) {
+                    throw fail(channel::failure);
+                }
+            }
+        };
+        // The watchdog replaces sshj's timeout, which ignores a blocked write and expires on a slow but working link.
+        engine.setTimeoutMs(0);
     }
 
     /**
@@ -81,152 +102,85 @@ final class SftpSession implements AutoCloseable {
      */
     static SftpSession open(SftpChannel channel, String server) throws IOException {
         SftpSession session = new SftpSession(channel, server);
-        daemon(session::readReplies, "sftp replies").start();
         session.watchdog.scheduleWithFixedDelay(session::checkTimeout, 1, 1, TimeUnit.SECONDS);
-        session.sendInit();
-        awaitResult(session.handshake);
-        return session;
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = DaemonThreads.create(name, task);
-        return thread;
-    }
-
-    private void sendInit() {
+        // The handshake has its own thread, because reading a pipe cannot be interrupted.
+        FutureTask<SFTPEngine> handshake = new FutureTask<>(session.engine::init);
+        DaemonThreads.start("sftp handshake", handshake);
         try {
-            synchronized (out) {
-                out.writeInt(5);
-                out.writeByte(INIT);
-                out.writeInt(VERSION);
-                out.flush();
-            }
-        } catch (IOException ended) {
-            // The reader thread reports the cause.
+            handshake.get();
+            return session;
+        } catch (InterruptedException e) {
+            session.close();
+            throw interrupted(e);
+        } catch (ExecutionException e) {
+            throw session.fail(channel::failure);
         }
     }
 
-    /** Returns the names and versions of the server's protocol extensions. */
-    Map<String, String> extensions() throws IOException {
-        return awaitResult(handshake);
+    /** Presents the channel as an sshj session. The engine calls only these few of the interfaces' many methods. */
+    private SessionFactory pipes() {
+        InvocationHandler handler = (session, method, arguments) -> switch (method.getName()) {
+            case "startSession", "startSubsystem" -> session;
+            case "getInputStream" -> new Replies(channel.in());
+            case "getOutputStream" -> channel.out();
+            case "getRemoteCharset" -> StandardCharsets.UTF_8;
+            case "getLoggerFactory" -> LoggerFactory.DEFAULT;
+            case "getRemoteSocketAddress" -> null;
+            default -> throw new UnsupportedOperationException(method.getName());
+        };
+        Class<?>[] interfaces = {SessionFactory.class, Session.class, Session.Subsystem.class};
+        return (SessionFactory) Proxy.newProxyInstance(Session.class.getClassLoader(), interfaces, handler);
     }
 
-    PendingSftpRequest send(int type, SftpRequestFields head) {
-        return send(type, head, new byte[0], 0, false);
-    }
-
-    /** Sends a request that makes the server fsync, and therefore has a longer timeout. */
-    PendingSftpRequest sendFsync(int type, SftpRequestFields head) {
-        return send(type, head, new byte[0], 0, true);
+    /** Returns the engine. Send requests only within {@link #call} or {@link #run}. */
+    SFTPEngine engine() {
+        return engine;
     }
 
     /**
-     * Sends a request with a payload.
+     * Runs requests, and distinguishes the failures that sshj reports with one exception type.
      *
-     * @param length the number of bytes of {@code data} to send after the fields
+     * @throws SftpException if the server rejected a request
+     * @throws SftpConnectionLostException if the connection ended or the server violated the protocol
      */
-    PendingSftpRequest send(int type, SftpRequestFields head, byte[] data, int length) {
-        return send(type, head, data, length, false);
-    }
-
-    private PendingSftpRequest send(int type, SftpRequestFields head, byte[] data, int length, boolean forcing) {
-        PendingSftpRequest pending = new PendingSftpRequest(new CompletableFuture<>(), forcing);
-        int id = ids.incrementAndGet();
-        if (inFlight.isEmpty()) {
-            lastActivityNanos = System.nanoTime();
-        }
-        inFlight.put(id, pending);
+    <T> T call(Call<T> call) throws IOException {
         try {
-            synchronized (out) {
-                out.writeInt(1 + Integer.BYTES + head.bytes.size() + length);
-                out.writeByte(type);
-                out.writeInt(id);
-                head.bytes.writeTo(out);
-                out.write(data, 0, length);
-                out.flush();
+            return call.run();
+        } catch (SSHException e) {
+            if (e.getCause() instanceof InterruptedException cause) {
+                throw interrupted(cause);
             }
-        } catch (IOException e) {
-            fail(channel::failure);
-        }
-        synchronized (this) {
-            if (failure != null) {
-                pending.reply().completeExceptionally(failure);
+            if (e instanceof SFTPException status && status.getStatusCode() != StatusCode.UNKNOWN) {
+                throw new SftpException(status);
             }
-        }
-        return pending;
-    }
-
-    private void readReplies() {
-        try {
-            readHandshake();
-            while (true) {
-                int length = in.readInt();
-                if (length < 1 + Integer.BYTES || length > PACKET_BYTES_MAX) {
-                    throw new IOException("invalid SFTP packet length: " + length + " bytes");
-                }
-                byte[] packet = new byte[length];
-                in.readFully(packet);
-                lastActivityNanos = System.nanoTime();
-                ByteBuffer body = ByteBuffer.wrap(packet);
-                int type = body.get();
-                PendingSftpRequest pending = inFlight.remove(body.getInt());
-                if (pending != null) {
-                    pending.reply().complete(new SftpReply(type, body));
-                }
-            }
-        } catch (IOException | RuntimeException e) {
-            fail(channel::failure);
+            throw fail(channel::failure);
         }
     }
 
-    private void readHandshake() throws IOException {
-        byte[] start = in.readNBytes(Integer.BYTES);
-        int length = start.length < Integer.BYTES ? 0 : ByteBuffer.wrap(start).getInt();
-        if (start.length > 0 && (length < 1 + Integer.BYTES || length > PACKET_BYTES_MAX)) {
-            throw shellOutputError(start);
-        }
-        byte[] packet = new byte[length];
-        in.readFully(packet);
-        if (length == 0 || packet[0] != VERSION_REPLY) {
-            throw new IOException("the server did not send an SFTP handshake");
-        }
-        SftpReply reply =
-                new SftpReply(VERSION_REPLY, ByteBuffer.wrap(packet, 1 + Integer.BYTES, length - 1 - Integer.BYTES));
-        Map<String, String> extensions = new TreeMap<>();
-        while (reply.body().hasRemaining()) {
-            extensions.put(reply.text(), reply.text());
-        }
-        lastActivityNanos = System.nanoTime();
-        handshake.complete(extensions);
+    /** Like {@link #call}, for requests without a result. */
+    void run(Action action) throws IOException {
+        call(() -> {
+            action.run();
+            return true;
+        });
     }
 
-    /** Reports login shell output, which precedes the first packet and is parsed as a very large packet length. */
-    private IOException shellOutputError(byte[] start) throws IOException {
-        ByteArrayOutputStream text = new ByteArrayOutputStream();
-        text.write(start);
-        while (in.available() > 0 && text.size() < SHELL_OUTPUT_BYTES_MAX) {
-            text.write(in.read());
-        }
-        String line = text.toString(StandardCharsets.UTF_8)
-                .strip()
-                .lines()
-                .findFirst()
-                .orElse("");
-        fail(() -> new HostException(
-                HostProblem.HOST_COMMAND_FAILED,
-                server + ": the login shell prints text that interferes with SFTP: "
-                        + line.replaceAll("\\p{Cntrl}.*", ""),
-                "in ~/.bashrc on that host, print only to a terminal: [ -t 1 ] && echo …; or in its"
-                        + " sshd_config: Subsystem sftp internal-sftp"));
-        return new IOException("received text instead of an SFTP handshake");
+    private static CtlException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new CtlException(ExitCode.INTERRUPTED, "interrupted while waiting for a server", null, cause);
+    }
+
+    /** Sends a request that makes the server fsync, and therefore has a longer timeout. */
+    Promise<Response, SFTPException> requestFsync(Request request) throws IOException {
+        Promise<Response, SFTPException> reply = engine.request(request);
+        lastFsync = reply;
+        return reply;
     }
 
     /** Fails the session if a reply is overdue. Called every second. */
     private void checkTimeout() {
-        boolean forcing = inFlight.values().stream().anyMatch(PendingSftpRequest::forcing);
-        Duration timeout = forcing ? FSYNC_TIMEOUT : REPLY_TIMEOUT;
-        boolean expectsReply = !handshake.isDone() || !inFlight.isEmpty();
-        if (expectsReply && System.nanoTime() - lastActivityNanos > timeout.toNanos()) {
+        Duration timeout = lastFsync == null || lastFsync.isFulfilled() ? REPLY_TIMEOUT : FSYNC_TIMEOUT;
+        if (inFlight.get() > 0 && System.nanoTime() - lastActivityNanos > timeout.toNanos()) {
             fail(() -> new HostException(
                     HostProblem.HOST_TIMEOUT,
                     server + ": the SFTP server has not responded for " + HumanDuration.format(timeout),
@@ -235,19 +189,16 @@ final class SftpSession implements AutoCloseable {
     }
 
     /**
-     * Closes the session and fails all pending requests.
+     * Closes the session, which fails all pending and later requests.
      *
      * @param reason called only if no failure has been recorded yet
      */
-    private void fail(Supplier<HostException> reason) {
-        synchronized (this) {
-            if (failure == null) {
-                failure = new SftpConnectionLostException(reason.get());
-            }
+    private synchronized SftpConnectionLostException fail(Supplier<HostException> reason) {
+        if (failure == null) {
+            failure = reason.get();
+            close();
         }
-        close();
-        handshake.completeExceptionally(failure);
-        inFlight.values().forEach(pending -> pending.reply().completeExceptionally(failure));
+        return new SftpConnectionLostException(failure);
     }
 
     synchronized boolean isLost() {
@@ -258,5 +209,54 @@ final class SftpSession implements AutoCloseable {
     public void close() {
         watchdog.shutdownNow();
         channel.close();
+    }
+
+    /** Checks the length of each packet before the engine reads it, and records the replies for the watchdog. */
+    private final class Replies extends FilterInputStream {
+        private int packetBytesLeft;
+
+        Replies(InputStream pipe) {
+            super(new BufferedInputStream(pipe));
+        }
+
+        @Override
+        public int read(byte[] target, int offset, int length) throws IOException {
+            try {
+                if (packetBytesLeft == 0) {
+                    packetBytesLeft = Integer.BYTES + peekPacketLength();
+                }
+                int count = Math.min(length, packetBytesLeft);
+                new DataInputStream(in).readFully(target, offset, count);
+                packetBytesLeft -= count;
+                if (packetBytesLeft == 0) {
+                    lastActivityNanos = System.nanoTime();
+                    inFlight.decrementAndGet();
+                }
+                return count;
+            } catch (IOException e) {
+                throw fail(channel::failure);
+            }
+        }
+
+        private int peekPacketLength() throws IOException {
+            in.mark(Integer.BYTES);
+            int length = new DataInputStream(in).readInt();
+            in.reset();
+            if (length <= 0 || length > PACKET_BYTES_MAX) {
+                throw shellOutputError();
+            }
+            return length;
+        }
+
+        /** Reports login shell output, which appears as a very large packet length. */
+        private IOException shellOutputError() throws IOException {
+            byte[] text = in.readNBytes(Math.min(in.available(), SHELL_OUTPUT_BYTES_MAX));
+            String line = new String(text, StandardCharsets.UTF_8).strip().replaceFirst("(?s)\\p{Cntrl}.*", "");
+            return fail(() -> new HostException(
+                    HostProblem.HOST_COMMAND_FAILED,
+                    server + ": the login shell prints text that interferes with SFTP: " + line,
+                    "in ~/.bashrc on that host, print only to a terminal: [ -t 1 ] && echo …; or in its"
+                            + " sshd_config: Subsystem sftp internal-sftp"));
+        }
     }
 }

@@ -18,6 +18,7 @@ import io.raftkv.ctl.service.repository.LocalArchiveCache;
 import io.raftkv.ctl.service.repository.RepositoryStorage;
 import io.raftkv.ctl.service.repository.StorageItem;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -40,6 +41,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import net.schmizz.sshj.sftp.FileAttributes;
+import net.schmizz.sshj.sftp.FileMode;
 
 /**
  * Stores a backup repository in a directory on an SFTP server. Only the owner may read it, because archives contain all
@@ -155,7 +158,7 @@ public final class SftpStorage implements RepositoryStorage {
             long before = transfer.doneBytes();
             try {
                 withRetries((client, isRetry) -> {
-                    transfer.run(client);
+                    client.run(transfer);
                     return true;
                 });
                 return;
@@ -226,15 +229,15 @@ public final class SftpStorage implements RepositoryStorage {
     public List<StorageItem> list(String directory) throws IOException {
         String name = directory.replaceAll("/+$", "");
         return execute((client, isRetry) -> {
-            Map<String, SftpAttributes> entries;
+            Map<String, FileAttributes> entries;
             try {
                 entries = client.list(path(name));
             } catch (SftpException e) {
-                Optional<SftpAttributes> remote = client.attributes(path(name));
+                Optional<FileAttributes> remote = client.attributes(path(name));
                 if (remote.isEmpty()) {
                     return List.<StorageItem>of();
                 }
-                if (!remote.get().isDirectory()) {
+                if (remote.get().getType() != FileMode.Type.DIRECTORY) {
                     throw new NotDirectoryException(displayLocation(name));
                 }
                 throw readError(name, e);
@@ -242,9 +245,10 @@ public final class SftpStorage implements RepositoryStorage {
             return entries.entrySet().stream()
                     .map(each -> new StorageItem(
                             each.getKey(),
-                            !each.getValue().isRegular(),
-                            each.getValue().sizeBytes(),
-                            Instant.ofEpochSecond(each.getValue().modifiedSeconds())))
+                            each.getValue().getType() != FileMode.Type.REGULAR,
+                            each.getValue().getSize(),
+                            Instant.ofEpochSecond(
+                                    Integer.toUnsignedLong((int) each.getValue().getMtime()))))
                     .sorted(Comparator.comparing(StorageItem::name))
                     .toList();
         });
@@ -262,7 +266,7 @@ public final class SftpStorage implements RepositoryStorage {
 
     @Override
     public Optional<Long> size(String name) throws IOException {
-        return execute((client, isRetry) -> client.attributes(path(name))).map(SftpAttributes::sizeBytes);
+        return execute((client, isRetry) -> client.attributes(path(name))).map(FileAttributes::getSize);
     }
 
     @Override
@@ -352,7 +356,7 @@ public final class SftpStorage implements RepositoryStorage {
                 return;
             }
         }
-        Optional<SftpAttributes> remote = client.attributes(path);
+        Optional<FileAttributes> remote = client.attributes(path);
         if (remote.isEmpty()) {
             if (!path.equals(parent(path))) {
                 makeDirectory(client, parent(path));
@@ -480,7 +484,8 @@ public final class SftpStorage implements RepositoryStorage {
     private String readBack(String archive, long bytes) throws IOException {
         try (ProgressBar shown = output.progress("read back " + archive, bytes)) {
             BackupProgressListener progress = (done, total) -> shown.advanceTo(done);
-            SftpDownload download = new SftpDownload(path(incoming(archive)), bytes, DownloadSink.DISCARD, progress);
+            SftpDownload download =
+                    new SftpDownload(path(incoming(archive)), bytes, OutputStream.nullOutputStream(), progress);
             runTransfer(download);
             return download.sha256Hex();
         }
@@ -517,7 +522,7 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     private static int mode(SftpClient client, String path) throws IOException {
-        return client.attributes(path).map(SftpAttributes::mode).orElse(0);
+        return client.attributes(path).map(each -> each.getMode().getMask()).orElse(0);
     }
 
     @Override
@@ -533,11 +538,11 @@ public final class SftpStorage implements RepositoryStorage {
 
     @Override
     public Path file(String archive) throws IOException {
-        SftpAttributes remote = execute((client, isRetry) -> client.attributes(path(archive)))
+        FileAttributes remote = execute((client, isRetry) -> client.attributes(path(archive)))
                 .orElseThrow(() -> new NoSuchFileException(displayLocation(archive)));
-        return local.fetch(archive, remote.sizeBytes(), (file, progress) -> {
-            try (FileChannel to = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-                runTransfer(new SftpDownload(path(archive), remote.sizeBytes(), DownloadSink.of(to), progress));
+        return local.fetch(archive, remote.getSize(), (file, progress) -> {
+            try (OutputStream to = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)) {
+                runTransfer(new SftpDownload(path(archive), remote.getSize(), to, progress));
             } catch (SftpException e) {
                 throw readError(archive, e);
             }

@@ -38,15 +38,15 @@ abstract class SftpTransfer {
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    final void advance(long bytes) {
-        doneBytes += bytes;
+    final void advanceTo(long offset) {
+        doneBytes = Math.max(doneBytes, offset);
         progress.progress(doneBytes, sizeBytes);
     }
 
     /** Adds a block to the digest, skipping bytes that are repeated after a reconnect. */
-    final void digest(long offset, byte[] block, int start, int length) {
+    final void digest(long offset, byte[] block, int length) {
         int alreadyDigested = (int) Math.min(length, Math.max(0, digestedBytes - offset));
-        digest.update(block, start + alreadyDigested, length - alreadyDigested);
+        digest.update(block, alreadyDigested, length - alreadyDigested);
         digestedBytes = Math.max(digestedBytes, offset + length);
     }
 }

@@ -2,10 +2,10 @@ package io.raftkv.ctl.service.repository.sftp;
 
 import io.raftkv.backup.BackupProgressListener;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import net.schmizz.sshj.sftp.OpenMode;
 
 /** A resumable upload of a local file to an SFTP server. */
 final class SftpUpload extends SftpTransfer {
@@ -19,8 +19,6 @@ final class SftpUpload extends SftpTransfer {
     private final String to;
     private boolean started;
 
-    private record PendingWrite(PendingSftpRequest reply, int length) {}
-
     SftpUpload(FileChannel from, String to, BackupProgressListener progress) throws IOException {
         super(from.size(), progress);
         this.from = from;
@@ -29,30 +27,29 @@ final class SftpUpload extends SftpTransfer {
 
     @Override
     void run(SftpClient files) throws IOException {
-        SftpHandle handle = files.openForWriting(to, !started);
+        SftpFile file = started
+                ? files.open(to, OpenMode.WRITE, OpenMode.CREAT)
+                : files.open(to, OpenMode.WRITE, OpenMode.CREAT, OpenMode.TRUNC);
         started = true;
         byte[] block = new byte[files.blockBytes()];
-        Deque<PendingWrite> inFlight = new ArrayDeque<>();
+        int blocksInFlight = IN_FLIGHT_BYTES_MAX / block.length;
         long offset = doneBytes();
         long syncedOffset = offset;
+        OutputStream writes = file.new RemoteFileOutputStream(offset, blocksInFlight);
         while (offset < sizeBytes) {
             int length = read(block, offset);
-            digest(offset, block, 0, length);
-            inFlight.add(new PendingWrite(files.write(handle, offset, block, length), length));
+            digest(offset, block, length);
+            writes.write(block, 0, length);
             offset += length;
+            // The server has confirmed all writes except those in flight and the latest.
+            advanceTo(offset - (blocksInFlight + 1L) * block.length);
             if (offset - syncedOffset >= UNSYNCED_BYTES_MAX) {
-                inFlight.add(new PendingWrite(files.fsync(handle), 0));
+                file.fsync();
                 syncedOffset = offset;
             }
-            while (inFlight.size() > IN_FLIGHT_BYTES_MAX / block.length) {
-                awaitWrite(inFlight.remove());
-            }
         }
-        inFlight.add(new PendingWrite(files.fsync(handle), 0));
-        inFlight.add(new PendingWrite(files.close(handle), 0));
-        while (!inFlight.isEmpty()) {
-            awaitWrite(inFlight.remove());
-        }
+        file.commit(writes);
+        advanceTo(sizeBytes);
     }
 
     private int read(byte[] block, long offset) throws IOException {
@@ -63,10 +60,5 @@ final class SftpUpload extends SftpTransfer {
             }
         }
         return buffer.limit();
-    }
-
-    private void awaitWrite(PendingWrite pendingWrite) throws IOException {
-        SftpClient.awaitSuccess(pendingWrite.reply());
-        advance(pendingWrite.length());
     }
 }

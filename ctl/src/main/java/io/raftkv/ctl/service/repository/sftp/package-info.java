@@ -5,7 +5,7 @@
  * as a directory repository, so the server can open the repository locally while remote clients use it.
  * {@link io.raftkv.ctl.service.repository.sftp.SftpClient} provides single operations,
  * {@link io.raftkv.ctl.service.repository.sftp.SftpTransfer} transfers large files, and
- * {@link io.raftkv.ctl.service.repository.sftp.SftpSession} implements the protocol over the system's {@code ssh}.
+ * {@link io.raftkv.ctl.service.repository.sftp.SftpSession} runs sshj's engine over the system's {@code ssh}.
  *
  * <p>Invariants: only idempotent operations are retried on a new connection; an upload is verified before it gets its
  * final name; memory use does not depend on the archive's size.

@@ -90,6 +90,11 @@ final class SftpFailuresIT {
                 "the login shell prints text that interferes with SFTP: Welcome to the storage host",
                 "~/.bashrc");
         assertFailed(
+                // As a packet length, this text is below sshj's own limit.
+                initWith("echo 3 updates are available; " + SFTP_SERVER),
+                ExitCode.FAILURE,
+                "the login shell prints text that interferes with SFTP");
+        assertFailed(
                 // The option -R makes the server read-only.
                 initWith(SFTP_SERVER + " -R"), ExitCode.NOT_WRITABLE, "this account does not have write permission");
         assertFailed(
