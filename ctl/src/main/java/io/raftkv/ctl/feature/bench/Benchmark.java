@@ -27,8 +27,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.StreamSupport;
+import org.HdrHistogram.Histogram;
 
 /**
  * Runs a series of load tests against the leader and measures disk and network latency. It holds the operation lease,
@@ -121,8 +123,8 @@ final class Benchmark {
         if (stop.getAsBoolean()) {
             throw new CtlException(ExitCode.INTERRUPTED, "interrupted before the benchmark finished");
         }
-        BenchLatencyHistogram benchLatencyHistogram = loadResult.latencies();
-        if (benchLatencyHistogram.count() == 0) {
+        Histogram latencies = loadResult.latencies();
+        if (latencies.getTotalCount() == 0) {
             throw loadResult.failure() != null
                     ? loadResult.failure()
                     : new CtlException(
@@ -135,10 +137,10 @@ final class Benchmark {
         return new BenchMeasurement(
                 operation,
                 clients,
-                benchLatencyHistogram.count() * 1e9 / loadResult.counted().toNanos(),
-                micros(benchLatencyHistogram.percentile(0.5)),
-                micros(benchLatencyHistogram.percentile(0.99)),
-                micros(benchLatencyHistogram.percentile(1)),
+                latencies.getTotalCount() * 1e9 / loadResult.counted().toNanos(),
+                micros(latencies, 50),
+                micros(latencies, 99),
+                micros(latencies, 100),
                 loadResult.failed());
     }
 
@@ -196,21 +198,21 @@ final class Benchmark {
         if (!node.isUp()) {
             return null;
         }
-        BenchLatencyHistogram benchLatencyHistogram = new BenchLatencyHistogram();
+        Histogram latencies = LoadGenerator.newHistogram();
         try {
             AgentClient client = invocation.agentOf(node);
             for (int i = 0; i < ROUND_TRIPS; i++) {
                 long sent = System.nanoTime();
                 client.version();
-                benchLatencyHistogram.record(System.nanoTime() - sent);
+                latencies.recordValue(System.nanoTime() - sent);
             }
         } catch (CtlException down) {
             return null;
         }
-        return micros(benchLatencyHistogram.percentile(0.5));
+        return micros(latencies, 50);
     }
 
-    private static long micros(Duration time) {
-        return time.toNanos() / 1000;
+    private static long micros(Histogram latencies, double percentile) {
+        return TimeUnit.NANOSECONDS.toMicros(latencies.getValueAtPercentile(percentile));
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.HdrHistogram.Histogram;
 
 /** Generates load from concurrent clients, each of which sends one request at a time. */
 final class LoadGenerator {
@@ -41,15 +42,20 @@ final class LoadGenerator {
             client.start();
             threads.add(client);
         }
-        BenchLatencyHistogram all = new BenchLatencyHistogram();
+        Histogram all = newHistogram();
         long failed = 0;
         for (Client client : threads) {
             client.joinUninterruptibly();
-            all.add(client.benchLatencyHistogram);
+            all.add(client.latencies);
             failed += client.failed;
         }
         Duration counted = Duration.ofNanos(Math.max(1, Math.min(end, System.nanoTime()) - countFrom));
         return new LoadResult(all, counted, failed, failure.get());
+    }
+
+    /** Returns a histogram for latencies in nanoseconds, which is accurate to within 1% and grows as needed. */
+    static Histogram newHistogram() {
+        return new Histogram(2);
     }
 
     private final class Client extends Thread {
@@ -57,7 +63,7 @@ final class LoadGenerator {
         private final long countFrom;
         private final long end;
         private final AtomicReference<CtlException> failure;
-        private final BenchLatencyHistogram benchLatencyHistogram = new BenchLatencyHistogram();
+        private final Histogram latencies = newHistogram();
         private long failed;
 
         Client(BenchRequestSender request, long countFrom, long end, AtomicReference<CtlException> failure) {
@@ -78,7 +84,7 @@ final class LoadGenerator {
                 now = System.nanoTime();
                 if (now - countFrom >= 0) {
                     if (succeeded) {
-                        benchLatencyHistogram.record(now - sent);
+                        latencies.recordValue(now - sent);
                     } else {
                         failed++;
                     }
