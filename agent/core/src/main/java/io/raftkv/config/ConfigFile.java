@@ -1,8 +1,9 @@
 package io.raftkv.config;
 
+import io.raftkv.disk.TextEncodingException;
 import io.raftkv.disk.TextFileReader;
-import java.io.ByteArrayInputStream;
 import java.io.Reader;
+import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -48,7 +49,14 @@ public record ConfigFile(List<EffectiveSetting> settings, Set<String> notKnown, 
      * @param content the raw content, in any encoding that {@link TextFileReader} supports
      */
     public static ConfigFile read(String name, byte[] content) {
-        return read(name, TextFileReader.reader(name, new ByteArrayInputStream(content)));
+        try {
+            return read(name, new StringReader(TextFileReader.decode(name, content)));
+        } catch (TextEncodingException e) {
+            return new ConfigFile(
+                    EffectiveSettingsResolver.of(Map.of(), Map.of()),
+                    Set.of(),
+                    List.of(new ConfigProblem(name, "", e.reason())));
+        }
     }
 
     /**

@@ -3,7 +3,6 @@ package io.raftkv.config;
 import io.raftkv.disk.TextEncodingException;
 import io.raftkv.disk.TextFileReader;
 import io.raftkv.util.ErrorMessages;
-import io.raftkv.util.InvisibleCharacterDetector;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
@@ -86,8 +85,6 @@ final class YamlSettingsReader {
             StringWriter content = new StringWriter();
             text.transferTo(content);
             reading.read(content.toString());
-        } catch (TextEncodingException e) {
-            problems.add(new ConfigProblem(name, "", e.reason()));
         } catch (IOException e) {
             problems.add(new ConfigProblem(name, "", "cannot be read: " + ErrorMessages.reason(e)));
         }
@@ -108,7 +105,7 @@ final class YamlSettingsReader {
         parse(new StringReader(text));
         if (problems.size() > first) {
             ConfigProblem problem = problems.get(first);
-            String message = problem.message() + InvisibleCharacterDetector.hintForYaml(text);
+            String message = problem.message() + ConfigProblem.invisibleCharacterHint(text);
             problems.set(first, new ConfigProblem(problem.origin(), problem.key(), message));
         }
     }

@@ -2,32 +2,23 @@ package io.raftkv.disk;
 
 import java.io.IOException;
 
-/** Signals that a text file is not validly encoded. */
+/** Signals that a file is not validly encoded text. */
 public final class TextEncodingException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    private final String file;
     private final long line;
-    private final String reason;
 
-    TextEncodingException(String file, long line, String reason) {
-        super(file + ": " + reason);
-        this.file = file;
+    TextEncodingException(String file, long line) {
+        super(file + ": " + reason(line));
         this.line = line;
-        this.reason = reason;
-    }
-
-    public String file() {
-        return file;
-    }
-
-    /** Returns the one-based line number. */
-    public long line() {
-        return line;
     }
 
     /** Returns the problem, line number and remedy, for a message that already names the file. */
     public String reason() {
-        return reason;
+        return reason(line);
+    }
+
+    private static String reason(long line) {
+        return "line " + line + " is not UTF-8: save the file as uncompressed UTF-8 text";
     }
 }

@@ -3,23 +3,24 @@ package io.raftkv.disk;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PushbackInputStream;
 import java.io.Reader;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
+import java.io.StringWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 
 /**
  * Reads user-supplied text files. A byte order mark is dropped. Text is decoded as UTF-16 if it has a UTF-16 mark, and
- * as UTF-8 otherwise. Invalid input causes an {@link TextEncodingException} and is never replaced or guessed.
+ * as UTF-8 otherwise. Invalid input causes a {@link TextEncodingException} and is never replaced or guessed.
  *
  * <p>Line breaks are preserved. Use this class to read any user's file into memory, because it limits the size and
  * supports pipes and {@code -}. {@link OutputFile} is the counterpart for writing.
@@ -27,6 +28,11 @@ import java.util.Map;
 public final class TextFileReader {
     /** The size limit of {@link #read}. Use {@link #reader} for larger files. */
     public static final int SMALL_BYTES_MAX = 16 << 20;
+
+    private static final int BOM_BYTES_MAX = 3;
+    private static final String UTF_8_BOM = "efbbbf";
+    private static final String UTF_16LE_BOM = "fffe";
+    private static final String UTF_16BE_BOM = "feff";
 
     /** A pipe yields its content only once, but a command may read its token, key or context file several times. */
     private static final Map<Path, byte[]> STREAM_CONTENTS = new HashMap<>();
@@ -100,11 +106,8 @@ public final class TextFileReader {
      */
     public static String decode(String name, byte[] bytes) throws TextEncodingException {
         try (Reader reader = reader(name, new ByteArrayInputStream(bytes))) {
-            StringBuilder text = new StringBuilder(bytes.length);
-            char[] part = new char[8192];
-            for (int count = reader.read(part); count >= 0; count = reader.read(part)) {
-                text.append(part, 0, count);
-            }
+            StringWriter text = new StringWriter(bytes.length);
+            reader.transferTo(text);
             return text.toString();
         } catch (TextEncodingException e) {
             throw e;
@@ -119,177 +122,52 @@ public final class TextFileReader {
      * @param name the file name to use in messages
      * @param in the source, which is closed with the reader
      */
-    public static Reader reader(String name, InputStream in) {
-        return new DecodingReader(name, in);
+    public static Reader reader(String name, InputStream in) throws IOException {
+        PushbackInputStream bytes = new PushbackInputStream(in, BOM_BYTES_MAX);
+        byte[] start = bytes.readNBytes(BOM_BYTES_MAX);
+        String mark = HexFormat.of().formatHex(start);
+        if (!mark.equals(UTF_8_BOM)) {
+            bytes.unread(start); // The UTF-16 decoder consumes its mark.
+        }
+        Charset charset = mark.startsWith(UTF_16LE_BOM) || mark.startsWith(UTF_16BE_BOM)
+                ? StandardCharsets.UTF_16
+                : StandardCharsets.UTF_8;
+        CharsetDecoder decoder =
+                charset.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).replaceWith("\0");
+        return new StrictReader(name, new InputStreamReader(bytes, decoder));
     }
 
-    private static final class DecodingReader extends Reader {
-        private static final int BUFFER_BYTES = 1 << 16;
-        private static final int BOM_BYTES_MAX = 3;
-
+    /**
+     * Rejects NUL, which occurs in binary files and in UTF-16 without a byte order mark, but not in text. The decoder
+     * turns invalid input into NUL too, because its own exception has no line number.
+     */
+    private static final class StrictReader extends Reader {
         private final String name;
-        private final InputStream in;
-        private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
-        private CharsetDecoder decoder;
-        private boolean ended;
+        private final Reader decoded;
         private long line = 1;
-        private boolean afterCarriageReturn;
-        private boolean sawNonAscii;
-        private char pendingLowSurrogate;
 
-        DecodingReader(String name, InputStream in) {
+        StrictReader(String name, Reader decoded) {
             this.name = name;
-            this.in = in;
+            this.decoded = decoded;
         }
 
         @Override
         public int read(char[] target, int offset, int length) throws IOException {
-            if (length == 0) {
-                return 0;
-            }
-            if (decoder == null) {
-                decoder = detectDecoder();
-            }
-            if (pendingLowSurrogate != 0) {
-                target[offset] = pendingLowSurrogate;
-                pendingLowSurrogate = 0;
-                return 1;
-            }
-            if (length == 1) {
-                return readOne(target, offset);
-            }
-            CharBuffer chars = CharBuffer.wrap(target, offset, length);
-            while (true) {
-                CoderResult result = decoder.decode(bytes, chars, ended);
-                int count = chars.position() - offset;
-                if (count > 0) {
-                    countLines(target, offset, count);
-                    return count;
-                }
-                if (result.isError()) {
-                    throw encodingError(result.length());
-                }
-                if (ended) {
-                    return -1;
-                }
-                fill();
-            }
-        }
-
-        /** Reads one char and buffers any low surrogate, because the decoder never splits a surrogate pair. */
-        private int readOne(char[] target, int offset) throws IOException {
-            char[] pair = new char[2];
-            CharBuffer chars = CharBuffer.wrap(pair);
-            chars.limit(1);
-            while (true) {
-                CoderResult result = decoder.decode(bytes, chars, ended);
-                if (result.isOverflow() && chars.position() == 0) {
-                    chars.limit(2);
-                } else if (chars.position() > 0) {
-                    countLines(pair, 0, chars.position());
-                    target[offset] = pair[0];
-                    pendingLowSurrogate = pair[1];
-                    return 1;
-                } else if (result.isError()) {
-                    throw encodingError(result.length());
-                } else if (ended) {
-                    return -1;
-                } else {
-                    fill();
-                }
-            }
-        }
-
-        private CharsetDecoder detectDecoder() throws IOException {
-            while (!ended && bytes.remaining() < BOM_BYTES_MAX) {
-                fill();
-            }
-            Charset charset = StandardCharsets.UTF_8;
-            if (startsWith(0xEF, 0xBB, 0xBF)) {
-                bytes.position(3);
-            } else if (startsWith(0xFF, 0xFE)) {
-                bytes.position(2);
-                charset = StandardCharsets.UTF_16LE;
-            } else if (startsWith(0xFE, 0xFF)) {
-                bytes.position(2);
-                charset = StandardCharsets.UTF_16BE;
-            } else if (startsWith(0x1F, 0x8B)) {
-                throw new TextEncodingException(name, 1, "it is compressed with gzip: unpack it first, with gunzip");
-            } else if (startsWith('P', 'K', 3)) {
-                throw new TextEncodingException(
-                        name, 1, "it is a zip archive or a spreadsheet, not text: unpack it, or save it as text");
-            }
-            return charset.newDecoder()
-                    .onMalformedInput(CodingErrorAction.REPORT)
-                    .onUnmappableCharacter(CodingErrorAction.REPORT);
-        }
-
-        private boolean startsWith(int... mark) {
-            for (int i = 0; i < mark.length; i++) {
-                if (i >= bytes.remaining() || (bytes.get(i) & 0xFF) != mark[i]) {
-                    return false;
-                }
-            }
-            return true;
-        }
-
-        private void fill() throws IOException {
-            bytes.compact();
-            int count = in.read(bytes.array(), bytes.position(), bytes.remaining());
-            if (count < 0) {
-                ended = true;
-            } else {
-                bytes.position(bytes.position() + count);
-            }
-            bytes.flip();
-        }
-
-        /** Counts lines and rejects NUL characters, which do not occur in text. */
-        private void countLines(char[] text, int offset, int count) throws TextEncodingException {
+            int count = decoded.read(target, offset, length);
             for (int i = offset; i < offset + count; i++) {
-                char each = text[i];
-                if (each == 0) {
-                    throw new TextEncodingException(
-                            name,
-                            line,
-                            "line " + line
-                                    + " has a zero byte; it looks like UTF-16 without a byte order mark, or is not"
-                                    + " text: save the file as UTF-8");
+                if (target[i] == '\0') {
+                    throw new TextEncodingException(name, line);
                 }
-                sawNonAscii |= each >= 0x80;
-                if (each == '\r' || (each == '\n' && !afterCarriageReturn)) {
+                if (target[i] == '\n') {
                     line++;
                 }
-                afterCarriageReturn = each == '\r';
             }
-        }
-
-        private TextEncodingException encodingError(int length) {
-            String charset = decoder.charset().equals(StandardCharsets.UTF_8) ? "UTF-8" : "UTF-16";
-            String start = "line " + line + " is not " + charset;
-            if (ended && bytes.remaining() <= length && (sawNonAscii || !isSingleByteText())) {
-                return new TextEncodingException(
-                        name, line, start + "; it ends in the middle of a character: the file may be incomplete");
-            }
-            boolean windows = charset.equals("UTF-8") && isSingleByteText();
-            return new TextEncodingException(
-                    name,
-                    line,
-                    start + (windows ? "; it looks like Windows-1252 (Latin-1)" : "") + ": save the file as UTF-8");
-        }
-
-        /**
-         * Returns whether the invalid byte looks like a Windows-1252 character rather than part of a UTF-8 sequence.
-         */
-        private boolean isSingleByteText() {
-            int first = bytes.get(bytes.position()) & 0xFF;
-            int next = bytes.remaining() > 1 ? bytes.get(bytes.position() + 1) & 0xFF : ' ';
-            return first >= 0x80 && next < 0x80 && (next >= ' ' || next == '\r' || next == '\n' || next == '\t');
+            return count;
         }
 
         @Override
         public void close() throws IOException {
-            in.close();
+            decoded.close();
         }
     }
 }

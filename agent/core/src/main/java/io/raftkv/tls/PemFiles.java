@@ -1,6 +1,5 @@
 package io.raftkv.tls;
 
-import io.raftkv.disk.TextEncodingException;
 import io.raftkv.disk.TextFileReader;
 import io.raftkv.util.InvariantViolation;
 import io.raftkv.util.Sha256;
@@ -31,6 +30,8 @@ public final class PemFiles {
     private static final List<String> CERTIFICATE_LABELS = List.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7");
     private static final String ENCRYPTED = "ENCRYPTED";
     private static final String CONVERSION_HINT = "convert the key with openssl pkcs8 -topk8 -nocrypt";
+    private static final String FORMAT_HINT =
+            "; convert other formats to PEM with openssl pkcs12 -nodes, openssl pkey -inform DER or base64 -d";
     private static final int LINE_CHARS = 64;
     private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "Ed25519");
 
@@ -47,7 +48,7 @@ public final class PemFiles {
      * @param content the file's content
      */
     public static List<X509Certificate> certificates(Path file, byte[] content) throws IOException {
-        List<Block> blocks = blocks(file, content);
+        List<Block> blocks = blocks(content);
         List<X509Certificate> certificates = new ArrayList<>();
         try {
             if (blocks.isEmpty() && content.length > 0 && content[0] == DerEncoder.SEQUENCE) {
@@ -60,12 +61,13 @@ public final class PemFiles {
                 }
             }
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(file + " contains a corrupt certificate: " + e.getMessage(), e);
+            throw new IOException(
+                    file + " is corrupt, or is not PEM, DER or PKCS #7: " + e.getMessage() + FORMAT_HINT, e);
         }
         if (certificates.isEmpty()) {
             List<String> labels = blocks.stream().map(Block::label).distinct().toList();
             throw new IOException(file + " contains no PEM certificate"
-                    + (labels.isEmpty() ? "" : ", only: " + String.join(", ", labels)));
+                    + (labels.isEmpty() ? FORMAT_HINT : ", only: " + String.join(", ", labels)));
         }
         return certificates;
     }
@@ -78,7 +80,7 @@ public final class PemFiles {
 
     /** Reads the file's first private key, in PKCS #8 or the legacy RSA (PKCS #1) or EC (SEC 1) format. */
     public static PrivateKey privateKey(Path file) throws IOException {
-        for (Block block : blocks(file, TextFileReader.bytes(file))) {
+        for (Block block : blocks(TextFileReader.bytes(file))) {
             if (!block.label().endsWith("PRIVATE KEY")) {
                 continue;
             }
@@ -99,12 +101,12 @@ public final class PemFiles {
                 throw new IOException(file + " is corrupt: its key cannot be decoded: " + e.getMessage(), e);
             }
         }
-        throw new IOException(file + " contains no private key (BEGIN PRIVATE KEY, PKCS #8); " + CONVERSION_HINT);
+        throw new IOException(file + " contains no private key in PEM (BEGIN PRIVATE KEY, PKCS #8)" + FORMAT_HINT);
     }
 
     /** Returns a message if a block has no END line. The methods above skip such a block. */
     static Optional<String> truncation(Path file) throws IOException {
-        String text = new String(TextFileReader.bytes(file), StandardCharsets.ISO_8859_1);
+        String text = ascii(TextFileReader.bytes(file));
         return BLOCK.matcher(text).replaceAll("").contains("-----BEGIN")
                 ? Optional.of(file + " is not complete: a block in it has no END line")
                 : Optional.empty();
@@ -191,17 +193,14 @@ public final class PemFiles {
                 + String.join(", ", KEY_ALGORITHMS));
     }
 
-    private static List<Block> blocks(Path file, byte[] content) throws IOException {
-        NonPemFormatDetector.reject(file, content);
-        String text;
-        try {
-            text = TextFileReader.decode(file.toString(), content);
-        } catch (TextEncodingException e) {
-            // PEM blocks are ASCII. Only the surrounding text can have another encoding, and it is ignored.
-            text = new String(content, StandardCharsets.ISO_8859_1);
-        }
+    /** PEM blocks are ASCII, in UTF-16 with NUL between the characters. The text around them can have any encoding. */
+    private static String ascii(byte[] content) {
+        return new String(content, StandardCharsets.ISO_8859_1).replace("\0", "");
+    }
+
+    private static List<Block> blocks(byte[] content) {
         // Values copied from JSON or an environment variable have escaped line breaks. Base64 has no backslash.
-        return BLOCK.matcher(text.replace("\\r", "\r").replace("\\n", "\n"))
+        return BLOCK.matcher(ascii(content).replace("\\r", "\r").replace("\\n", "\n"))
                 .results()
                 .map(match -> new Block(match.group(1), match.group(2), match.group()))
                 .toList();

@@ -44,24 +44,22 @@ class TextFileReaderTest {
                 .getBytes(Charset.forName("windows-1252"));
         assertThatThrownBy(() -> TextFileReader.decode("notes.yaml", text))
                 .isInstanceOf(TextEncodingException.class)
-                .hasMessage(
-                        "notes.yaml: line 20003 is not UTF-8; it looks like Windows-1252 (Latin-1): save the file as"
-                                + " UTF-8");
+                .hasMessage("notes.yaml: line 20003 is not UTF-8: save the file as uncompressed UTF-8 text");
     }
 
     @Test
     void shouldReportTruncatedLastCharacter() {
         byte[] whole = "Zürich, Genève €".getBytes(StandardCharsets.UTF_8);
         assertThatThrownBy(() -> TextFileReader.decode("notes", Arrays.copyOf(whole, whole.length - 1)))
-                .hasMessageContaining("line 1 is not UTF-8; it ends in the middle of a character");
+                .hasMessageContaining("line 1 is not UTF-8");
     }
 
     @Test
     void shouldRejectBinaryInput() {
         assertThatThrownBy(() -> TextFileReader.decode("notes", "a\nb".getBytes(StandardCharsets.UTF_16LE)))
-                .hasMessageContaining("line 1 has a zero byte; it looks like UTF-16 without a byte order mark");
+                .hasMessageContaining("notes: line 1 is not UTF-8");
         assertThatThrownBy(() -> TextFileReader.decode("notes.gz", new byte[] {0x1F, (byte) 0x8B, 8, 0}))
-                .hasMessageContaining("compressed with gzip");
+                .hasMessageContaining("notes.gz: line 1 is not UTF-8");
     }
 
     @Test

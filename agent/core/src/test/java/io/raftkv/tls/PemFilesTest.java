@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -98,28 +97,19 @@ class PemFilesTest {
     }
 
     @Test
-    void shouldIdentifyUnsupportedFormatsAndSuggestConversion() throws Exception {
+    void shouldNameTheExpectedFormat() throws Exception {
         openssl("pkcs12 -export -in node.pem -inkey rsa.key -passout pass:x -out node.p12");
         openssl("pkey -in ec.key -outform DER -out key.der");
         openssl("base64 -in rsa.key -out key.base64");
         openssl("req -new -key ec.key -subj /CN=node -out node.csr");
         Files.write(directory.resolve("node.jks"), HexFormat.of().parseHex("feedfeed00000002"));
 
-        Map.of(
-                        "node.p12",
-                        "PKCS #12 file, not PEM: convert it with openssl pkcs12 -in",
-                        "key.der",
-                        "openssl pkey -inform DER",
-                        "key.base64",
-                        "base64 -d",
-                        "node.jks",
-                        "keytool -importkeystore")
-                .forEach((file, remedy) -> {
-                    assertThatThrownBy(() -> PemFiles.privateKey(directory.resolve(file)))
-                            .hasMessageContaining(remedy);
-                    assertThatThrownBy(() -> PemFiles.certificates(directory.resolve(file)))
-                            .hasMessageContaining(remedy);
-                });
+        for (String file : List.of("node.p12", "key.der", "key.base64", "node.jks")) {
+            assertThatThrownBy(() -> PemFiles.privateKey(directory.resolve(file)))
+                    .hasMessageContainingAll(file, "convert other formats to PEM with openssl");
+            assertThatThrownBy(() -> PemFiles.certificates(directory.resolve(file)))
+                    .hasMessageContainingAll(file, "convert other formats to PEM with openssl");
+        }
         assertThatThrownBy(() -> PemFiles.certificates(directory.resolve("node.csr")))
                 .hasMessageEndingWith("only: CERTIFICATE REQUEST");
     }

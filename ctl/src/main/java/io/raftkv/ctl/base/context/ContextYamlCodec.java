@@ -1,10 +1,10 @@
 package io.raftkv.ctl.base.context;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.config.ConfigProblem;
 import io.raftkv.config.ValueParsers;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.Check;
-import io.raftkv.util.InvisibleCharacterDetector;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -68,10 +68,7 @@ final class ContextYamlCodec {
                     e);
         } catch (YAMLException | IllegalArgumentException e) {
             throw new CtlException(
-                    ExitCode.USAGE,
-                    path + ": " + e.getMessage() + InvisibleCharacterDetector.hintForYaml(text),
-                    null,
-                    e);
+                    ExitCode.USAGE, path + ": " + e.getMessage() + ConfigProblem.invisibleCharacterHint(text), null, e);
         }
     }
 

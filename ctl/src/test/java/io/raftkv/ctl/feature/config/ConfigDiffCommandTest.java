@@ -187,7 +187,7 @@ final class ConfigDiffCommandTest {
         assertThat(run("config", "diff").out()).containsPattern("wal.batch_size +100 +200\n");
 
         Files.writeString(file, "# Zürich\nwal: {batch_size: 200}\n", StandardCharsets.ISO_8859_1);
-        assertThat(run("config", "diff").err()).contains("line 1 is not UTF-8; it looks like Windows-1252");
+        assertThat(run("config", "diff").err()).contains("line 1 is not UTF-8");
         assertThat(run("config", "diff", file.toString()).err()).contains("line 1 is not UTF-8");
     }
 
