@@ -2,8 +2,8 @@ package io.raftkv.ctl.base.host;
 
 import io.raftkv.api.StopCause;
 import io.raftkv.ctl.base.client.ExitReason;
-import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.output.CtlException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.MatchResult;
@@ -11,20 +11,26 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the reason for an agent's last exit in the lines that the agent, its JVM and systemd have logged. */
+/**
+ * Finds the reason for an agent's last exit in the lines that the agent, its JVM and systemd have logged. The cause comes
+ * from the agent's log events and from systemd, and the agent's message is only displayed.
+ */
 public final class ExitLogReader {
     private static final int TAIL_LINES = 50;
     private static final int MESSAGE_LENGTH_MAX = 300;
 
-    /** Matches the line that precedes an agent's exit message since version 1.5, in both log formats. */
+    /** Matches the line that precedes an agent's exit message , in both log formats. */
     private static final Pattern CAUSE =
             Pattern.compile("agent exiting cause=(\\w+)(?: data_of=(\\S+))? file=(.*?)(?:\"})?$");
 
-    /** Matches the lines that have the message of a refusal or a fatal error, and the event of a requested stop. */
-    private static final Pattern EXIT =
-            Pattern.compile("(?:^|\\]: )raftkv-agent: (?<start>.+?)(?:\\. Remedy: (?<startRemedy>.+))?$"
-                    + "|fatal error, the agent stops now error=\\\\?\"(?<fault>.+?)\\\\?\" remedy=\\\\?\"(?<faultRemedy>.+?)\\\\?\" at="
-                    + "|agent stopped reason=\\\\?\"(?<stop>[^\"\\\\]+)");
+    private static final Pattern STARTED = Pattern.compile("[ \"]agent started ");
+    private static final Pattern STOPPED = Pattern.compile("agent stopped reason=\\\\?\"([^\"\\\\]+)");
+
+    /** Each pattern captures an exit's message and remedy. */
+    private static final List<Pattern> MESSAGES = List.of(
+            Pattern.compile("(?:^|\\]: )raftkv-agent: (.+?)(?:\\. Remedy: (.+))?$"),
+            Pattern.compile(
+                    "fatal error, the agent stops now error=\\\\?\"(.+?)\\\\?\" remedy=\\\\?\"(.+?)\\\\?\" at="));
 
     private static final Pattern CRASH = Pattern.compile(
             "(?<heap>Terminating due to java\\.lang\\.OutOfMemoryError.*)|(?<kernel>killed by the OOM killer)"
@@ -32,6 +38,9 @@ public final class ExitLogReader {
 
     private static final Pattern SYSTEMD_EXIT =
             Pattern.compile("Main process exited, (code=(?:(?<killed>killed)|\\w+), status=\\S+)");
+
+    private static final Pattern SYSTEMD_SUCCESS =
+            Pattern.compile("\\.service: (Deactivated successfully|Succeeded)\\.");
 
     private static final ExitReason SYMLINK_FAILURE = new ExitReason(
             StopCause.DATA_INACCESSIBLE,
@@ -74,19 +83,30 @@ public final class ExitLogReader {
 
     private void accept(String line) {
         Matcher cause = CAUSE.matcher(line);
-        Matcher exit = SYSTEMD_EXIT.matcher(line);
-        Optional<ExitReason> reason = exit(line).or(() -> crash(line));
-        boolean started = line.contains(" agent started ") || line.contains("\"agent started ");
         if (cause.find()) {
             reported = cause.toMatchResult();
-        } else if (reason.isPresent()) {
+            return;
+        }
+        Optional<ExitReason> reason = message(line).or(() -> stop(line)).or(() -> crash(line));
+        if (reason.isPresent()) {
             last = reason.get();
             explained = true;
-        } else if (!explained && exit.find()) {
+            return;
+        }
+        Matcher exit = SYSTEMD_EXIT.matcher(line);
+        if (!explained && exit.find()) {
             last = ExitReason.of(
                     exit.group("killed") == null ? StopCause.UNKNOWN : StopCause.STOPPED,
                     "the process exited with " + exit.group(1));
-        } else if (line.contains("]: Starting ") || started) {
+            return;
+        }
+        // An agent that is stopped during its startup prints a message without a cause, and exits successfully.
+        if (explained && reported == null && SYSTEMD_SUCCESS.matcher(line).find()) {
+            last = ExitReason.of(StopCause.STOPPED, last.message());
+            return;
+        }
+        boolean started = STARTED.matcher(line).find();
+        if (started || line.contains("]: Starting ")) {
             // A start that has not succeeded yet may fail like the previous one.
             boolean outdated = started || (last != null && last.cause() == StopCause.STOPPED);
             last = outdated ? null : last;
@@ -95,31 +115,30 @@ public final class ExitLogReader {
         }
     }
 
-    private Optional<ExitReason> exit(String line) {
-        Matcher exit = EXIT.matcher(line);
-        if (!exit.find()) {
-            return Optional.empty();
-        }
-        String text = group(exit, "start", "fault").orElseGet(() -> "stopped by " + exit.group("stop"));
+    private Optional<ExitReason> message(String line) {
+        return MESSAGES.stream()
+                .flatMap(pattern -> pattern.matcher(line).results())
+                .findFirst()
+                .map(match -> reason(match.group(1), Optional.ofNullable(match.group(2))));
+    }
+
+    private ExitReason reason(String text, Optional<String> remedy) {
         String message = text.length() > MESSAGE_LENGTH_MAX ? text.substring(0, MESSAGE_LENGTH_MAX) + "…" : text;
-        Optional<String> remedy = group(exit, "startRemedy", "faultRemedy");
-        if (text.startsWith("stopped ")) {
-            return Optional.of(ExitReason.of(StopCause.STOPPED, message));
-        }
         if (reported == null) {
-            ExitReason legacy = LegacyMessageParser.exit(text, remedy);
-            return Optional.of(new ExitReason(legacy.cause(), legacy.file(), legacy.dataOwner(), message, remedy));
+            return new ExitReason(StopCause.UNKNOWN, "", Optional.empty(), message, remedy);
         }
         StopCause cause = Stream.of(StopCause.values())
                 .filter(known -> known.name().equals(reported.group(1)))
                 .findFirst()
                 .orElse(StopCause.UNKNOWN);
-        return Optional.of(
-                new ExitReason(cause, reported.group(3), Optional.ofNullable(reported.group(2)), message, remedy));
+        return new ExitReason(cause, reported.group(3), Optional.ofNullable(reported.group(2)), message, remedy);
     }
 
-    private static Optional<String> group(Matcher match, String one, String other) {
-        return Optional.ofNullable(match.group(one)).or(() -> Optional.ofNullable(match.group(other)));
+    private static Optional<ExitReason> stop(String line) {
+        return STOPPED.matcher(line)
+                .results()
+                .findFirst()
+                .map(event -> ExitReason.of(StopCause.STOPPED, "stopped by " + event.group(1)));
     }
 
     private static Optional<ExitReason> crash(String line) {

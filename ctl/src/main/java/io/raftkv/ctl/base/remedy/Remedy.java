@@ -21,6 +21,11 @@ public record Remedy(List<Action> actions, LostHosts ifLost, List<String> option
         return new Remedy(actions, null, List.of(), "");
     }
 
+    /** Returns the way past an operation that cannot continue: abandon it, and diagnose what it has left behind. */
+    public static Remedy abandonAndDiagnose(String operation) {
+        return ActionKind.ABANDON.on(operation).then(DOCTOR);
+    }
+
     /** Returns the action whose prerequisites decide whether the remedy can be applied now. */
     public Action first() {
         return actions.stream()

@@ -24,11 +24,6 @@ final class DivergenceCheck {
 
     private DivergenceCheck() {}
 
-    static boolean isDivergence(HealthProblem problem) {
-        return problem.code().equals(HealthProblem.REPLICAS_DIFFER)
-                || problem.code().equals(HealthProblem.DIVERGED);
-    }
-
     static List<DoctorFinding> of(ClusterStatus status) {
         TreeMap<Long, Map<String, String>> hashesByIndex = new TreeMap<>();
         status.nodes().stream()

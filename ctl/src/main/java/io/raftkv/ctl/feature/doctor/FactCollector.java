@@ -6,16 +6,18 @@ import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.client.MetricsSample;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.FormerMember;
 import io.raftkv.ctl.base.cluster.LeaseAdminClient;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.SharedOperations;
+import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.journal.OperationState;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationCatalog;
 import io.raftkv.ctl.service.diagnosis.HostAccess;
-import io.raftkv.ctl.service.diagnosis.UnfinishedOperation;
+import io.raftkv.ctl.service.diagnosis.OperationScope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Collects {@link ClusterFacts} from all agents and hosts concurrently.
@@ -39,91 +42,119 @@ record FactCollector(Invocation invocation, TimedCollector collector, Optional<S
     /** The part of the deadline that is kept for the checks that depend on the facts. */
     private static final Duration RESERVE = Duration.ofSeconds(2);
 
+    private static final HostResult LATE_HOST = new HostResult(HostInspection.LATE, SharedOperations.NONE);
+
     private record AgentFacts(
             Optional<MetricsSample> metrics, Optional<MetricsSample> recent, Optional<ConfigResponse> config) {
         static final AgentFacts NONE = new AgentFacts(Optional.empty(), Optional.empty(), Optional.empty());
+
+        NodeFacts with(NodeStatus node, Map<String, HostInspection> hosts) {
+            Optional<HostInspection> host = Optional.ofNullable(hosts.get(node.id()));
+            return new NodeFacts(
+                    node,
+                    metrics,
+                    recent,
+                    config,
+                    host.flatMap(HostInspection::service),
+                    host.flatMap(HostInspection::exitReason),
+                    host.flatMap(HostInspection::facts));
+        }
     }
 
     private record HostResult(HostInspection inspection, SharedOperations records) {}
 
     ClusterFacts collect(ClusterStatus status) {
         Deadline by = Deadline.in(collector.deadline().remaining().minus(RESERVE));
-        OperationCatalog catalog = new OperationCatalog(invocation);
         List<NodeStatus> nodes = status.nodes().stream()
                 .filter(node -> only.isEmpty() || only.get().equals(node.id()))
                 .toList();
         List<Supplier<AgentFacts>> agents = nodes.stream()
                 .map(node -> TimedCollector.start(by, () -> lateAgent(node), () -> query(node)))
                 .toList();
-        Map<String, Supplier<HostResult>> pending = new TreeMap<>();
-        nodes.forEach(node -> inspect(status, node, by).ifPresent(host -> pending.put(node.id(), host)));
+        Map<String, Supplier<HostResult>> inspections = startInspections(status, nodes, by);
         Supplier<Optional<LeaseResponse>> lease = collector.start(
                 "the operation lease",
                 Optional.empty(),
                 () -> tryGet(() -> LeaseAdminClient.readActive(invocation.client()))
                         .flatMap(active -> active));
+        OperationCatalog catalog = new OperationCatalog(invocation);
         SharedOperations shared = collector
                 .start("the cluster's operation records", Optional.<SharedOperations>empty(), catalog::readCluster)
                 .get()
                 .orElse(SharedOperations.NONE);
 
         Map<String, HostInspection> hosts = new TreeMap<>();
-        SharedOperations onHosts = SharedOperations.NONE;
-        for (Map.Entry<String, Supplier<HostResult>> each : pending.entrySet()) {
-            HostResult result = each.getValue().get();
-            hosts.put(each.getKey(), result.inspection());
-            onHosts = onHosts.mergedWith(result.records());
-        }
-        List<KnownOperation> operations = catalog.withJournals(onHosts.mergedWith(shared));
-        List<NodeFacts> facts = new ArrayList<>();
-        for (int i = 0; i < nodes.size(); i++) {
-            AgentFacts agent = agents.get(i).get();
-            Optional<HostInspection> host =
-                    Optional.ofNullable(hosts.get(nodes.get(i).id()));
-            facts.add(new NodeFacts(
-                    nodes.get(i),
-                    agent.metrics(),
-                    agent.recent(),
-                    agent.config(),
-                    host.flatMap(HostInspection::service),
-                    host.flatMap(HostInspection::exitReason),
-                    host.flatMap(HostInspection::facts)));
-        }
-        List<String> skipped = new ArrayList<>();
-        hosts.forEach((id, host) -> host.failure()
-                .filter(e -> host.changedKey().isEmpty())
-                .ifPresent(e -> skipped.add(
-                        id + ": host checks were skipped: " + e.getMessage().replace(id + ": ", ""))));
-        status.drift().removed().stream()
-                .filter(former -> only.isEmpty() && awaitsRebuild(former.id(), operations))
-                .forEach(former -> inspect(status, former.node(), by)
-                        .ifPresent(host -> hosts.put(former.id(), host.get().inspection())));
+        List<KnownOperation> operations =
+                catalog.withJournals(await(inspections, hosts).mergedWith(shared));
+        List<NodeFacts> facts = IntStream.range(0, nodes.size())
+                .mapToObj(i -> agents.get(i).get().with(nodes.get(i), hosts))
+                .toList();
+        List<String> skipped = skippedHosts(hosts);
+        await(startInspections(status, awaitingRebuild(status, operations), by), hosts);
         return new ClusterFacts(status, facts, lease.get(), skipped, hosts, operations);
     }
 
-    private Optional<Supplier<HostResult>> inspect(ClusterStatus status, NodeStatus node, Deadline by) {
-        return invocation
-                .context()
-                .node(node.id())
-                .filter(entry -> usesHosts && !status.drift().hasMoved(entry.id()))
-                .map(entry -> TimedCollector.start(
-                        by, () -> new HostResult(HostInspection.LATE, SharedOperations.NONE), () -> {
-                            HostInspection host = HostInspection.of(invocation, entry, node);
-                            return new HostResult(
-                                    host,
-                                    host.access() == HostAccess.AVAILABLE
-                                            ? new OperationCatalog(invocation).readHosts(List.of(entry))
-                                            : SharedOperations.NONE);
-                        }));
+    private Map<String, Supplier<HostResult>> startInspections(
+            ClusterStatus status, List<NodeStatus> nodes, Deadline by) {
+        Map<String, Supplier<HostResult>> inspections = new TreeMap<>();
+        for (NodeStatus node : nodes) {
+            Optional<NodeEntry> entry = invocation.context().node(node.id());
+            if (usesHosts && entry.isPresent() && !status.drift().hasMoved(node.id())) {
+                inspections.put(node.id(), TimedCollector.start(by, () -> LATE_HOST, () -> inspect(entry.get(), node)));
+            }
+        }
+        return inspections;
     }
 
-    /** Returns whether the node was removed only for a rebuild, which has not been completed. */
-    private static boolean awaitsRebuild(String node, List<KnownOperation> operations) {
-        return operations.stream()
-                .filter(known -> UnfinishedOperation.replacesDataOf(known, node))
-                .limit(1)
-                .anyMatch(known -> known.state() != OperationState.DONE
-                        && known.operation().begun().title().startsWith("Rebuild " + node + " "));
+    private HostResult inspect(NodeEntry entry, NodeStatus node) {
+        HostInspection host = HostInspection.of(invocation, entry, node);
+        if (host.access() != HostAccess.AVAILABLE) {
+            return new HostResult(host, SharedOperations.NONE);
+        }
+        return new HostResult(host, new OperationCatalog(invocation).readHosts(List.of(entry)));
+    }
+
+    /** Adds the inspections' results to {@code hosts}, and returns the operation records that those hosts keep. */
+    private static SharedOperations await(
+            Map<String, Supplier<HostResult>> inspections, Map<String, HostInspection> hosts) {
+        SharedOperations records = SharedOperations.NONE;
+        for (Map.Entry<String, Supplier<HostResult>> each : inspections.entrySet()) {
+            HostResult result = each.getValue().get();
+            hosts.put(each.getKey(), result.inspection());
+            records = records.mergedWith(result.records());
+        }
+        return records;
+    }
+
+    /** Omits a host whose key has changed, because that has its own finding. */
+    private static List<String> skippedHosts(Map<String, HostInspection> hosts) {
+        List<String> skipped = new ArrayList<>();
+        hosts.forEach((id, host) -> {
+            if (host.failure().isPresent() && host.changedKey().isEmpty()) {
+                skipped.add(id + ": host checks were skipped: "
+                        + host.failure().get().getMessage().replace(id + ": ", ""));
+            }
+        });
+        return skipped;
+    }
+
+    /** Returns the former members whose hosts may still be waiting for their data. */
+    private List<NodeStatus> awaitingRebuild(ClusterStatus status, List<KnownOperation> operations) {
+        return status.drift().removed().stream()
+                .filter(former -> only.isEmpty() && awaitsRebuild(former.id(), operations))
+                .map(FormerMember::node)
+                .toList();
+    }
+
+    /** Returns whether the newest operation on the node's data is a rebuild that has not been completed. */
+    private static boolean awaitsRebuild(String node, List<KnownOperation> newestFirst) {
+        for (KnownOperation known : newestFirst) {
+            OperationScope scope = OperationScope.of(known);
+            if (scope.replacesDataOf(node)) {
+                return scope.rebuilds(node) && known.state() != OperationState.DONE;
+            }
+        }
+        return false;
     }
 
     private AgentFacts query(NodeStatus node) {

@@ -21,28 +21,36 @@ import java.util.Optional;
 record LostNodeRemedy(Operation operation, MemberChangeParameters change, ClusterStatus status) {
     /** Returns the commands to run, or empty if the operation does not need the lost nodes. */
     Optional<Remedy> without(List<String> lost) {
-        Remedy abandon = ABANDON.on(operation.id());
-        Optional<Remedy> general = Optional.of(abandon.then(Remedy.DOCTOR));
         if (status.tolerates() <= 0 && isReversibleRebuild(lost)) {
             return Optional.of(ABORT.on(operation.id()).then(Remedy.DOCTOR));
         }
         if (status.voters() == 0 || status.tolerates() < 0) {
-            return general;
+            return Optional.of(Remedy.abandonAndDiagnose(operation.id()));
         }
         for (String id : lost) {
-            if (change.arrivals().stream().anyMatch(node -> node.id().equals(id) && !node.comesBack())) {
-                boolean oldNodeLeft = change.leavingIds().stream()
-                        .anyMatch(old -> status.member(old).isEmpty());
-                return oldNodeLeft
-                        ? general
-                        : Optional.of((status.member(id).isPresent() ? abandon.then(REMOVE.on(id)) : abandon)
-                                .then(REPEAT.instruct("repeat the command with another ID and host")));
+            if (isNewNode(id)) {
+                return Optional.of(withoutNewNode(id));
             }
         }
-        if (lost.stream().anyMatch(this::needsHost)) {
-            return general;
+        if (lost.stream().anyMatch(this::needsHost)
+                || !change.leavingIds().stream().allMatch(this::canRemove)) {
+            return Optional.of(Remedy.abandonAndDiagnose(operation.id()));
         }
-        return change.leavingIds().stream().allMatch(this::canRemove) ? Optional.empty() : general;
+        return Optional.empty();
+    }
+
+    /** Advises starting over with another node, unless the operation has already removed a member. */
+    private Remedy withoutNewNode(String id) {
+        if (change.leavingIds().stream().anyMatch(old -> status.member(old).isEmpty())) {
+            return Remedy.abandonAndDiagnose(operation.id());
+        }
+        Remedy repeat = REPEAT.instruct("repeat the command with another ID and host");
+        return ABANDON.on(operation.id())
+                .then(status.member(id).isPresent() ? REMOVE.on(id).then(repeat) : repeat);
+    }
+
+    private boolean isNewNode(String id) {
+        return change.arrivals().stream().anyMatch(node -> node.id().equals(id) && !node.comesBack());
     }
 
     /** Returns whether a rebuild has at most set the data aside, so that a rollback returns a voter to the quorum. */

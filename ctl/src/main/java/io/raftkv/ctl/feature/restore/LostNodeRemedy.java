@@ -27,17 +27,21 @@ record LostNodeRemedy(Operation operation, List<String> nodes, List<String> lost
         if (lost.stream().noneMatch(nodes::contains)) {
             return Optional.empty();
         }
-        Remedy abandon = ABANDON.on(operation.id());
+        Remedy diagnose = Remedy.abandonAndDiagnose(operation.id());
         if (remainingStarts().anyMatch(step -> step.progress() == StepPhase.DONE)) {
-            return Optional.of(abandon.then(Remedy.DOCTOR));
+            return Optional.of(diagnose);
         }
-        Remedy remedy = remainingStarts().anyMatch(StepState::isBegun)
-                ? abandon.then(Remedy.DOCTOR).or("if no node has the new epoch's data: " + startOver.text())
-                : abandon.then(startOver);
-        return Optional.of(
-                lost.contains(nodes.get(0)) && startOf(nodes.get(0)).anyMatch(StepState::isBegun)
-                        ? remedy.comment("LOST: any writes that the bootstrap node has acknowledged since it started")
-                        : remedy);
+        if (remainingStarts().anyMatch(StepState::isBegun)) {
+            return Optional.of(withLostWrites(diagnose.or("if no node has the new epoch's data: " + startOver.text())));
+        }
+        return Optional.of(withLostWrites(ABANDON.on(operation.id()).then(startOver)));
+    }
+
+    /** Adds a warning if the bootstrap node is lost, and may have served clients. */
+    private Remedy withLostWrites(Remedy remedy) {
+        return lost.contains(nodes.get(0)) && startOf(nodes.get(0)).anyMatch(StepState::isBegun)
+                ? remedy.comment("LOST: any writes that the bootstrap node has acknowledged since it started")
+                : remedy;
     }
 
     private Stream<StepState> remainingStarts() {

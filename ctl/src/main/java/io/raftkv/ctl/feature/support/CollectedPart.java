@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
  * @param shortened whether the oldest lines were dropped to limit the size
  * @param problem the reason that the part is missing or incomplete
  */
-record CollectedPart(BundlePart part, String text, boolean shortened, Optional<String> problem) {
+record CollectedPart(BundlePart part, String text, boolean shortened, Optional<String> problem, boolean timedOut) {
     /**
      * Collects each part on its own thread under one shared deadline, so hung parts do not add up. A failed part does
      * not affect the others.
@@ -51,26 +51,28 @@ record CollectedPart(BundlePart part, String text, boolean shortened, Optional<S
         CollectedPart await(Deadline deadline, Duration timeout) {
             try {
                 end.get(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS);
-                return new CollectedPart(part, content.toString(), content.isTruncated(), Optional.empty());
+                return new CollectedPart(part, content.toString(), content.isTruncated(), Optional.empty(), false);
             } catch (ExecutionException e) {
-                return failed(ErrorMessages.of(e.getCause()));
+                boolean timedOut = e.getCause() instanceof CtlException known && known.exitCode() == ExitCode.TIMEOUT;
+                return failed(ErrorMessages.of(e.getCause()), timedOut);
             } catch (TimeoutException e) {
                 end.cancel(true);
-                return failed("not finished within " + HumanDuration.format(timeout));
+                return failed("not finished within " + HumanDuration.format(timeout), true);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new CtlException(ExitCode.INTERRUPTED, "interrupted; nothing was written", null, e);
             }
         }
 
-        private CollectedPart failed(String reason) {
+        private CollectedPart failed(String reason, boolean timedOut) {
             String line = reason.lines().findFirst().orElse("");
             String message = part.node() == null ? line : line.replace(part.node() + ": ", "");
             return new CollectedPart(
                     part,
                     content.toString(),
                     content.isTruncated(),
-                    Optional.of(Redactor.redactLine(HostOutputRedactor.of(message))));
+                    Optional.of(Redactor.redactLine(HostOutputRedactor.of(message))),
+                    timedOut);
         }
     }
 }

@@ -126,7 +126,8 @@ final class NodeBundleParts {
             throw missing(error.errorCode() == ErrorCode.UNKNOWN_PATH ? unsupportedMessage : describe(error));
         } catch (CtlException e) {
             throw RequestSender.isResponseTimeout(e)
-                    ? missing("no response within " + HumanDuration.format(invocation.timeout()))
+                    ? new CtlException(
+                            ExitCode.TIMEOUT, "no response within " + HumanDuration.format(invocation.timeout()))
                     : e;
         }
     }

@@ -14,14 +14,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The collected parts of a support bundle. Also summarizes them for the bundle's README and for the terminal. */
 record SupportBundle(String context, Instant made, Instant since, List<CollectedPart> parts) {
     private static final int INDENT = "MISSING  ".length();
 
-    private static final Pattern TIMED_OUT = Pattern.compile(" within \\d|timed out");
     private static final int LONGER_TIMEOUT_FACTOR = 3;
     private static final List<String> EXCLUDED = List.of(
             "keys, values, prefixes and lock names",
@@ -144,8 +142,7 @@ record SupportBundle(String context, Instant made, Instant since, List<Collected
         missingFiles()
                 .forEach(missingFiles ->
                         report.wrappedLine(INDENT, Cell.of("MISSING  ", TextStyle.WARNING), missingFiles.describe()));
-        if (missingFiles().stream()
-                .anyMatch(missing -> TIMED_OUT.matcher(missing.reason()).find())) {
+        if (parts.stream().anyMatch(CollectedPart::timedOut)) {
             report.wrappedLine(
                     INDENT,
                     command(

@@ -27,7 +27,6 @@ final class AdminAction {
     static final String ACQUIRE_LEASE = "POST /admin/lease";
     static final String RELEASE_LEASE = "DELETE /admin/lease";
     static final String BACKUP = "GET /admin/backup";
-    static final String UNKNOWN_OUTCOME = "outcome unknown";
 
     private static final String TRANSFER = "POST /cluster/transfer";
     private static final String DRAIN = "POST /admin/drain";
@@ -365,12 +364,15 @@ final class AdminAction {
         if (newLeader != null) {
             entry = entry.append("; " + newLeader + " became leader");
         }
+        if (lacksRecord) {
+            return entry.withoutOutcome();
+        }
         return operation == null ? entry : entry.unmergeable();
     }
 
     private String describeResult() {
         if (lacksRecord) {
-            return ", " + UNKNOWN_OUTCOME + (caveat == null ? "" : "; its last request " + caveat);
+            return ", outcome unknown" + (caveat == null ? "" : "; its last request " + caveat);
         }
         if (outcome == null || expected) {
             return caveat == null ? "" : ", " + caveat;

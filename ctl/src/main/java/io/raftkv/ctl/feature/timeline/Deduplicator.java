@@ -123,6 +123,7 @@ final class Deduplicator {
                 text,
                 first.gist(),
                 amount,
-                count);
+                count,
+                false);
     }
 }

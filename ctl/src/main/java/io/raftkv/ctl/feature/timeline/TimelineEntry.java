@@ -15,6 +15,7 @@ import java.util.Locale;
  * @param gist the text without details, which repeated entries share, or {@code null} if the entry is never merged
  * @param amount the number of requests or keys, or 0 if not applicable
  * @param count the number of entries that this entry represents
+ * @param lacksOutcome whether the entry is an operation whose outcome is unknown
  */
 record TimelineEntry(
         Instant time,
@@ -26,7 +27,8 @@ record TimelineEntry(
         String text,
         String gist,
         long amount,
-        int count) {
+        int count,
+        boolean lacksOutcome) {
     static final Comparator<TimelineEntry> ORDER =
             Comparator.comparing(TimelineEntry::time).thenComparing(TimelineEntry::kind);
 
@@ -36,15 +38,16 @@ record TimelineEntry(
             TimelineSeverity timelineSeverity,
             String node,
             String gist) {
-        return new TimelineEntry(time, time, Duration.ZERO, timelineCategory, timelineSeverity, node, gist, gist, 0, 1);
+        return new TimelineEntry(
+                time, time, Duration.ZERO, timelineCategory, timelineSeverity, node, gist, gist, 0, 1, false);
     }
 
     TimelineEntry withEnd(Instant end) {
-        return new TimelineEntry(time, end, grain, kind, weight, node, text, gist, amount, count);
+        return new TimelineEntry(time, end, grain, kind, weight, node, text, gist, amount, count, lacksOutcome);
     }
 
     TimelineEntry withText(String newText) {
-        return new TimelineEntry(time, until, grain, kind, weight, node, newText, gist, amount, count);
+        return new TimelineEntry(time, until, grain, kind, weight, node, newText, gist, amount, count, lacksOutcome);
     }
 
     TimelineEntry append(String details) {
@@ -52,15 +55,19 @@ record TimelineEntry(
     }
 
     TimelineEntry withAmount(long newAmount, Duration step) {
-        return new TimelineEntry(time, until, step, kind, weight, node, text, gist, newAmount, count);
+        return new TimelineEntry(time, until, step, kind, weight, node, text, gist, newAmount, count, lacksOutcome);
     }
 
     TimelineEntry withCount(int newCount) {
-        return new TimelineEntry(time, until, grain, kind, weight, node, text, gist, amount, newCount);
+        return new TimelineEntry(time, until, grain, kind, weight, node, text, gist, amount, newCount, lacksOutcome);
     }
 
     TimelineEntry unmergeable() {
-        return new TimelineEntry(time, until, grain, kind, weight, node, text, null, amount, count);
+        return new TimelineEntry(time, until, grain, kind, weight, node, text, null, amount, count, lacksOutcome);
+    }
+
+    TimelineEntry withoutOutcome() {
+        return new TimelineEntry(time, until, grain, kind, weight, node, text, null, amount, count, true);
     }
 
     boolean overlaps(TimeRange timeRange) {

@@ -82,7 +82,7 @@ record TimelineFormatter(
             notes.add(
                     "lines without seconds come from counters, so their order within that minute or hour is not known");
         }
-        if (entries.stream().anyMatch(entry -> entry.text().contains(AdminAction.UNKNOWN_OUTCOME))) {
+        if (entries.stream().anyMatch(TimelineEntry::lacksOutcome)) {
             notes.add("an outcome is unknown if the operation's record could not be read, is no longer kept, or was not"
                     + " written, as in versions before 1.4");
         }

@@ -42,8 +42,6 @@ public record UnfinishedOperation(
         boolean changesMembers,
         boolean changesCluster,
         boolean editsFiles) {
-    private static final String MEMBERSHIP_KIND = "membership";
-    private static final Set<String> WHOLE_CLUSTER_KINDS = Set.of("restore", "recover", "rebuild", "cluster");
 
     /** @param remedy the next step if the operation was interrupted */
     public static UnfinishedOperation of(KnownOperation known, ClusterStatus status, Remedy remedy) {
@@ -54,11 +52,12 @@ public record UnfinishedOperation(
                 + (known.local() ? "" : "; started by " + begun.operator().describe());
         Set<String> nodes =
                 nodeIds(status).filter(id -> isResponsibleFor(known, id)).collect(Collectors.toSet());
-        boolean changesMembers = begun.kind().equals(MEMBERSHIP_KIND);
+        OperationScope scope = OperationScope.of(known);
+        boolean changesMembers = scope.changesMembers();
         // A host that the operation is adding enters the inventory with the operation's last steps.
         boolean needsSync = !known.local()
                 && status.drift().outdatedMembers().stream().anyMatch(id -> !changesMembers || !nodes.contains(id));
-        String caveat = status.verdict() == ClusterVerdict.UNREACHABLE && changesCluster(begun)
+        String caveat = status.verdict() == ClusterVerdict.UNREACHABLE && scope.changesCluster()
                 ? "; no node could confirm this, so another administrator may have finished it"
                 : "";
         if (status.members().stream().anyMatch(node -> node.isVoter() && !node.isUp())
@@ -80,7 +79,7 @@ public record UnfinishedOperation(
                 name,
                 nodes,
                 changesMembers,
-                changesCluster(begun),
+                scope.changesCluster(),
                 !changesMembers && !begun.kind().equals("restart"));
     }
 
@@ -122,7 +121,7 @@ public record UnfinishedOperation(
                 .distinct()
                 .toList();
         List<String> withoutData = DataLoss.of(situation.status(), findings).nodes().stream()
-                .filter(id -> !replacesDataOf(known, id))
+                .filter(id -> !OperationScope.of(known).replacesDataOf(id))
                 .toList();
         Remedy ifBack = without.apply(withoutData).orElse(next);
         return without.apply(Stream.concat(unreachable.stream(), withoutData.stream())
@@ -154,20 +153,8 @@ public record UnfinishedOperation(
         return WAIT.instruct((isRunning() ? "wait for " : "finish or abort ") + name + " first");
     }
 
-    /** Returns whether the operation replaces or discards the node's data. */
-    public static boolean replacesDataOf(KnownOperation known, String node) {
-        JournalRecord.Begun begun = known.operation().begun();
-        return begun.kind().equals(MEMBERSHIP_KIND)
-                ? mentions(begun.title(), node)
-                : WHOLE_CLUSTER_KINDS.contains(begun.kind()) && changesCluster(begun);
-    }
-
-    private static boolean changesCluster(JournalRecord.Begun begun) {
-        return !begun.subject().startsWith("data directory ");
-    }
-
     private static boolean isResponsibleFor(KnownOperation known, String node) {
-        return replacesDataOf(known, node)
+        return OperationScope.of(known).replacesDataOf(node)
                 || activeSteps(known).anyMatch(step -> step.name().startsWith(node + ": "));
     }
 
@@ -184,10 +171,6 @@ public record UnfinishedOperation(
         return steps.filter(step -> step.progress() != StepPhase.DONE)
                 .limit(1)
                 .filter(step -> step.mayHaveActed() || !known.local());
-    }
-
-    private static boolean mentions(String text, String node) {
-        return List.of(text.split("[\\s,:]+")).contains(node);
     }
 
     private static Stream<String> nodeIds(ClusterStatus status) {

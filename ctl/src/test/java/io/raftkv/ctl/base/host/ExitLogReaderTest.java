@@ -51,8 +51,12 @@ final class ExitLogReaderTest {
                 "| Main process exited, code=killed, status=9/KILL | STOPPED",
                 "A process of this unit has been killed by the OOM killer. | Main process exited, code=killed, status=9/KILL | KILLED_BY_KERNEL",
                 "Terminating due to java.lang.OutOfMemoryError: Java heap space | Main process exited, code=exited, status=3/NOTIMPLEMENTED | HEAP_FULL",
-                "| raftkv-agent: refused to start: the log is corrupt. Remedy: run raftkvctl replace node1: a copy | DATA_UNUSABLE",
-                "| raftkv-agent: stopped during startup because it received SIGTERM | STOPPED"
+                "| raftkv-agent: refused to start: the log is corrupt. Remedy: run raftkvctl replace node1: a copy | UNKNOWN",
+                "| 10:00 INFO agent stopped reason=\"SIGTERM\" | STOPPED",
+                "agent exiting cause=DISK_FAILED file=/x | fatal error, the agent stops now error=\"e\" remedy=\"r\" at=\"a\" | DISK_FAILED",
+                "agent exiting cause=NO_SPACE file=/x | raftkv-agent: stopped by a full disk | NO_SPACE",
+                "raftkv-agent: stopped during startup because it received SIGTERM | raftkv.service: Deactivated successfully. | STOPPED",
+                "raftkv-agent: reworded | raftkv.service: Succeeded. | STOPPED"
             })
     void shouldClassifyAnExit(String first, String second, StopCause cause) {
         assertThat(read(STARTING, STARTED, String.valueOf(first), second).map(ExitReason::cause))

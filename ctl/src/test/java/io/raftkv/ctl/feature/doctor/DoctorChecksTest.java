@@ -2,15 +2,14 @@ package io.raftkv.ctl.feature.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.StopCause;
 import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.api.cluster.BackupPositionStatus;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.node.ConfigResponse;
-import io.raftkv.api.node.HealthResponse;
 import io.raftkv.api.node.ReportedSetting;
 import io.raftkv.ctl.base.client.ExitReason;
-import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.client.MetricsSample;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -39,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,8 +87,8 @@ final class DoctorChecksTest {
                 Optional.of(hostFacts(host, 0, 0.01)));
     }
 
-    /** @param reasons the problems that the agent reports in its health response */
-    private static NodeStatus status(String id, boolean up, String... reasons) {
+    /** @param problems the problems that the agent reports in its health response */
+    private static NodeStatus status(String id, boolean up, HealthProblem... problems) {
         return new NodeStatus(
                 id,
                 "follower",
@@ -112,11 +112,7 @@ final class DoctorChecksTest {
                 "node1:7000",
                 "http://node1:8080",
                 null,
-                Stream.of(reasons)
-                        .map(reason -> LegacyMessageParser.problems(
-                                        new HealthResponse("degraded", id, List.of(reason), null, null))
-                                .get(0))
-                        .toList(),
+                List.of(problems),
                 null);
     }
 
@@ -266,17 +262,20 @@ final class DoctorChecksTest {
     void shouldFlagOnlyReplicaThatDivergesFromMajority() {
         String right = "58db17fbc7ca05432ebab70cdf390c12";
         String wrong = "58db17fbc7ca05442ebab70cdf390c13";
-        String report = "replicas differ at index 1000: %s=" + right + " node3=" + wrong + ". Remedy: replace it";
+        Function<String, HealthProblem> report = id -> new HealthProblem(
+                HealthProblem.REPLICAS_DIFFER,
+                "differ",
+                null,
+                Map.of("index", "1000", "hash." + id, right, "hash.node3", wrong));
         List<NodeStatus> nodes = List.of(
-                status("node1", true, report.formatted("node1")),
-                status("node2", true, report.formatted("node2")),
-                status("node3", true, "node3 has different data from the majority at index 1000, so it stopped"));
+                status("node1", true, report.apply("node1")),
+                status("node2", true, report.apply("node2")),
+                status("node3", true, new HealthProblem(HealthProblem.DIVERGED, "diverged", null, Map.of())));
 
         List<DoctorFinding> findings = DivergenceCheck.of(cluster(nodes));
 
         assertThat(codes(findings)).containsExactly("DATA_DIFFERS");
         assertThat(findings.get(0).remedy()).isEqualTo("raftkvctl replace node3");
-        assertThat(nodes).allSatisfy(node -> assertThat(node.problems()).allMatch(DivergenceCheck::isDivergence));
 
         DoctorFinding undecided = DivergenceCheck.of(cluster(List.of(nodes.get(0), status("node3", true))))
                 .get(0);
@@ -315,7 +314,10 @@ final class DoctorChecksTest {
     /** While systemd is restarting a service, only the earlier failures reveal a crash loop. */
     @Test
     void shouldDistinguishCrashLoopFromStartup() {
-        ExitReason refusal = exit(
+        ExitReason refusal = new ExitReason(
+                StopCause.DATA_UNUSABLE,
+                "",
+                Optional.empty(),
                 "node1 runs on an old copy of its data",
                 Optional.of("run raftkvctl replace node1: it receives it anew"));
         for (int restarts : new int[] {0, 2}) {
@@ -373,13 +375,13 @@ final class DoctorChecksTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "cannot read /tls/node.pem: permission denied | chgrp raftkv /tls/node.pem",
-                "cannot read /etc/raftkv/tls/ca.pem: permission denied | chmod -R g+rX /etc/raftkv/tls;",
-                "/tls/node.pem expired at 2026-01-01T00:00:00Z | raftkvctl tls renew node1",
-                "/tls/node.pem is empty | or the file that it names"
+                "FILE_UNREADABLE | /tls/node.pem | chgrp raftkv /tls/node.pem",
+                "FILE_UNREADABLE | /etc/raftkv/tls/ca.pem | chmod -R g+rX /etc/raftkv/tls;",
+                "CERTIFICATE_EXPIRED | /tls/node.pem | raftkvctl tls renew node1",
+                "BAD_CONFIG | /etc/raftkv/config.yaml:49 | or the file that it names"
             })
-    void shouldRepairAnUnusableFileInsteadOfTheSettingThatNamesIt(String problem, String remedy) {
-        ExitReason exit = exit("/etc/raftkv/config.yaml:49: tls.key: " + problem, Optional.empty());
+    void shouldRepairAnUnusableFileInsteadOfTheSettingThatNamesIt(StopCause cause, String file, String remedy) {
+        ExitReason exit = exit(cause, file);
         NodeFacts facts = starting(Map.of("User", "raftkv", "NRestarts", "1"), Optional.of(exit));
 
         assertThat(nodeFindings(facts).get(0).remedy()).contains(remedy);
@@ -459,7 +461,7 @@ final class DoctorChecksTest {
     @Test
     void shouldNotOfferStartThatWouldFail() {
         NodeFacts masked = node(false, HEALTHY, Map.of("LoadState", "masked"), ServiceState.STOPPED);
-        ExitReason reason = exit("/etc/raftkv/config.yaml:14: storage_x: unknown key", Optional.empty());
+        ExitReason reason = exit(StopCause.BAD_CONFIG, "/etc/raftkv/config.yaml:14");
         NodeFacts misconfigured = new NodeFacts(
                 masked.status(),
                 masked.metrics(),
@@ -480,8 +482,7 @@ final class DoctorChecksTest {
     @Test
     void shouldAdviseFreeingSpaceIfTheDiskIsTooFullToStart() {
         NodeFacts down = node(false, HEALTHY, Map.of(), ServiceState.FAILED);
-        ExitReason reason =
-                exit("the snapshot cannot be used: No space left on device", Optional.of("raftkvctl replace node1"));
+        ExitReason reason = exit(StopCause.NO_SPACE, "/var/lib/raftkv");
         NodeFacts full = new NodeFacts(
                 down.status(),
                 down.metrics(),
@@ -526,9 +527,7 @@ final class DoctorChecksTest {
     @Test
     void shouldAdviseRevertingAnEditedAddress() {
         NodeFacts down = node(false, HEALTHY, Map.of(), ServiceState.FAILED);
-        ExitReason reason = exit(
-                "the address has changed",
-                Optional.of("revert the configuration. To move the node, run raftkvctl replace node1"));
+        ExitReason reason = exit(StopCause.IDENTITY_CHANGED, "/var/lib/raftkv");
         NodeFacts edited = new NodeFacts(
                 down.status(),
                 down.metrics(),
@@ -680,9 +679,9 @@ final class DoctorChecksTest {
         assertThat(nodeFindings(facts).get(0).remedy()).startsWith(remedy).doesNotContain("config apply");
     }
 
-    /** Returns the reason that raftkvctl derives from the message of an agent before version 1.5. */
-    private static ExitReason exit(String message, Optional<String> remedy) {
-        return LegacyMessageParser.exit(message, remedy);
+    /** Returns the exit of an agent whose message must not affect the advice. */
+    private static ExitReason exit(StopCause cause, String file) {
+        return new ExitReason(cause, file, Optional.empty(), "any message", Optional.of("raftkvctl replace node1"));
     }
 
     private static List<DoctorFinding> nodeFindings(NodeFacts node) {

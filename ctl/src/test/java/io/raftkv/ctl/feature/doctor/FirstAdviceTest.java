@@ -404,11 +404,27 @@ final class FirstAdviceTest {
         guard(3);
         assertThat(run("doctor -o name").outLines()).containsExactly("EVEN_VOTERS");
 
-        interrupt("membership", "Rebuild node3 of prod", "node3: join");
+        abandon(MembershipParameters.rebuild("node3"));
+        assertThat(remedies("doctor")).containsOnly("raftkvctl replace node3");
+    }
+
+    @Test
+    void shouldNotReportRemovedHostWhoseRemovalWasAbandoned() throws IOException {
+        createCluster(3);
+        succeed("remove node3 --yes");
+        succeed("context set" + inventoryOption(3));
+        guard(3);
+
+        abandon(MembershipParameters.removal("node3"));
+
+        assertThat(run("doctor -o name").outLines()).containsExactly("EVEN_VOTERS");
+    }
+
+    private void abandon(Map<String, ?> membershipChange) throws IOException {
+        interrupt("membership", "any title", membershipChange, "node3: join");
         try (LockedOperation operation = journals().open(OPERATION, message -> {})) {
             operation.append(new JournalRecord.Ended(OperationOutcome.FAILED, null, System.currentTimeMillis()));
         }
-        assertThat(remedies("doctor")).containsOnly("raftkvctl replace node3");
     }
 
     @Test
@@ -585,12 +601,16 @@ final class FirstAdviceTest {
 
     /** Writes the journal of an operation that was interrupted during its first step. */
     private void interrupt(String kind, String title, String... steps) throws IOException {
+        interrupt(kind, title, Map.of(), steps);
+    }
+
+    private void interrupt(String kind, String title, Map<String, ?> parameters, String... steps) throws IOException {
         Procedure procedure = Procedure.ofContext(
                 kind,
                 title,
                 "prod",
                 null,
-                Map.of(),
+                parameters,
                 Stream.of(steps).<Step>map(NoOpStep::new).toList(),
                 List.of());
         try (LockedOperation operation =

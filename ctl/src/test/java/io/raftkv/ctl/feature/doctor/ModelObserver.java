@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.doctor;
 
 import io.raftkv.api.HealthProblem;
+import io.raftkv.api.Json;
 import io.raftkv.api.StopCause;
 import io.raftkv.api.cluster.NodeView;
 import io.raftkv.api.cluster.NodesResponse;
@@ -84,12 +85,13 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
         STATS
     }
 
-    private static final Operation RESTART = interrupted("restart", "Restart prod", "node2: restart", "node3: restart");
+    private static final Operation RESTART =
+            interrupted("restart", "Restart prod", Map.of(), "node2: restart", "node3: restart");
 
     /** Creating a context takes as long as a diagnosis. */
     private static final Map<String, Context> CONTEXTS = new ConcurrentHashMap<>();
 
-    private static Operation interrupted(String kind, String title, String... steps) {
+    private static Operation interrupted(String kind, String title, Map<String, ?> parameters, String... steps) {
         return Operation.begin(new JournalRecord.Begun(
                         1,
                         "9f2c",
@@ -101,7 +103,7 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
                         new OperatorIdentity("alice", null, "ops", null),
                         "",
                         0,
-                        null,
+                        Json.mapper().valueToTree(parameters),
                         List.of(steps),
                         List.of(),
                         null,
@@ -353,7 +355,13 @@ record ModelObserver(ModelCluster cluster, Access access, Unknown unknown, Strin
         ModelNode last = cluster.last();
         boolean rebuilds = cluster.work == Work.REBUILD;
         Operation operation = rebuilds
-                ? interrupted("membership", "Rebuild " + last.id + " of prod", "set aside", "remove", "join")
+                ? interrupted(
+                        "membership",
+                        "Rebuild " + last.id + " of prod",
+                        MembershipParameters.rebuild(last.id),
+                        "set aside",
+                        "remove",
+                        "join")
                 : RESTART;
         KnownOperation known = new KnownOperation(operation, operation.state(cluster.work == Work.RUNNING), true);
         Remedy remedy = UnfinishedOperation.remedy(

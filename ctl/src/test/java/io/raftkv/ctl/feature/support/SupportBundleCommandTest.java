@@ -189,7 +189,7 @@ final class SupportBundleCommandTest {
         assertThat(CollectedPart.collectAll(Collections.nCopies(count, hanging), Duration.ofSeconds(1)))
                 .hasSize(count)
                 .containsOnly(
-                        new CollectedPart(hanging, "first line\n", false, Optional.of("not finished within 1.0s")));
+                        new CollectedPart(hanging, "first line\n", false, Optional.of("not finished within 1.0s"), true));
     }
 
     @Test
