@@ -62,12 +62,9 @@ installed() {
     else mark_of "" tree
     fi
 }
-is_installed() { # is_installed CHECKSUM: same rule as AgentInstaller.isInstalled
-    case $(installed) in "$1" | "$1"-*) ;; *) false ;; esac
-}
 previous() {
     before=$(cat "$home/previous" 2>/dev/null) || return 0
-    is_installed "$before" || [ ! -d "$home/$before" ] || echo "$before"
+    [ "$(installed)" = "$before" ] || [ ! -d "$home/$before" ] || echo "$before"
 }
 
 preflight() { # preflight KIND NAME: runs before the upload
@@ -222,8 +219,6 @@ configuration() {
     systemctl show --property=ExecStart --value "$unit" | sed -n 's/.* --config[ =]\([^ ;]*\).*/\1/p' | head -n 1
 }
 sign_token() { # sign_token NAME TTL
-    "$(program)" --help | grep -q '^ *token ' ||
-        refuse "its agent is too old to sign tokens" "upgrade it, or pass a JWT with --token-file"
     as_service "" "$(program)" token --config "$(configuration)" --role admin --expires "$2" -- "$1"
 }
 examine() { # examine CHECKSUM
@@ -232,7 +227,7 @@ examine() { # examine CHECKSUM
     [ -d "$tree" ] || { mkdir -p "$tree" && unpack "$(cat "$home/$1/kind")" "$home/$1/package" "$tree"; }
     program=$tree$agent/bin/raftkv-agent
     [ -e "$program" ] || program=$tree$single
-    "$program" --formats 2>/dev/null </dev/null || "$program" --version </dev/null
+    "$program" --formats </dev/null
     if [ -e "$(configuration)" ]; then
         complaints "$program" "$(configuration)"
         # Only root can run the unpacked program. The installed one finds the files that only root can read.
@@ -268,7 +263,7 @@ exceptions() { # exceptions CHECKSUM: prints the installation's side effects on 
 }
 install_agent() { # install_agent CHECKSUM
     now=$(installed)
-    if ! is_installed "$1"; then
+    if [ "$now" != "$1" ]; then
         [ -d "$home/$1" ] || fail "no package with checksum $1 was copied to this host"
         # Record the rollback target, unless this installation is itself a rollback.
         [ -z "$now" ] || [ "$(cat "$home/previous" 2>/dev/null)" = "$1" ] || echo "$now" >"$home/previous"
@@ -340,7 +335,7 @@ tidy() {
     before=$(previous)
     for kept in "$home"/*/; do
         case ${kept%/} in
-            "$home/$now" | "$home/${now%-*}" | "$home/$before") ;;
+            "$home/$now" | "$home/$before") ;;
             *) rm -rf "$kept" ;;
         esac
     done

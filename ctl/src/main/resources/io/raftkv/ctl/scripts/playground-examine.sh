@@ -1,3 +1,4 @@
 # shellcheck shell=sh
-# Prints the formats of the agent binary $1, or its version if it cannot report formats.
-"$1" --formats 2>/dev/null </dev/null || "$1" --version </dev/null
+# Prints an agent binary's formats, and then the errors in a configuration file. Arguments: PROGRAM FILE
+"$1" --formats </dev/null
+. ./playground-validate.sh

@@ -22,6 +22,8 @@ import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.api.cluster.RemovedNode;
 import io.raftkv.api.cluster.TransferRequest;
 import io.raftkv.api.cluster.TransferResponse;
+import io.raftkv.api.history.HistoryResolution;
+import io.raftkv.api.history.HistoryResponse;
 import io.raftkv.api.kv.RevisionsResponse;
 import io.raftkv.api.node.CacheStats;
 import io.raftkv.api.node.CompactResponse;
@@ -46,6 +48,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -314,7 +317,11 @@ public final class FakeAgent {
         return switch (path) {
             case "/health" ->
                 new HealthResponse(
-                        reasons.isEmpty() ? "healthy" : "degraded", id, reasons, vote.of(suffrage), problems);
+                        reasons.isEmpty() ? "healthy" : "degraded",
+                        id,
+                        reasons,
+                        vote.of(suffrage),
+                        reasons.isEmpty() ? List.of() : problems);
             case "/stats" -> stats();
             case "/admin/revisions" -> revisions(body);
             case "/admin/consul" -> {
@@ -346,6 +353,8 @@ public final class FakeAgent {
             case "/admin/hash" ->
                 new HashResponse(
                         id, applied, cluster.term, applied, DataDirectoryFixture.KEYS, DataDirectoryFixture.HASH);
+            case "/admin/history" ->
+                HistoryResponse.of(Instant.now(), null, HistoryResolution.HOUR, List.of(), List.of(), 0);
             case "/admin/audit" -> new AuditResponse(id, audit, false, 0);
             case "/ready" ->
                 new HealthResponse(

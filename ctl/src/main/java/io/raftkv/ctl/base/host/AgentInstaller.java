@@ -14,14 +14,9 @@ public interface AgentInstaller {
     /** Returns the checksum of the binary that the service starts, or empty if none is installed. */
     Optional<String> installed();
 
-    /**
-     * Returns whether the given binary is installed. Also accepts the shorter checksums in version 1.1 journals, which
-     * cover the code but not the rest of the package.
-     */
+    /** Returns whether the given binary is installed. */
     default boolean isInstalled(String checksum) {
-        return installed()
-                .filter(current -> current.equals(checksum) || current.startsWith(checksum + "-"))
-                .isPresent();
+        return installed().equals(Optional.of(checksum));
     }
 
     /** Returns the checksum of the previous binary, if it is still on the host. */
@@ -50,7 +45,7 @@ public interface AgentInstaller {
      * Returns the effective settings that the installed binary derives from this configuration file and the service's
      * environment.
      *
-     * @return empty if the agent would not start, or is version 1.0 or 1.1
+     * @return empty if the agent would not start
      */
     default Optional<ConfigResponse> settings(String configuration) {
         return Optional.empty();

@@ -14,8 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Manages the agent installed on a host, whether from a package, as a single file, or copied into place as in version
- * 1.0.0. Uploaded and replaced packages are kept on the host, each in a directory named after its checksum.
+ * Manages the agent installed on a host, whether from a package, as a single file, or as a directory tree. Uploaded and replaced packages are kept on the host, each in a directory named after its checksum.
  */
 final class HostAgentInstaller implements AgentInstaller {
     private static final String HOME = "/var/lib/raftkvctl";

@@ -1,8 +1,6 @@
 package io.raftkv.ctl.base.host;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.OfflineException;
-import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.datadir.DataLocation;
 import io.raftkv.datadir.DataMove;
 import io.raftkv.datadir.DataMover;
@@ -23,7 +21,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 
 /**
- * Moves data directories on a host by running its agent binary. If the binary is missing or too old, uploads the few
+ * Moves data directories on a host by running its agent binary. If the binary is missing, uploads the few
  * required classes and runs them with the host's Java.
  */
 public final class HostDataMover implements DataMover {
@@ -55,8 +53,8 @@ public final class HostDataMover implements DataMover {
         arguments.add(0, "move");
         try {
             agent.run(arguments, kept::add);
-        } catch (CtlException e) {
-            if (!isUnsupported(e)) {
+        } catch (HostException e) {
+            if (e.problem() != HostProblem.COMMAND_NOT_FOUND) {
                 throw e;
             }
             arguments.addAll(0, List.of("sh", "-c", ShellScript.load("move-data.sh")));
@@ -67,11 +65,6 @@ public final class HostDataMover implements DataMover {
                     kept::add);
         }
         return kept.stream().findFirst().map(Path::of);
-    }
-
-    private static boolean isUnsupported(CtlException e) {
-        return e.exitCode() == ExitCode.USAGE
-                || e instanceof HostException hostError && hostError.problem() == HostProblem.COMMAND_NOT_FOUND;
     }
 
     /** Writes the required classes as a JAR, reading them from the running JAR or an unpackaged build. */

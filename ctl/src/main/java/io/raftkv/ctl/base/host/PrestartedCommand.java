@@ -11,13 +11,12 @@ import java.util.function.LongConsumer;
 
 /**
  * An {@link OfflineAgentRunner} command that has been launched and waits for a start signal. Closing it before the
- * signal makes it exit. If it exits early, because the connection was lost or the binary does not support waiting, it
- * is run again.
+ * signal makes it exit. If it exits early, because the connection was lost, it is run again.
  */
 public final class PrestartedCommand implements Closeable {
     private static final String WAIT_OPTION = "--when-told";
 
-    /** The start signal, and the first word of each progress line. Agents before 1.4.0 accept any signal and print no progress. */
+    /** The start signal, and the first word of each progress line. */
     private static final String PROGRESS = "progress";
 
     private final OfflineAgentRunner agent;

@@ -1,8 +1,7 @@
 package io.raftkv.ctl.feature.doctor;
 
-import io.raftkv.api.ErrorCode;
+import io.raftkv.api.ExitCode;
 import io.raftkv.api.usage.UsageResponse;
-import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
@@ -11,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -52,7 +50,7 @@ final class ClientUsageCheck {
                 return Optional.empty();
             } catch (CtlException e) {
                 boolean needed = filling || node.metrics().orElseThrow().sum("kvstore_http_rejected_total") > 0;
-                return needed || !isExpected(e)
+                return needed || e.exitCode() != ExitCode.ACCESS_DENIED
                         ? Optional.of(node.id() + ": the clients' usage was not checked: " + e.getMessage())
                         : Optional.empty();
             }
@@ -78,12 +76,5 @@ final class ClientUsageCheck {
                 .flatMap(NodeFacts::metrics)
                 .map(metrics -> metrics.sum("raftkv_data_dir_size_bytes") - metrics.sum("raftkv_data_dir_free_bytes"))
                 .orElse(0.0);
-    }
-
-    /** Returns whether the agent is older than version 1.4, or the user is not an administrator. */
-    private static boolean isExpected(CtlException failure) {
-        return failure instanceof AgentException rejected
-                && Set.of(ErrorCode.UNKNOWN_PATH, ErrorCode.FORBIDDEN, ErrorCode.UNAUTHENTICATED)
-                        .contains(rejected.errorCode());
     }
 }

@@ -2,13 +2,10 @@ package io.raftkv.ctl.feature.doctor;
 
 import static io.raftkv.ctl.base.remedy.ActionKind.STOP_SERVICE;
 
-import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.ctl.base.client.AgentClient;
-import io.raftkv.ctl.base.client.AgentException;
-import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.client.RequestSender;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -66,8 +63,7 @@ final class FormerHostCheck {
             WhoAmIResponse caller = client.whoAmI();
             return caller.isAnybody() || caller.isAdministrator() ? new FormerHostClient(client).list() : List.of();
         } catch (CtlException e) {
-            boolean tooOld = e instanceof AgentException error && error.errorCode() == ErrorCode.UNKNOWN_PATH;
-            if (!tooOld && e.exitCode() != ExitCode.ACCESS_DENIED) {
+            if (e.exitCode() != ExitCode.ACCESS_DENIED) {
                 skipped.accept("former hosts were not checked: " + e.getMessage());
             }
             return List.of();
@@ -80,12 +76,13 @@ final class FormerHostCheck {
                 .withTls(invocation.context().tls());
         try (AgentClient agent = AgentClient.of(target, Optional.empty(), invocation.timeout())) {
             HealthResponse health = agent.health();
-            boolean fenced = LegacyMessageParser.problems(health).stream().anyMatch(RejoinAdvice::isNeeded);
             boolean old = agent.cluster()
                     .filter(tag -> tag.clusterId().equals(status.clusterId()))
                     .filter(tag -> !Objects.equals(tag.epoch(), status.epoch()))
                     .isPresent();
-            return old && !fenced ? Observation.OLD_CLUSTER : Observation.NO_CONFLICT;
+            return old && health.problems().stream().noneMatch(RejoinAdvice::isNeeded)
+                    ? Observation.OLD_CLUSTER
+                    : Observation.NO_CONFLICT;
         } catch (CtlException e) {
             return RequestSender.isCertificateRejected(e) || RequestSender.isTimeoutAfterConnecting(e)
                     ? Observation.UNIDENTIFIED

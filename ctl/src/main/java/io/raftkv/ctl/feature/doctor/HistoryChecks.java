@@ -10,7 +10,6 @@ import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistorySample;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.FindingCode;
-import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.service.history.Anomaly;
 import io.raftkv.ctl.service.history.AnomalyClassification;
@@ -312,19 +311,16 @@ final class HistoryChecks {
     private void noteMissingHistory() {
         Map<String, List<String>> byReason = new TreeMap<>();
         for (NodeHistory history : histories.minutes()) {
-            if (facts.node(history.id())
-                    .map(NodeFacts::status)
-                    .filter(NodeStatus::isUp)
-                    .isPresent()) {
-                history.missing()
-                        .map(reason -> reason.equals(NodeHistory.TOO_OLD)
-                                ? reason
-                                : "node history could not be read: " + reason)
-                        .ifPresent(reason -> byReason.computeIfAbsent(reason, none -> new ArrayList<>())
-                                .add(history.id()));
+            if (history.missing().isPresent()
+                    && facts.node(history.id())
+                            .filter(node -> node.status().isUp())
+                            .isPresent()) {
+                byReason.computeIfAbsent(history.missing().get(), none -> new ArrayList<>())
+                        .add(history.id());
             }
         }
-        byReason.forEach((reason, ids) -> remarks.add(String.join(", ", ids) + ": " + reason));
+        byReason.forEach(
+                (reason, ids) -> remarks.add(String.join(", ", ids) + ": node history could not be read: " + reason));
     }
 
     private boolean hasFinding(FindingCode code) {

@@ -31,13 +31,6 @@ record NodeDirectory(Path path) {
      */
     private static final String SINGLE_NODE_ELECTION_TIMEOUT = "100ms";
 
-    private static final String SERVER = "server:\n";
-    /**
-     * Prevents DNS rebinding, by which a web page can reach 127.0.0.1 under its own host name. Versions 1.0 and 1.1 do
-     * not start with this setting.
-     */
-    private static final String NAMES = "  names: [auto]\n";
-
     Path config() {
         return path.resolve("config.yaml");
     }
@@ -69,6 +62,8 @@ record NodeDirectory(Path path) {
         List<String> lines = new ArrayList<>(List.of(
                 "# Written by raftkvctl playground " + plan.name() + ".",
                 "server:",
+                // Prevents DNS rebinding, by which a web page can reach 127.0.0.1 under its own host name.
+                "  names: [auto]",
                 "  http_addr: \"" + node.httpAddress() + '"',
                 "storage:",
                 "  data_dir: \"" + data() + '"',
@@ -83,21 +78,6 @@ record NodeDirectory(Path path) {
         }
         lines.addAll(List.of("limits:", "  memory: 512MiB"));
         Files.write(config(), lines);
-    }
-
-    /** Configures the node to accept only its own host names from its next start. */
-    void restrictHostNames() throws IOException {
-        Files.writeString(config(), Files.readString(config()).replace(SERVER, SERVER + NAMES));
-    }
-
-    /**
-     * Returns the configuration without the setting that {@link #restrictHostNames} adds, or empty if the setting is
-     * absent.
-     */
-    Optional<String> configWithoutNames() throws IOException {
-        return Optional.of(Files.readString(config()))
-                .filter(text -> text.contains(NAMES))
-                .map(text -> text.replace(NAMES, ""));
     }
 
     private Map<String, Optional<String>> settings() {

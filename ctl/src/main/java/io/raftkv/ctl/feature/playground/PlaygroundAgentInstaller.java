@@ -1,17 +1,13 @@
 package io.raftkv.ctl.feature.playground;
 
-import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.ctl.base.host.AgentBinaryReport;
 import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
-import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.ShellScript;
-import io.raftkv.ctl.cli.InitialAccess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,9 +20,6 @@ import java.util.Optional;
 final class PlaygroundAgentInstaller implements AgentInstaller {
     /** Allows for a busy machine, on which all nodes are checked at once and each check starts several JVMs. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
-
-    private static final String EXAMINE = ShellScript.load("playground-examine.sh");
-    private static final String VALIDATE = ShellScript.load("playground-validate.sh");
 
     private final Playground playground;
     private final PlaygroundNode node;
@@ -79,46 +72,13 @@ final class PlaygroundAgentInstaller implements AgentInstaller {
 
     @Override
     public AgentBinaryReport inspect(String mark) {
-        Path configuration = playground.filesOf(node).config();
-        AgentBinaryReport report =
-                AgentBinaryReport.parse(node.id(), run(EXAMINE + VALIDATE, mark, configuration.toString()));
-        if (InitialAccess.supportsTokens(report.program())) {
-            return report;
-        }
-        try {
-            Optional<String> compatibleConfig = playground.filesOf(node).configWithoutNames();
-            if (compatibleConfig.isEmpty()) {
-                return report;
-            }
-            Path tempConfig = Files.createTempFile(configuration.getParent(), "config", ".yaml");
-            try {
-                Files.writeString(tempConfig, compatibleConfig.get());
-                return new AgentBinaryReport(
-                        report.program(),
-                        run(VALIDATE, mark, tempConfig.toString()).stream()
-                                .map(problem -> problem.replace(tempConfig.toString(), configuration.toString()))
-                                .toList());
-            } finally {
-                Files.delete(tempConfig);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** @return the binary's version and formats, or empty if it does not report them */
-    static Optional<AgentBinaryInfo> formatsOf(Path program) {
-        try {
-            return Optional.of(AgentBinaryReport.parse(Host.THIS_MACHINE, run(EXAMINE, program.toString(), ""))
-                    .program());
-        } catch (HostException notRunnable) {
-            return Optional.empty();
-        }
+        String configuration = playground.filesOf(node).config().toString();
+        return AgentBinaryReport.parse(node.id(), run(ShellScript.load("playground-examine.sh"), mark, configuration));
     }
 
     @Override
     public List<String> validate(String configuration) {
-        return run(VALIDATE, currentBinary().toString(), configuration);
+        return run(ShellScript.load("playground-validate.sh"), currentBinary().toString(), configuration);
     }
 
     private static List<String> run(String script, String program, String configuration) {
@@ -152,22 +112,11 @@ final class PlaygroundAgentInstaller implements AgentInstaller {
         try {
             Path next = Path.of(mark);
             if (!next.equals(currentBinary())) {
-                NodeDirectory files = playground.filesOf(node);
-                Optional<String> compatibleConfig = files.configWithoutNames();
-                if (compatibleConfig.isPresent() && isKnownToPredateHostNames(next)) {
-                    Files.writeString(files.config(), compatibleConfig.get());
-                }
-                files.switchBinary(currentBinary(), next);
+                playground.filesOf(node).switchBinary(currentBinary(), next);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static boolean isKnownToPredateHostNames(Path program) {
-        return formatsOf(program)
-                .filter(info -> !InitialAccess.supportsTokens(info))
-                .isPresent();
     }
 
     @Override

@@ -1,14 +1,10 @@
 package io.raftkv.ctl.feature.playground;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.ConsulSettings;
-import io.raftkv.api.node.AgentBinaryInfo;
-import io.raftkv.command.FormatVersions;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.ConsulAdminClient;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.CommandReport;
-import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.util.ShellCommand;
@@ -28,7 +24,7 @@ record PlaygroundConsulAccess(String address, String datacenter, String caFile, 
         try (AgentClient client =
                 AgentClient.of(context, context.tokenFile().map(GlobalOptions::readToken), invocation.timeout())) {
             ConsulAdminClient consul = new ConsulAdminClient(client);
-            ConsulSettings settings = consul.settings().orElseThrow(PlaygroundConsulAccess::agentTooOld);
+            ConsulSettings settings = consul.settings().orElseThrow();
             String datacenter = settings.enabled() ? settings.datacenter() : ConsulSettings.DEFAULT_DATACENTER;
             if (!settings.enabled()) {
                 consul.enable(datacenter);
@@ -42,19 +38,6 @@ record PlaygroundConsulAccess(String address, String datacenter, String caFile, 
                     context.tls().ca().map(Path::toString).orElse(null),
                     context.tokenFile().map(Path::toString).orElse(null));
         }
-    }
-
-    static void requireSupport(AgentBinaryInfo agent) {
-        if (!agent.canRead("command", FormatVersions.CONSUL)) {
-            throw agentTooOld();
-        }
-    }
-
-    private static CtlException agentTooOld() {
-        return new CtlException(
-                ExitCode.REFUSED,
-                "the playground's agent is too old for the Consul API",
-                "omit --consul, or use a newer agent");
     }
 
     /** Adds shell commands that configure a client. They read the token from its file, so the token is not printed. */

@@ -7,8 +7,6 @@ import io.raftkv.api.Role;
 import io.raftkv.api.access.CreateTokenRequest;
 import io.raftkv.api.access.Grant;
 import io.raftkv.api.access.TokenSecretFormat;
-import io.raftkv.api.node.AgentBinaryInfo;
-import io.raftkv.command.FormatVersions;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.StagedSecretFile;
@@ -43,15 +41,6 @@ import java.util.Optional;
 record PlaygroundEtcdAccess(List<String> endpoints, String caFile, String certificateFile) {
     private static final String CLIENT_NAME = "playground-etcd";
     private static final Duration VALIDITY = Duration.ofDays(3650);
-
-    static void requireSupport(AgentBinaryInfo agent) {
-        if (!agent.canRead("command", FormatVersions.HISTORY)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    "the playground's agent is too old for the etcd API",
-                    "omit --etcd, or use a newer agent");
-        }
-    }
 
     /** Configures the ports of a playground that has not started yet. With TLS, they require a client certificate. */
     static void prepare(Playground playground) throws IOException {

@@ -3,7 +3,6 @@ package io.raftkv.ctl.feature.playground;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.ctl.base.context.LearnedClusterIds;
 import io.raftkv.ctl.base.host.AgentBinaryLocator;
 import io.raftkv.ctl.base.output.CtlException;
@@ -100,27 +99,10 @@ final class PlaygroundStartCommand extends CtlCommand {
         Map<String, String> environment = invocation.environment();
         PlaygroundContextUpdater.requireNameAvailable(location.name(), invocation.contextStore());
         Path agent = AgentBinaryLocator.find(environment);
-        Optional<AgentBinaryInfo> program =
-                // If the binary cannot run, the node's log reports the cause.
-                PlaygroundAgentInstaller.formatsOf(agent);
-        if (access != null && access.isSecured()) {
-            program.ifPresent(known -> InitialAccess.requireSecurable(known, "omit --access, or use a newer agent"));
-        }
-        if (consul) {
-            program.ifPresent(PlaygroundConsulAccess::requireSupport);
-        }
-        if (etcd) {
-            program.ifPresent(PlaygroundEtcdAccess::requireSupport);
-        }
         Playground playground = Playground.create(location.directory(environment), location.name(), agent, count);
         try (FailedStartCleanup guard = new FailedStartCleanup(playground, location, environment)) {
             location.register(environment);
             invocation.output().verbose("its files are in " + playground.directory());
-            if (program.filter(InitialAccess::supportsTokens).isPresent()) {
-                for (PlaygroundNode node : playground.nodes()) {
-                    playground.filesOf(node).restrictHostNames();
-                }
-            }
             SecuredPlaygroundSetup securedSetup = new SecuredPlaygroundSetup(invocation, playground);
             if (access != null && access.isSecured()) {
                 securedSetup.prepare();

@@ -1,9 +1,9 @@
 package io.raftkv.ctl.feature.playground;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.node.HealthResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Deadline;
-import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.CtlException;
@@ -95,7 +95,7 @@ final class ReadinessWaiter {
 
     /** Returns the reason that the node is fenced and will never become ready, if any. */
     private Optional<String> fenceReason(PlaygroundNode node) {
-        return query(node, AgentClient::health).map(LegacyMessageParser::problems).orElse(List.of()).stream()
+        return query(node, AgentClient::health).map(HealthResponse::problems).orElse(List.of()).stream()
                 .filter(RejoinAdvice::isNeeded)
                 .map(RejoinAdvice::describeProblem)
                 .findFirst();

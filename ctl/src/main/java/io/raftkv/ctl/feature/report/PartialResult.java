@@ -10,7 +10,7 @@ import java.util.SortedMap;
  * Data collected from several sources, such as the nodes, some of which may have been unavailable.
  *
  * @param gaps the reasons for missing or incomplete data
- * @param failed whether a source that should have responded did not; an unconfigured or outdated source is not a
+ * @param failed whether a source that should have responded did not; an unconfigured source is not a
  *     failure
  * @param answered whether any source responded
  */

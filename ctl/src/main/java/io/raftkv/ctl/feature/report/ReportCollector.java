@@ -160,9 +160,7 @@ final class ReportCollector {
                     nodeHistory.id(),
                     nodeHistory
                             .missing()
-                            .<PartialResult<NodeHistory>>map(reason -> reason.equals(NodeHistory.TOO_OLD)
-                                    ? PartialResult.absent(reason)
-                                    : PartialResult.failure(ReportValueFormat.redact(reason)))
+                            .map(reason -> PartialResult.<NodeHistory>failure(ReportValueFormat.redact(reason)))
                             .orElse(PartialResult.of(List.of(nodeHistory))));
         }
         return PartialResult.ofNodes(results);
@@ -315,9 +313,10 @@ final class ReportCollector {
         try {
             return query.apply(node.id(), invocation.agentOf(status, node));
         } catch (CtlException e) {
-            return e instanceof AgentException refusal && refusal.errorCode() == ErrorCode.UNKNOWN_PATH
-                    ? PartialResult.absent("the agent is too old to report this information")
-                    : PartialResult.failure(describe(e).replace(node.id() + ": ", ""));
+            String reason = describe(e).replace(node.id() + ": ", "");
+            // A node whose audit log is disabled does not serve its route.
+            boolean disabled = e instanceof AgentException refusal && refusal.errorCode() == ErrorCode.UNKNOWN_PATH;
+            return disabled ? PartialResult.absent(reason) : PartialResult.failure(reason);
         }
     }
 }

@@ -90,10 +90,7 @@ final class NodeBundleParts {
                 part("stats.json", partBuffer -> partBuffer.appendJson(query(AgentClient::stats))),
                 part("config.json", partBuffer -> partBuffer.appendJson(Redactor.redactSettings(settings()))),
                 part("metrics.txt", partBuffer -> partBuffer.appendText(query(AgentClient::metrics))),
-                part(
-                        "threads.txt",
-                        partBuffer -> partBuffer.appendText(
-                                query(AgentClient::threads, "thread dumps require version 1.2 or later"))),
+                part("threads.txt", partBuffer -> partBuffer.appendText(query(AgentClient::threads))),
                 part("audit.jsonl", this::audit),
                 part("events.jsonl", partBuffer -> hourlyHistory().events().forEach(partBuffer::appendJsonLine)),
                 part(
@@ -108,22 +105,18 @@ final class NodeBundleParts {
         return new BundlePart(node.id(), directory, name, source);
     }
 
-    private <T> T query(Function<AgentClient, T> request) {
-        return query(request, "not supported by this agent version");
-    }
-
     /**
      * Queries the agent even if the node is considered down, because a node that is merely slow has the most useful
      * data.
      */
-    private <T> T query(Function<AgentClient, T> request, String unsupportedMessage) {
+    private <T> T query(Function<AgentClient, T> request) {
         if (node.http() == null) {
             throw missing("the node's address is unknown");
         }
         try {
             return request.apply(invocation.agentOf(status, node));
         } catch (AgentException error) {
-            throw missing(error.errorCode() == ErrorCode.UNKNOWN_PATH ? unsupportedMessage : describe(error));
+            throw missing(describe(error));
         } catch (CtlException e) {
             throw RequestSender.isResponseTimeout(e)
                     ? new CtlException(
@@ -133,6 +126,9 @@ final class NodeBundleParts {
     }
 
     private static String describe(AgentException error) {
+        if (error.errorCode() == ErrorCode.UNKNOWN_PATH) {
+            return error.getMessage(); // the audit log is disabled
+        }
         return error.exitCode() == ExitCode.ACCESS_DENIED
                 ? "access was denied (" + error.code() + "); use an administrator's token"
                 : "the agent returned " + error.code();

@@ -85,9 +85,9 @@ final class TimelineCollector {
         return Stream.concat(gaps.stream(), toleratedGaps.stream()).toList();
     }
 
-    /** Returns whether every source that still exists and supports the query has responded. */
+    /** Returns whether every source that still exists  has responded. */
     boolean isComplete() {
-        return gaps.stream().allMatch(gap -> gap.reason().equals(NodeHistory.TOO_OLD));
+        return gaps.isEmpty();
     }
 
     /**

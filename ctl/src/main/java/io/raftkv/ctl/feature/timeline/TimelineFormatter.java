@@ -164,9 +164,7 @@ record TimelineFormatter(
     List<String> notes() {
         Map<String, List<String>> nodesByNote = new LinkedHashMap<>();
         for (TimelineGap gap : gaps) {
-            String note = gap.reason().equals(NodeHistory.TOO_OLD)
-                    ? gap.reason()
-                    : gap.part() + (gap.part().equals("event log") ? " incomplete: " : " missing: ") + gap.reason();
+            String note = gap.part() + (gap.part().equals("event log") ? " incomplete: " : " missing: ") + gap.reason();
             nodesByNote.computeIfAbsent(note, any -> new ArrayList<>()).add(gap.source());
         }
         for (NodeHistory history : sources.hours()) {

@@ -84,7 +84,7 @@ public record ClusterNote(String code, String evidence, String remedy) {
     private static boolean allowsAnonymous(AgentClient agent) {
         try {
             return agent.whoAmI().kind().equals("none");
-        } catch (CtlException securedOrUnsupported) {
+        } catch (CtlException secured) {
             return false;
         }
     }

@@ -29,9 +29,7 @@ public record FormerHostClient(AgentClient client) {
         host.location().invalidField().ifPresent(field -> {
             throw new CtlException(ExitCode.REFUSED, "its " + field + " contains unsupported characters");
         });
-        if (!new RecordClient(client).put(PREFIX + host.name(), host)) {
-            throw new CtlException(ExitCode.REFUSED, "the agents are too old to store records");
-        }
+        new RecordClient(client).put(PREFIX + host.name(), host);
     }
 
     public void delete(FormerHost host) {

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The replicated event log, which also covers nodes that are down or gone. It is empty for agents older than 1.3.
+ * The replicated event log, which also covers nodes that are down or gone.
  *
  * @param records the records, oldest first
  * @param limits the periods in which a size or rate limit was reached

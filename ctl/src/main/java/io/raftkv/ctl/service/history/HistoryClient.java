@@ -1,12 +1,9 @@
 package io.raftkv.ctl.service.history;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.raftkv.api.ErrorCode;
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.history.HistoryResponse;
 import io.raftkv.ctl.base.client.AgentClient;
-import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.cluster.AgentClientProvider;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -59,11 +56,7 @@ public final class HistoryClient {
                             context.node(node.id()).map(entry -> fetchFromFiles(access, entry, nodeHistoryQuery)))
                     .orElseGet(() -> NodeHistory.unavailable(node.id(), "the node " + node.describeOutage()));
         } catch (CtlException e) {
-            boolean tooOld = e instanceof AgentException agentError
-                    ? agentError.errorCode() == ErrorCode.UNKNOWN_PATH
-                    : e.exitCode() == ExitCode.USAGE;
-            return NodeHistory.unavailable(
-                    node.id(), tooOld ? NodeHistory.TOO_OLD : e.getMessage().replace(node.id() + ": ", ""));
+            return NodeHistory.unavailable(node.id(), e.getMessage().replace(node.id() + ": ", ""));
         }
     }
 

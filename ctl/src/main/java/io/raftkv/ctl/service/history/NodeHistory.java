@@ -27,8 +27,6 @@ public record NodeHistory(
         Optional<Instant> oldest,
         Duration clockAhead,
         Optional<String> missing) {
-    /** The reason reported for agents of version 1.0 or 1.1. */
-    public static final String TOO_OLD = "node history requires version 1.2 or later";
 
     private static final Set<String> LEADERSHIP_EVENTS = Set.of(
             HistoryEvent.LEADER_WON, HistoryEvent.LEADER_LOST, HistoryEvent.NO_LEADER, HistoryEvent.LEADER_FOUND);

@@ -20,10 +20,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests data moves on a host whose agent may lack the {@code offline move} command. Local commands replace SSH. */
+/** Tests data moves on a host that may have no agent. Local commands replace SSH. */
 final class HostDataMoverTest {
     @TempDir
     private Path directory;
@@ -58,11 +56,9 @@ final class HostDataMoverTest {
         return NodeFileAccess.of(new Host("node1", runner, false)).data(location);
     }
 
-    /** The scripts simulate a version 1.1 agent, which rejects the command, and an agent that is not installed. */
-    @ParameterizedTest
-    @ValueSource(strings = {"echo \"raftkv-agent: Unmatched arguments (see --help)\" >&2; exit 2", "exit 127"})
-    void shouldMoveDataWhenAgentLacksMoveCommand(String script) throws IOException {
-        installFakeAgent(script);
+    @Test
+    void shouldMoveDataWhenAgentIsNotInstalled() throws IOException {
+        installFakeAgent("exit 127");
         dataDirectory().move(DataMove.SET_ASIDE);
         assertThat(location.aside().orElseThrow().resolve("old")).hasContent("x");
         dataDirectory().move(DataMove.PROVIDE);

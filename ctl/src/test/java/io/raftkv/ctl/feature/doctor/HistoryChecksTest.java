@@ -198,7 +198,7 @@ class HistoryChecksTest {
 
     @Test
     void shouldOnlyAddNoteForNodesWithoutHistory() {
-        others.add(NodeHistory.unavailable("node1", NodeHistory.TOO_OLD));
+        others.add(NodeHistory.unavailable("node1", "timed out"));
         others.add(NodeHistory.unavailable("node3", "this token may not"));
 
         assertThat(check())
@@ -206,7 +206,7 @@ class HistoryChecksTest {
                         List.of(),
                         List.of(
                                 "node3: node history could not be read: this token may not",
-                                "node1: node history requires version 1.2 or later")));
+                                "node1: node history could not be read: timed out")));
     }
 
     @Test

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
-import io.raftkv.ctl.service.history.NodeHistory;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,10 +62,10 @@ final class HtmlReportRendererTest {
 
     @Test
     void shouldExplainMissingPlots() throws IOException {
-        ClusterReportFixture.NODES.forEach(node -> cluster.historyErrors.put(node, NodeHistory.TOO_OLD));
+        ClusterReportFixture.NODES.forEach(node -> cluster.historyErrors.put(node, "the node is down"));
 
         assertThat(cluster.html())
-                .contains("node1, node2, node3: node history requires version 1.2 or later")
+                .contains("node1, node2, node3: the node is down")
                 .doesNotContain("<svg");
     }
 

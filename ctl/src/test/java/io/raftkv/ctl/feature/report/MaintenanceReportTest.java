@@ -18,7 +18,6 @@ import io.raftkv.ctl.service.audit.MassChange;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.diagnosis.StalledBackup;
 import io.raftkv.ctl.service.history.FiredAlert;
-import io.raftkv.ctl.service.history.NodeHistory;
 import io.raftkv.ctl.service.kit.KitState;
 import io.raftkv.ctl.service.kit.KitStatus;
 import java.nio.file.Files;
@@ -84,7 +83,7 @@ final class MaintenanceReportTest {
 
     @Test
     void shouldNotRateItemAsGoodWithoutData() {
-        cluster.historyErrors.put("node2", NodeHistory.TOO_OLD);
+        cluster.historyErrors.put("node2", "the node is down");
         cluster.repositories = PartialResult.absent("no repository was given");
         cluster.alerts = PartialResult.absent("no Prometheus");
 
@@ -97,8 +96,7 @@ final class MaintenanceReportTest {
                         ChecklistItem.BACKUPS,
                         ChecklistItem.RESTORE,
                         ChecklistItem.CAPACITY);
-        assertThat(cluster.item(ChecklistItem.ERRORS).notSeen())
-                .containsExactly("node2: node history requires version 1.2 or later");
+        assertThat(cluster.item(ChecklistItem.ERRORS).notSeen()).containsExactly("node2: the node is down");
         assertThat(cluster.report().exitCode()).isEqualTo(ExitCode.OK);
 
         cluster.tokens = PartialResult.failure("forbidden");

@@ -44,7 +44,7 @@ final class SupportBundleCommandTest {
     private Path out;
 
     @Test
-    void shouldListPartsUnavailableFromOldAgentsOrWithoutInventory() throws Exception {
+    void shouldListPartsUnavailableFromStoppedNodesOrWithoutInventory() throws Exception {
         Path archive = out.resolve("b.tar.gz");
         try (FakeCluster cluster = FakeCluster.of(2)) {
             cluster.node(1).configure("auth.jwt_secret", "***a1b2", "file", false);
@@ -60,8 +60,6 @@ final class SupportBundleCommandTest {
             assertThat(List.of(run.out(), bundle.text("README.txt")))
                     .allSatisfy(text -> assertThat(text)
                             .contains(
-                                    "node1: events.jsonl, minutes.csv, hours.csv: node history requires version 1.2 or later",
-                                    "node1: threads.txt: thread dumps require version 1.2 or later",
                                     "node1: service.json, agent.log: the node is not in the context's inventory",
                                     "node2: version.json, health.json",
                                     "Excluded"));
@@ -188,8 +186,8 @@ final class SupportBundleCommandTest {
 
         assertThat(CollectedPart.collectAll(Collections.nCopies(count, hanging), Duration.ofSeconds(1)))
                 .hasSize(count)
-                .containsOnly(
-                        new CollectedPart(hanging, "first line\n", false, Optional.of("not finished within 1.0s"), true));
+                .containsOnly(new CollectedPart(
+                        hanging, "first line\n", false, Optional.of("not finished within 1.0s"), true));
     }
 
     @Test

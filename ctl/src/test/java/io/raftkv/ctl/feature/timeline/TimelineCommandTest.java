@@ -33,11 +33,7 @@ final class TimelineCommandTest {
             CtlRun withoutPrometheus = run(cluster, "timeline", "--prometheus", "127.0.0.1:1", "--timeout", "300ms");
 
             assertThat(run.code()).isEqualTo(ExitCode.OK);
-            assertThat(run.out())
-                    .startsWith("# Timeline of endpoints, ")
-                    .contains(
-                            ": kv delete \\<b\\>\\|",
-                            "- node1, node2, node3: node history requires version 1.2 or later");
+            assertThat(run.out()).startsWith("# Timeline of endpoints, ").contains(": kv delete \\<b\\>\\|");
             assertThat(withoutPrometheus.code()).isEqualTo(ExitCode.PARTIAL);
             assertThat(withoutPrometheus.out()).contains("kv delete", "prometheus: alerts missing");
         }
