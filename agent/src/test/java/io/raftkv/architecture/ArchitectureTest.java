@@ -79,6 +79,15 @@ final class ArchitectureTest {
     }
 
     @Test
+    void shouldLeaveHttpCoreToRaftkvctl() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.apache.hc..")
+                .check(AGENT);
+    }
+
+    @Test
     void shouldApplyWithoutFilesNetworkOrThreads() {
         noClasses()
                 .that()

@@ -6,7 +6,11 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.function.LongConsumer;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
@@ -20,7 +24,8 @@ public final class BackupStream implements Closeable {
     private final Endpoint endpoint;
     private final StreamedReply reply;
     private final boolean compress;
-    private final Sha256 uncompressedDigest = new Sha256();
+    /** Digests the bytes that the agent sent, if they differ from the compressed copy. */
+    private final MessageDigest uncompressedDigest = Sha256.newDigest();
 
     /** @param compress whether the agent sends an uncompressed archive, which is compressed while it is copied */
     BackupStream(Endpoint endpoint, StreamedReply reply, boolean compress) {
@@ -46,16 +51,14 @@ public final class BackupStream implements Closeable {
      * @throws IOException if writing to {@code target} fails
      */
     public void copyTo(OutputStream target, LongConsumer progress) throws IOException {
-        if (compress) {
-            compressTo(target, progress);
+        if (!compress) {
+            decompress(new CopiedBody(target, progress), OutputStream.nullOutputStream());
             return;
         }
-        byte[] buffer = new byte[BUFFER_BYTES];
-        long copied = 0;
-        for (int count = read(buffer, 0, BUFFER_BYTES); count >= 0; count = read(buffer, 0, BUFFER_BYTES)) {
-            target.write(buffer, 0, count);
-            copied += count;
-            progress.accept(copied);
+        try (FastGzipStream compressed = new FastGzipStream(target)) {
+            OutputStream digested = new DigestOutputStream(OutputStream.nullOutputStream(), uncompressedDigest);
+            decompress(new CopiedBody(digested, progress), compressed);
+            compressed.finish();
         }
     }
 
@@ -65,21 +68,23 @@ public final class BackupStream implements Closeable {
      * @throws BackupTransferException if they differ
      */
     public void verifyChecksum(String sha256) throws BackupTransferException {
-        String sent = reply.trailers().get("x-raftkv-backup-sha256");
-        if (sent != null && !sent.equals(compress ? uncompressedDigest.hex() : sha256)) {
+        String received = compress ? HexFormat.of().formatHex(uncompressedDigest.digest()) : sha256;
+        if (!reply.trailer("X-Raftkv-Backup-SHA256").orElse(received).equals(received)) {
             throw new BackupTransferException(
                     "the backup from " + endpoint + " was corrupted in transit (checksum mismatch)", null);
         }
     }
 
-    private void compressTo(OutputStream target, LongConsumer progress) throws IOException {
-        InputStream body = new UncompressedBody(progress);
-        try (InputStream tar = new GZIPInputStream(body, BUFFER_BYTES);
-                FastGzipStream compressed = new FastGzipStream(target)) {
-            tar.transferTo(compressed);
+    /** Only the gzip format shows whether the archive is complete, because a proxy may end a cut-off response normally. */
+    private void decompress(CopiedBody body, OutputStream target) throws IOException {
+        try (InputStream tar = new GZIPInputStream(body, BUFFER_BYTES)) {
+            tar.transferTo(target);
             body.transferTo(OutputStream.nullOutputStream()); // the checksum trailer follows the body
-            compressed.finish();
-        } catch (ZipException | EOFException e) {
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        } catch (EOFException e) {
+            throw new BackupTransferException("the backup from " + endpoint + " was cut off before its end", e);
+        } catch (ZipException e) {
             throw new BackupTransferException("the backup from " + endpoint + " was corrupted in transit", e);
         }
     }
@@ -100,30 +105,42 @@ public final class BackupStream implements Closeable {
         reply.connection().close();
     }
 
-    /** Digests the bytes that the agent sent, because they differ from the compressed copy. */
-    private final class UncompressedBody extends InputStream {
+    /** Copies the body while it is read. Errors are unchecked, because gzip ignores an error between two members. */
+    private final class CopiedBody extends InputStream {
+        private final OutputStream copy;
         private final LongConsumer progress;
         private long receivedBytes;
 
-        UncompressedBody(LongConsumer progress) {
+        CopiedBody(OutputStream copy, LongConsumer progress) {
+            this.copy = copy;
             this.progress = progress;
         }
 
         @Override
-        public int read() throws IOException {
+        public int read() {
             byte[] one = new byte[1];
             return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
         }
 
         @Override
-        public int read(byte[] buffer, int offset, int length) throws IOException {
-            int count = BackupStream.this.read(buffer, offset, length);
-            if (count > 0) {
-                uncompressedDigest.update(buffer, offset, count);
-                receivedBytes += count;
-                progress.accept(receivedBytes);
+        public int read(byte[] buffer, int offset, int length) {
+            try {
+                int count = BackupStream.this.read(buffer, offset, length);
+                if (count > 0) {
+                    copy.write(buffer, offset, count);
+                    receivedBytes += count;
+                    progress.accept(receivedBytes);
+                }
+                return count;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
-            return count;
+        }
+
+        /** Makes gzip look for another member even if that member has not arrived yet. */
+        @Override
+        public int available() {
+            return 1;
         }
     }
 

@@ -56,6 +56,7 @@ public final class ExportStream {
             reply.connection().close();
             return new KeysResponse(keys, keys.size(), false, null, null, revision);
         } catch (IOException e) {
+            reply.connection().close();
             throw new UncheckedIOException(e);
         }
     }

@@ -21,6 +21,6 @@ record HttpCall(String method, String target, Map<String, String> headers, byte[
 
     /** Returns whether the request is read-only and therefore safe to retry. */
     boolean isRead() {
-        return method.equals("GET") || method.equals("HEAD") || target.startsWith(BatchGetRequest.PATH);
+        return method.equals("GET") || target.startsWith(BatchGetRequest.PATH);
     }
 }

@@ -1,7 +1,11 @@
 package io.raftkv.ctl.base.client;
 
+import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpResponse;
 
 /**
  * An HTTP response.
@@ -9,6 +13,14 @@ import java.util.Optional;
  * @param headers the headers by lowercase name
  */
 record HttpReply(int status, Map<String, String> headers, byte[] body) {
+    static HttpReply of(HttpResponse head, byte[] body) {
+        Map<String, String> headers = new HashMap<>();
+        for (Header header : head.getHeaders()) {
+            headers.put(header.getName().toLowerCase(Locale.ROOT), header.getValue());
+        }
+        return new HttpReply(head.getCode(), headers, body);
+    }
+
     Optional<String> header(String lowerCaseName) {
         return Optional.ofNullable(headers.get(lowerCaseName));
     }

@@ -64,7 +64,7 @@ public final class PrometheusClient implements Closeable {
                 .map(text -> Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)))
                 .map(text -> Map.of("Authorization", "Basic " + text))
                 .orElse(Map.of());
-        this.transport = new SocketTransport(TlsSockets.withSystemAuthorities(tls));
+        this.transport = new SocketTransport(TlsSockets.withSystemAuthorities(tls)::handshake);
         this.timeout = timeout;
     }
 

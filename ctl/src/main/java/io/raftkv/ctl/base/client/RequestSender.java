@@ -363,8 +363,13 @@ public final class RequestSender {
         if (waiting.isPresent()) {
             return startupError(endpoint, waiting.get());
         }
-        // A proxy's own rejection, such as 401 or 413, means what an agent's would. Its 404 says nothing about the
-        // agent.
+        if (status == 413) {
+            return new AgentException(
+                    ErrorCode.TOO_LARGE,
+                    "the request is too large for the proxy at " + endpoint
+                            + "; raise the proxy's limit, such as nginx's client_max_body_size");
+        }
+        // A proxy's own rejection, such as 401, means what an agent's would. Its 404 says nothing about the agent.
         if (status >= 400 && status < PROXY_STATUS_MIN && (tagged || status != 404)) {
             return new AgentException(
                     codeOf(status), "the response has HTTP status " + status + " and no error message");

@@ -12,15 +12,12 @@ import javax.net.ssl.SSLException;
 public final class TlsHandshakeException extends TransportException {
     private static final long serialVersionUID = 1L;
 
-    private final String remedy;
-
     TlsHandshakeException(Endpoint endpoint, SSLException cause) {
         this(diagnose(endpoint, cause), cause);
     }
 
     private TlsHandshakeException(Diagnosis diagnosis, SSLException cause) {
-        super(RequestEffect.NONE, false, diagnosis.message(), cause);
-        this.remedy = diagnosis.remedy();
+        super(RequestEffect.NONE, false, diagnosis.message(), diagnosis.remedy(), cause);
     }
 
     private record Diagnosis(String message, String remedy) {}
@@ -59,10 +56,5 @@ public final class TlsHandshakeException extends TransportException {
 
     private static Stream<Throwable> causes(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
-    }
-
-    @Override
-    String remedy() {
-        return remedy;
     }
 }

@@ -84,7 +84,7 @@ final class BackupFailuresIT {
         ROLE_TOO_LOW(ExitCode.ACCESS_DENIED, "FORBIDDEN"),
         NODE_FENCED(ExitCode.REFUSED, "SUPERSEDED"),
         UNREACHABLE(ExitCode.REFUSED, "no suitable source node"),
-        TRUNCATED_RESPONSE(ExitCode.FAILURE, "the response ended after"),
+        TRUNCATED_RESPONSE(ExitCode.FAILURE, "was cut off"),
         DISK_FULL(ExitCode.NO_ROOM, "bytes"),
         READ_ONLY(ExitCode.NOT_WRITABLE, "mounted read-only"),
         NOT_MOUNTED(ExitCode.NOT_FOUND, "its disk is not mounted"),

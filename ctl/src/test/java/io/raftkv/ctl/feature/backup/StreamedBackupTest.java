@@ -154,12 +154,12 @@ final class StreamedBackupTest {
         CtlRun run = create();
 
         assertThat(run.code()).isEqualTo(ExitCode.FAILURE);
-        assertThat(run.err()).contains("the response ended after");
+        assertThat(run.err()).contains("was cut off");
         assertThat(filesInTargetDirectory()).isEmpty();
     }
 
     @Test
-    void shouldRejectTruncatedArchiveInCompleteResponse() throws Exception {
+    void shouldReportTruncatedArchiveInCompleteResponseAsCutOff() throws Exception {
         byte[] shorter = Arrays.copyOf(archive, archive.length - 1);
         for (int number = 1; number <= 3; number++) {
             cluster.node(number).backup(shorter, shorter.length);
@@ -167,7 +167,8 @@ final class StreamedBackupTest {
 
         CtlRun run = create();
 
-        assertThat(run.code()).isEqualTo(ExitCode.DAMAGED);
+        assertThat(run.code()).isEqualTo(ExitCode.FAILURE);
+        assertThat(run.err()).contains("was cut off").doesNotContain("use another backup");
         assertThat(filesInTargetDirectory()).isEmpty();
     }
 
