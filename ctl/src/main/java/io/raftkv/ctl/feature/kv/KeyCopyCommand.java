@@ -105,7 +105,7 @@ abstract class KeyCopyCommand extends CtlCommand {
                     ExitCode.REFUSED, "this would overwrite " + occupied.describe("existing"), "--overwrite");
         }
         String title = (move ? "Move " : "Copy ") + source + " to " + target;
-        return update.confirm(change, title, List.of(), prefix && (move || overwrite))
+        return update.confirm(change, title, prefix && (move || overwrite))
                 ? update.write(acceptIncomplete, Optional::empty)
                 : ExitCode.OK;
     }

@@ -70,13 +70,6 @@ record KeyHistoryPlan(
         return new KeyHistoryPlan(others, liveWal, since, afterIndex, until);
     }
 
-    /** Returns a plan for a node that can provide only its current state, so that its log must follow a backup. */
-    KeyHistoryPlan withoutOlderStates() {
-        Optional<LiveWalRange> log = liveWal.map(
-                whole -> new LiveWalRange(whole.epoch(), Math.max(whole.firstIndex(), 2), whole.sizeBytes()));
-        return new KeyHistoryPlan(entries, log, since, afterIndex, until);
-    }
-
     KeyHistoryPlan withoutLiveLog() {
         return new KeyHistoryPlan(entries, Optional.empty(), since, afterIndex, until);
     }

@@ -1,7 +1,6 @@
 package io.raftkv.ctl.feature.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupExtractor;
 import io.raftkv.backup.BackupInvalidException;
@@ -9,7 +8,6 @@ import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.backup.RestoreTarget;
-import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.BackupTransferException;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
@@ -49,8 +47,6 @@ final class KeyHistoryReader {
     private Optional<KeyHistoryPosition> position = Optional.empty();
     private long reportedNanos = System.nanoTime();
     private boolean incomplete;
-    /** True if the node can provide states older than its current state. */
-    private boolean olderStatesSupported = true;
     /** The period that contains the changes of which only the result is known. */
     private KeyHistoryGap currentGap;
 
@@ -222,17 +218,11 @@ final class KeyHistoryReader {
                     archives.isEmpty()
                             ? Optional.empty()
                             : Optional.of(archives.get(archives.size() - 1).continuation()),
-                    olderStatesSupported,
                     log,
                     workspace.interruptible(progress.step("WAL of " + node.id())));
             return true;
         } catch (CtlException e) {
             workspace.requireUninterrupted();
-            if (olderStatesSupported && e instanceof AgentException old && old.errorCode() == ErrorCode.BAD_REQUEST) {
-                olderStatesSupported = false;
-                plan = plan.withoutOlderStates();
-                return false;
-            }
             return dropLiveLog(e);
         } catch (BackupTransferException e) {
             workspace.requireUninterrupted();

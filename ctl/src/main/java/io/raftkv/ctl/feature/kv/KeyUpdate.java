@@ -122,9 +122,8 @@ final class KeyUpdate {
      * @param destructive whether even an unprotected cluster needs confirmation
      * @return false after a dry run
      */
-    boolean confirm(ChangeOptions change, String title, List<String> consequences, boolean destructive)
-            throws IOException {
-        List<String> remarks = new ArrayList<>(consequences);
+    boolean confirm(ChangeOptions change, String title, boolean destructive) throws IOException {
+        List<String> remarks = new ArrayList<>();
         remarks.add(atomic ? "the change is atomic" : "the change is not atomic, because it does not fit one batch");
         remarks.addAll(skippedLines());
         Plan plan = new Plan(

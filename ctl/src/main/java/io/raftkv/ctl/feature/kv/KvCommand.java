@@ -30,7 +30,6 @@ import io.raftkv.ctl.feature.kv.KvCommand.KvPutCommand;
 import io.raftkv.ctl.service.keys.KeyPager;
 import io.raftkv.ctl.service.keys.KeyPager.EncodedName;
 import io.raftkv.ctl.service.keys.KeyRecord;
-import io.raftkv.ctl.service.keys.TtlSupportCheck;
 import io.raftkv.disk.OutputFile;
 import io.raftkv.disk.OutputMode;
 import io.raftkv.disk.TextFileReader;
@@ -208,9 +207,8 @@ public final class KvCommand extends GroupCommand {
                 "Set a key's value from an argument, a file or stdin.",
                 "Without --ttl, the key does not expire, even if it previously had a TTL or a session."
                         + " The write also clears the key's flags and lock holder.",
-                "Exits with code 6 if the --if-revision or --if-absent condition is not met. Code 6 can also mean"
-                        + " that an agent is too old for --ttl. Exits with code 8 if the outcome of the write is"
-                        + " unknown."
+                "Exits with code 6 if the --if-revision or --if-absent condition is not met, and with code 8 if"
+                        + " the outcome of the write is unknown."
             },
             footer = {
                 "raftkvctl kv put config/color blue",
@@ -232,11 +230,7 @@ public final class KvCommand extends GroupCommand {
         @Option(names = "--file", paramLabel = "FILE", description = "Read the value from this file.")
         private Path file;
 
-        @Option(
-                names = "--ttl",
-                paramLabel = "TIME",
-                description = "Expire the key after this time, from 1s to 366d. Once a cluster has used a TTL,"
-                        + " it cannot be downgraded to version 1.1.")
+        @Option(names = "--ttl", paramLabel = "TIME", description = "Expire the key after this time, from 1s to 366d.")
         private String ttl;
 
         @ArgGroup
@@ -249,22 +243,19 @@ public final class KvCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            KeyTtl keyTtl = TtlSupportCheck.parseTtlOption("--ttl", ttl);
+            KeyTtl keyTtl = TtlOption.parse("--ttl", ttl);
             byte[] content = content(invocation);
             String expirySuffix = keyTtl.ttl()
                     .map(time -> "  expires " + ExpiryFormat.of(keyTtl))
                     .orElse("");
-            TtlSupportCheck ttlCheck = new TtlSupportCheck(
-                    invocation::client, invocation.output(), keyTtl.ttl().map(time -> key.bytes()));
             Plan plan = new Plan(
                     "Put " + key.text() + " in " + invocation.context().name(),
                     List.of("write " + content.length + " bytes" + expirySuffix),
-                    ttlCheck.consequences());
+                    List.of());
             if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)) {
                 return ExitCode.OK;
             }
             WriteCondition writeCondition = condition == null ? WriteCondition.ALWAYS : condition.toCondition();
-            ttlCheck.requireSupport();
             long revision = invocation.client().put(key.bytes(), content, writeCondition, keyTtl.ttl());
             Long ttlMillis = keyTtl.ttl().map(Duration::toMillis).orElse(null);
             invocation.print(

@@ -14,9 +14,7 @@ import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
-import io.raftkv.ctl.service.keys.FlagsSupportCheck;
 import io.raftkv.ctl.service.keys.KeyRecord;
-import io.raftkv.ctl.service.keys.TtlSupportCheck;
 import io.raftkv.disk.UserPath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -57,8 +55,7 @@ import picocli.CommandLine.Parameters;
                     + " --include does not match, are never deleted. With --dir, '.git' and editors' backup files are"
                     + " skipped.",
             KeyUpdate.HELP,
-            "Exits with code 3 if only some keys were imported. Exits with code 6 if an agent is too old to support"
-                    + " the TTLs in the input."
+            "Exits with code 3 if only some keys were imported."
         },
         footer = {
             "raftkvctl kv import keys.ndjson",
@@ -180,29 +177,23 @@ final class KvImportCommand extends SetupCommand {
                 }
                 invocation.warn(problem);
             }
-            TtlKeySummary expiring =
-                    source instanceof ValidatedImportFile checked ? checked.ttlKeys() : TtlKeySummary.NONE;
-            TtlSupportCheck ttlCheck = new TtlSupportCheck(invocation::client, invocation.output(), expiring.first());
             boolean withFlags =
                     source instanceof ValidatedImportFile checked && checkFlags(invocation, checked.flaggedKeys());
             if (prune) {
                 PruningImport pruning = new PruningImport(invocation, prefix, glob(), withFlags);
                 KeyUpdate update = pruning.plan(source, count(source), diff);
-                if (!update.confirm(
-                        change, "Import " + name() + " and prune " + prefix, ttlCheck.consequences(), true)) {
+                if (!update.confirm(change, "Import " + name() + " and prune " + prefix, true)) {
                     return ExitCode.OK;
                 }
-                ttlCheck.requireSupport();
                 return pruning.write(update, acceptIncomplete);
             }
             List<String> consequences = new ArrayList<>();
             consequences.add(
                     "existing keys are " + (skipExisting ? "skipped" : "overwritten, unless a session holds them"));
-            if (expiring.count() > 0) {
+            if (source instanceof ValidatedImportFile checked && checked.ttlKeys() > 0) {
                 consequences.add(
-                        ExpiryFormat.keys(expiring.count(), "gets", "get") + " a TTL, counted from the import");
+                        ExpiryFormat.keys(checked.ttlKeys(), "gets", "get") + " a TTL, counted from the import");
             }
-            consequences.addAll(ttlCheck.consequences());
             Plan plan = new Plan(
                     "Import into " + invocation.context().name(),
                     List.of("write the contents of " + name() + contents(source)),
@@ -211,7 +202,6 @@ final class KvImportCommand extends SetupCommand {
                 checkSizes(invocation, source);
                 return ExitCode.OK;
             }
-            ttlCheck.requireSupport();
             try (ProgressBar progress = invocation.output().progress("import", source.totalBytes());
                     KeyImporter importer = new KeyImporter(invocation.client(), progress, skipExisting, withFlags);
                     InterruptHook ignored = InterruptHook.withMessage(
@@ -231,9 +221,9 @@ final class KvImportCommand extends SetupCommand {
             return false;
         }
         String subject = ExpiryFormat.keys(flaggedKeys, "has", "have") + " flags: ";
-        Optional<String> missingStep;
+        boolean stored;
         try {
-            missingStep = FlagsSupportCheck.missingStep(invocation.client());
+            stored = invocation.client().consulSettings().enabled();
         } catch (CtlException e) {
             if (!change.dryRun()) {
                 throw e;
@@ -242,12 +232,12 @@ final class KvImportCommand extends SetupCommand {
             invocation.warn(subject + "cannot check whether the cluster stores flags: " + e.getMessage());
             return false;
         }
-        if (missingStep.isPresent() && !acceptIncomplete) {
+        if (!stored && !acceptIncomplete) {
             throw Hazard.INCOMPLETE.refusal(
                     subject + "the cluster cannot store them, because the Consul API is not enabled",
-                    missingStep.get() + "; Vault and other programs that use Consul's locks need the flags");
+                    "run 'raftkvctl consul enable'; Vault and other programs that use Consul's locks need the flags");
         }
-        return missingStep.isEmpty();
+        return stored;
     }
 
     /** Completes a dry run by listing the records that the cluster would reject. */
@@ -299,7 +289,7 @@ final class KvImportCommand extends SetupCommand {
                 });
         ImportFileOptions fileOptions = new ImportFileOptions(
                 Optional.ofNullable(from),
-                TtlSupportCheck.parseTtlOption("--lease-ttl", leaseTtl),
+                TtlOption.parse("--lease-ttl", leaseTtl),
                 skipLeased,
                 stripPrefix,
                 prune,

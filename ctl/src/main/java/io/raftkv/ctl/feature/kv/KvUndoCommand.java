@@ -10,14 +10,12 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
 import io.raftkv.ctl.service.keys.AgentKeyState;
-import io.raftkv.ctl.service.keys.FlagsSupportCheck;
 import io.raftkv.ctl.service.keys.KeyDiffKind;
 import io.raftkv.ctl.service.keys.KeyListPreview;
 import io.raftkv.ctl.service.keys.KeySelection;
 import io.raftkv.ctl.service.keys.KeyState;
 import io.raftkv.ctl.service.keys.KeyWritePlan;
 import io.raftkv.ctl.service.keys.KeyWriteResult;
-import io.raftkv.ctl.service.keys.TtlSupportCheck;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,20 +148,15 @@ final class KvUndoCommand extends CtlCommand {
             TemporaryRestoreDirectory workspace)
             throws IOException {
         KeyWritePlan writes = undo.writes();
-        if (writes.anyKeyWithFlags(ALL_KINDS)) {
-            FlagsSupportCheck.require(invocation.client());
-        }
-        TtlSupportCheck ttlCheck =
-                new TtlSupportCheck(invocation::client, invocation.output(), writes.anyKeyWithTtl(ALL_KINDS));
+        writes.requireStorableFlags(invocation.client(), ALL_KINDS);
         String pinned = commands.undo(period.firstIndex(), period.end().index());
         if (!new ConfirmationPrompt(invocation, change)
                 .showConsequences()
-                .confirm(plan(invocation, period, undo, ttlCheck, pinned))) {
+                .confirm(plan(invocation, period, undo, pinned))) {
             return ExitCode.OK;
         }
         LogIndexProbe index =
                 new LogIndexProbe(invocation, Optional.of(period.end().epoch()), Optional.empty());
-        ttlCheck.requireSupport();
         long firstIndex = index.read() + 1;
         invocation.info("writing from index " + firstIndex);
         KeyWriteResult result;
@@ -194,8 +187,7 @@ final class KvUndoCommand extends CtlCommand {
         }
     }
 
-    private static Plan plan(
-            Invocation invocation, KeyPeriod period, UndoPlan undo, TtlSupportCheck ttlCheck, String pinned) {
+    private static Plan plan(Invocation invocation, KeyPeriod period, UndoPlan undo, String pinned) {
         List<String> steps = new ArrayList<>();
         addLine(steps, "revert ", undo.writes().changed(KeyDiffKind.CHANGED), "changed");
         addLine(steps, "restore ", undo.writes().changed(KeyDiffKind.DELETED), "deleted");
@@ -204,7 +196,6 @@ final class KvUndoCommand extends CtlCommand {
         if (undo.writes().anyKeyWithTtl(ALL_KINDS).isPresent()) {
             remarks.add("keys with a TTL get the TTL that remained at the period's start");
         }
-        remarks.addAll(ttlCheck.consequences());
         remarks.add("to run or resume with exactly this period: " + pinned);
         return new Plan("Undo the changes in " + invocation.context().name() + " " + period.describe(), steps, remarks);
     }

@@ -74,16 +74,12 @@ record LiveWalSource(String id, AgentClient agent, LiveWalRange log, boolean led
     /**
      * Downloads the node's log.
      *
-     * @param after the backup that the log must continue
-     * @param includeHistory if there is no such backup, whether to fetch all retained history instead of only the
-     *     current state
+     * @param after the backup that the log must continue, or empty for all retained history
      * @param file the target file, which must not exist
      */
-    void fetch(Optional<Continuation> after, boolean includeHistory, Path file, BackupProgressListener progress)
-            throws IOException {
+    void fetch(Optional<Continuation> after, Path file, BackupProgressListener progress) throws IOException {
         BackupRequestOptions terms = new BackupRequestOptions(!led, 0);
-        try (BackupStream stream =
-                includeHistory && after.isEmpty() ? agent.backupFromOldest(terms) : agent.backup(terms, after)) {
+        try (BackupStream stream = after.isEmpty() ? agent.backupFromOldest(terms) : agent.backup(terms, after)) {
             TemporaryRestoreDirectory.requireDiskSpace(file.getParent(), 2 * stream.contentBytes());
             try (OutputStream target = Files.newOutputStream(file)) {
                 stream.copyTo(target, done -> progress.progress(done, Math.max(done, stream.contentBytes())));

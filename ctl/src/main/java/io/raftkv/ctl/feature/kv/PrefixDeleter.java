@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 
 /**
  * Counts and deletes the keys with a prefix, one page at a time. It sends only listings and batches of deletes, which
- * agents of every version accept even when their disks are full.
+ * agents accept even when their disks are full.
  */
 final class PrefixDeleter {
     /** Small enough that a batch of large values does not delay other clients' writes for long. */

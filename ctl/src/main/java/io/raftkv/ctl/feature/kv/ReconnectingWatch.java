@@ -114,7 +114,7 @@ final class ReconnectingWatch implements Closeable {
             throw new WatchGapException(query.after().orElseThrow());
         }
         if (!established && (nodeFailure != NodeFailureKind.PASSING || initialDeadline.isExpired())) {
-            throw nodeFailure == NodeFailureKind.NO_ROUTE ? watchesUnsupported(bestError) : bestError;
+            throw nodeFailure == NodeFailureKind.NO_ROUTE ? watchesDisabled(bestError) : bestError;
         }
         if (round == 1
                 && established
@@ -142,11 +142,11 @@ final class ReconnectingWatch implements Closeable {
         current = 0;
     }
 
-    private static CtlException watchesUnsupported(CtlException cause) {
+    private static CtlException watchesDisabled(CtlException cause) {
         return new CtlException(
                 cause.exitCode(),
-                "no reachable node supports watches: the nodes run version 1.1 or older, or have watch.history: 0",
-                "raftkvctl version; raftkvctl runbook show upgrade",
+                "watches are disabled on all reachable nodes",
+                "set watch.history to more than 0",
                 cause);
     }
 

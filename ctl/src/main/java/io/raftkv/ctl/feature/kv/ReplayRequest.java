@@ -29,7 +29,7 @@ record ReplayRequest(Map<Long, Path> exports, boolean changes, OptionalLong afte
         return !changes && exports.isEmpty();
     }
 
-    /** Returns the options for {@code offline history}, which agents up to 1.3.0 reject. */
+    /** Returns the options for {@code offline history}. */
     List<String> arguments(KeyHistoryQuery query) {
         List<String> arguments = new ArrayList<>(List.of("--progress"));
         exports.forEach((index, file) -> arguments.add("--export=" + index + "=" + file));

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -28,10 +27,8 @@ final class SegmentReplayer {
     private final KeyHistoryQuery query;
     private final TemporaryRestoreDirectory workspace;
     private final OfflineAgentRunner agent;
-    private final LegacyKeyExporter legacyExporter;
     private Optional<Path> state = Optional.empty();
     private int segments;
-    private boolean legacyAgent;
 
     SegmentReplayer(Invocation invocation, KeyHistoryQuery query, TemporaryRestoreDirectory workspace) {
         this.query = query;
@@ -39,7 +36,6 @@ final class SegmentReplayer {
         Path binary = AgentBinaryLocator.find(invocation.environment());
         this.agent =
                 new OfflineAgentRunner(invocation.hosts().thisMachine(), binary.toString(), false).exitWithParent();
-        this.legacyExporter = new LegacyKeyExporter(invocation, query.selection(), workspace);
     }
 
     /**
@@ -57,41 +53,20 @@ final class SegmentReplayer {
                 lines.accept(line);
             }
         };
-        if (!legacyAgent && tryRun(log, request.arguments(query), request.changes(), withProgress)) {
-            return;
-        }
-        legacyAgent = true;
-        if (request.changes() && !tryRun(log, query.timeArguments(), true, lines)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    "the raftkv-agent on this machine is too old to read key history",
-                    "install the agent version that matches this CLI: raftkvctl version");
-        }
-        for (Map.Entry<Long, Path> export : request.exports().entrySet()) {
-            progress.note("again up to index " + export.getKey() + ", because this machine's raftkv-agent is older");
-            legacyExporter.export(log, export.getKey(), export.getValue());
-        }
-    }
-
-    /** @return false if the agent does not support the options */
-    private boolean tryRun(UnpackedLog log, List<String> options, boolean keepState, Consumer<String> lines)
-            throws IOException {
-        Optional<Path> kept = keepState ? Optional.of(workspace.path().resolve("state-" + segments)) : Optional.empty();
+        Optional<Path> kept =
+                request.changes() ? Optional.of(workspace.path().resolve("state-" + segments)) : Optional.empty();
         List<String> arguments = new ArrayList<>(List.of("history", "-o", "json"));
         arguments.addAll(query.keyArguments());
-        arguments.addAll(options);
+        arguments.addAll(request.arguments(query));
         state.ifPresent(earlier -> arguments.add("--after-state=" + earlier));
         kept.ifPresent(next -> arguments.add("--keep-state=" + next));
         arguments.addAll(
                 List.of("--work-dir=" + workspace.path(), "--", log.directory().toString()));
         OfflineRunResult result;
         try {
-            result = agent.run(arguments, lines);
+            result = agent.run(arguments, withProgress);
         } catch (CtlException e) {
             workspace.requireUninterrupted();
-            if (e.exitCode() == ExitCode.USAGE) {
-                return false;
-            }
             throw e;
         }
         if (result.exitCode() != ExitCode.OK) {
@@ -101,7 +76,6 @@ final class SegmentReplayer {
             new LocalDisk().deleteTree(state.get());
         }
         state = kept;
-        return true;
     }
 
     static JsonNode parse(String line) {

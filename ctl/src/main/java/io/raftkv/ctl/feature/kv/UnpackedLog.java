@@ -83,7 +83,7 @@ record UnpackedLog(Path directory, long epoch, long coveredUntilMillis) {
         return search;
     }
 
-    Optional<PublishedSnapshot> snapshot() throws IOException {
+    private Optional<PublishedSnapshot> snapshot() throws IOException {
         return SnapshotStore.withoutDigests(new LocalDisk(), directory).newest();
     }
 

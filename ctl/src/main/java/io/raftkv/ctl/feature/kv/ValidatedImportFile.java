@@ -30,7 +30,7 @@ final class ValidatedImportFile implements RecordSource {
     private final long count;
     private final long totalBytes;
     private final List<String> warnings;
-    private final TtlKeySummary ttlKeys;
+    private final long ttlKeys;
     private final long flaggedKeys;
 
     private ValidatedImportFile(
@@ -39,7 +39,7 @@ final class ValidatedImportFile implements RecordSource {
             long count,
             long totalBytes,
             List<String> warnings,
-            TtlKeySummary ttlKeys,
+            long ttlKeys,
             long flaggedKeys) {
         this.flaggedKeys = flaggedKeys;
         this.ttlKeys = ttlKeys;
@@ -88,14 +88,14 @@ final class ValidatedImportFile implements RecordSource {
             long count = 0;
             long bytes = 0;
             long flaggedKeys = 0;
-            TtlKeySummary ttlKeys = TtlKeySummary.NONE;
+            long ttlKeys = 0;
             DuplicateKeyDetector repeated = new DuplicateKeyDetector();
             ImportRecordReader all = fromStart(name, file, options);
             for (TransferRecord next = all.next(); next != null; next = all.next()) {
                 count++;
                 bytes += next.value().length;
                 repeated.add(next);
-                ttlKeys = ttlKeys.with(next);
+                ttlKeys += next.ttl().isPresent() ? 1 : 0;
                 flaggedKeys += next.flags() == 0 ? 0 : 1;
             }
             if (repeated.count > 0 && !options.stripPrefix().isEmpty()) {
@@ -165,7 +165,7 @@ final class ValidatedImportFile implements RecordSource {
         return flaggedKeys;
     }
 
-    TtlKeySummary ttlKeys() {
+    long ttlKeys() {
         return ttlKeys;
     }
 

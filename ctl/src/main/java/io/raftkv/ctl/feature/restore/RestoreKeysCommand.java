@@ -15,11 +15,9 @@ import io.raftkv.ctl.cli.KeyPrefixResolver;
 import io.raftkv.ctl.cli.RecentBackupOptions;
 import io.raftkv.ctl.cli.WorkDirectoryOption;
 import io.raftkv.ctl.service.keys.AgentKeyState;
-import io.raftkv.ctl.service.keys.FlagsSupportCheck;
 import io.raftkv.ctl.service.keys.KeyDiffKind;
 import io.raftkv.ctl.service.keys.KeyListPreview;
 import io.raftkv.ctl.service.keys.KeyWriteResult;
-import io.raftkv.ctl.service.keys.TtlSupportCheck;
 import io.raftkv.ctl.service.repository.PointNotCoveredException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -141,12 +139,8 @@ final class RestoreKeysCommand extends CtlCommand {
                     prefixes,
                     keys,
                     restored.createFile("changes"));
-            if (changes.writes().anyKeyWithFlags(this::isSelected)) {
-                FlagsSupportCheck.require(invocation.client());
-            }
-            TtlSupportCheck timed = new TtlSupportCheck(
-                    invocation::client, invocation.output(), changes.writes().anyKeyWithTtl(this::isSelected));
-            Plan plan = plan(invocation.context().name(), liveClusterId, restored.point(), changes, timed);
+            changes.writes().requireStorableFlags(invocation.client(), this::isSelected);
+            Plan plan = plan(invocation.context().name(), liveClusterId, restored.point(), changes);
             if (changes.writes().count(this::isSelected) == 0) {
                 invocation.print(report(invocation, restored.point(), changes, KeyWriteResult.NONE));
                 return changes.absent().isEmpty() ? ExitCode.OK : ExitCode.NOT_FOUND;
@@ -154,7 +148,6 @@ final class RestoreKeysCommand extends CtlCommand {
             if (!new ConfirmationPrompt(invocation, change).showConsequences().confirm(plan)) {
                 return ExitCode.OK;
             }
-            timed.requireSupport();
             KeyWriteResult result = changes.writes()
                     .write(invocation.client(), this::isSelected, written -> restored.requireUninterrupted());
             invocation.print(report(invocation, restored.point(), changes, result));
@@ -213,12 +206,7 @@ final class RestoreKeysCommand extends CtlCommand {
         }
     }
 
-    private Plan plan(
-            String cluster,
-            Optional<String> liveClusterId,
-            RestorePoint restored,
-            KeyRestoreDiff changes,
-            TtlSupportCheck timed) {
+    private Plan plan(String cluster, Optional<String> liveClusterId, RestorePoint restored, KeyRestoreDiff changes) {
         List<String> steps = new ArrayList<>();
         for (KeyDiffKind kind : KeyDiffKind.values()) {
             KeyListPreview preview = changes.writes().changed(kind);
@@ -231,7 +219,6 @@ final class RestoreKeysCommand extends CtlCommand {
         if (changes.writes().anyKeyWithTtl(this::isSelected).isPresent()) {
             remarks.add("keys with a TTL are restored with the TTL that remained at that point");
         }
-        remarks.addAll(timed.consequences());
         String origin = restored.clusterId().toString();
         if (liveClusterId.isEmpty()) {
             remarks.add("UNKNOWN: whether the backup is from this cluster, because no node reported its cluster ID");

@@ -3,10 +3,12 @@ package io.raftkv.ctl.service.keys;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.KeyTtl;
+import io.raftkv.ctl.base.output.CtlException;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -160,9 +162,16 @@ public final class KeyWritePlan {
         return firstKeyWithTtl.keySet().stream().filter(filter).findFirst().map(firstKeyWithTtl::get);
     }
 
-    /** Returns whether any key of the given kinds would be restored with flags. */
-    public boolean anyKeyWithFlags(Predicate<KeyDiffKind> filter) {
-        return kindsWithFlags.stream().anyMatch(filter);
+    /** Refuses writes of the given kinds whose flags the cluster would reject, so that a command does not stop halfway. */
+    public void requireStorableFlags(AgentClient cluster, Predicate<KeyDiffKind> filter) {
+        if (kindsWithFlags.stream().anyMatch(filter)
+                && !cluster.consulSettings().enabled()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the keys have flags, which this cluster cannot store because the Consul API is not enabled;"
+                            + " nothing was written",
+                    "run 'raftkvctl consul enable', then repeat the command");
+        }
     }
 
     /**

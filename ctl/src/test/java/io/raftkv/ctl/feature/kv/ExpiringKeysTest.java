@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.client.KeyTtl;
@@ -21,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ExpiringKeysTest {
     private static final String PLAIN = "{'key':'plain','value':'1'}\n";
     private static final String TIMED = "{'key':'timed','value':'1','ttl_ms':5000}\n";
-    private static final String DOWNGRADE_WARNING = "a downgrade to version 1.1";
 
     @TempDir
     private Path home;
@@ -56,13 +54,11 @@ final class ExpiringKeysTest {
     }
 
     @Test
-    void shouldPutKeyWithTtlAndWarnOnceThatItPreventsDowngrade() {
-        assertThat(run("kv put k v --ttl 2w --dry-run").out()).contains(DOWNGRADE_WARNING);
-        assertThat(run("kv put k v --ttl 2w").err()).contains(DOWNGRADE_WARNING);
-        CtlRun again = run("kv put k v --ttl 90s");
+    void shouldPutKeyWithTtl() {
+        CtlRun run = run("kv put k v --ttl 90s");
 
-        assertThat(again.err()).isEmpty();
-        assertThat(again.out()).isEqualTo("k  revision 2  expires in 1m30s\n");
+        assertThat(run.err()).isEmpty();
+        assertThat(run.out()).isEqualTo("k  revision 1  expires in 1m30s\n");
         assertThat(cluster.life("k")).isEqualTo(new KeyTtl.Timed(90_000));
     }
 
@@ -177,30 +173,8 @@ final class ExpiringKeysTest {
     }
 
     @Test
-    void shouldShowInDryRunWhetherImportPreventsDowngrade() {
-        assertThat(runWithStdin(PLAIN, "kv import --dry-run").out()).doesNotContain(DOWNGRADE_WARNING);
-        assertThat(runWithStdin(TIMED, "kv import --dry-run").out()).contains(DOWNGRADE_WARNING);
+    void shouldCountKeysWithTtlInDryRun() {
+        assertThat(runWithStdin(PLAIN + TIMED, "kv import --dry-run").out()).contains("1 key gets a TTL");
         assertThat(cluster.node(1).requests()).allMatch(request -> request.startsWith("GET"));
-        runWithStdin(TIMED, "kv import");
-
-        assertThat(runWithStdin(TIMED, "kv import --dry-run").out())
-                .contains("1 key gets a TTL")
-                .doesNotContain(DOWNGRADE_WARNING);
-    }
-
-    @Test
-    void shouldImportNothingAndReportOnceWhenAgentIsTooOld() {
-        String keys = PLAIN + PLAIN.replace("plain", "other") + TIMED + TIMED.replace("timed", "more");
-        cluster.node(1).failNext(ErrorCode.NOT_SUPPORTED);
-        CtlRun mixed = runWithStdin(keys, "kv import");
-        cluster.withoutTtl();
-        CtlRun old = runWithStdin(keys, "kv import");
-
-        assertThat(mixed.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(mixed.err()).hasLineCount(1);
-        assertThat(old.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(old.err()).hasLineCount(1).contains("too old for keys with a TTL");
-        assertThat(cluster.keyCount()).isZero();
-        assertThat(runWithStdin(PLAIN, "kv import").code()).isEqualTo(ExitCode.OK);
     }
 }

@@ -57,20 +57,14 @@ final class KeyFlagsTest {
         assertThat(cluster.life("a")).isEqualTo(new KeyTtl.Timed(5000));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldDropFlagsThatTheClusterCannotStoreOnlyIfAsked(boolean tooOld) {
-        if (tooOld) {
-            cluster.withoutTtl();
-        }
-
+    @Test
+    void shouldDropFlagsThatTheClusterCannotStoreOnlyIfAsked() {
         String keys = "{'key':'a','value':'1'}{'key':'b','value':'2','flags':'7'}";
 
         CtlRun run = runWithStdin(keys, "kv import --yes");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
         assertThat(run.err()).contains("1 key has flags", "raftkvctl consul enable", "--accept-incomplete");
-        assertThat(run.err().contains("upgrade")).isEqualTo(tooOld);
         assertThat(cluster.keyCount()).isZero();
         assertThat(runWithStdin(keys, "kv import --accept-incomplete").code()).isEqualTo(ExitCode.OK);
         assertThat(cluster.keyCount()).isEqualTo(2);

@@ -143,7 +143,6 @@ final class KeyHistoryPlanTest {
         liveWal = Optional.of(new LiveWalRange(1, 1, SIZE / 2));
         assertThat(segments(plan(150, 1000))).containsExactly("log");
         assertThat(segments(plan(50, 1000))).containsExactly("log");
-        assertThat(segments(plan(50, 1000).withoutOlderStates())).containsExactly("100-110 log");
         entries.clear();
         assertThat(segments(plan(50, 1000))).containsExactly("log");
     }

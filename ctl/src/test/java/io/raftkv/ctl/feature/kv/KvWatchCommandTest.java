@@ -44,7 +44,7 @@ final class KvWatchCommandTest {
         String batch = "{'changes':[" + PUT.formatted("b", "2", 12) + "]}\n";
         startNode("200 {'revision':10}\n{'revision':11,'changes':[" + PUT.formatted("a", "1", 11) + "]}\n" + batch
                 + "{'revi");
-        startNode("404 {'code':'UNKNOWN_PATH','error':'version 1.1'}");
+        startNode("404 {'code':'UNKNOWN_PATH','error':'no such path'}");
         startNode("200 " + batch + "{'revision':13,'changes':[{'op':'delete','key':'a/a','revision':13}]}\n");
 
         CtlRun run = watch("a/");
@@ -122,10 +122,10 @@ final class KvWatchCommandTest {
     }
 
     @Test
-    void shouldReportThatOlderAgentsLackWatchSupport() throws IOException {
+    void shouldReportThatWatchesAreDisabled() throws IOException {
         startNode("404 {'code':'UNKNOWN_PATH','error':'no such path'}");
 
-        assertThat(watch("a/").err()).contains("version 1.1 or older");
+        assertThat(watch("a/").err()).contains("watches are disabled", "watch.history");
     }
 
     @Test

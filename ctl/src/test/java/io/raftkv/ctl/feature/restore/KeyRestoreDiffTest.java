@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.campaign.Campaign;
 import io.raftkv.command.Bytes;
@@ -175,10 +176,9 @@ final class KeyRestoreDiffTest {
                     List.of("named"),
                     directory.resolve("changes"));
 
-            assertThat(changes.writes().anyKeyWithFlags(KeyDiffKind.CHANGED::equals))
-                    .isTrue();
-            assertThat(changes.writes().anyKeyWithFlags(KeyDiffKind.DELETED::equals))
-                    .isFalse();
+            assertThatThrownBy(() -> changes.writes().requireStorableFlags(backupClient, KeyDiffKind.CHANGED::equals))
+                    .hasMessageContaining("the Consul API is not enabled");
+            changes.writes().requireStorableFlags(backupClient, KeyDiffKind.DELETED::equals);
             assertThat(changes.writes()
                             .write(liveClient, kind -> true, written -> {})
                             .count())
