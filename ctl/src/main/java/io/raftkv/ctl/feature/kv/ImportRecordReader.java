@@ -19,12 +19,9 @@ import io.raftkv.util.Check;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Streams records from JSON or CSV text in constant memory. The format is detected from the first character. Revisions
@@ -86,12 +83,12 @@ interface ImportRecordReader {
         return new CsvRecordReader(name, text, linesBefore);
     }
 
-    private static TransferRecord toTransferRecord(KeyRecord item, String origin) {
+    static TransferRecord toTransferRecord(KeyRecord item, String origin) {
         Check.argument(item.key().length > 0, "the key is empty");
         return new TransferRecord(item.key(), item.value(), item.life().ttl(), item.flags(), origin);
     }
 
-    private static CtlException invalidInput(String origin, String problem, Exception cause) {
+    static CtlException invalidInput(String origin, String problem, Exception cause) {
         return new CtlException(
                 ExitCode.USAGE, origin + ": " + problem, "correct the line, and repeat the command", cause);
     }
@@ -234,106 +231,6 @@ interface ImportRecordReader {
             }
             String where = startLine > 0 && startLine < line ? ", in the record that begins on line " + startLine : "";
             return invalidInput(name + ":" + line, "not JSON: " + problem.getOriginalMessage() + where, problem);
-        }
-    }
-
-    /** Reads CSV rows under a header that includes the columns {@code key} and {@code value}. */
-    final class CsvRecordReader implements ImportRecordReader {
-        private static final Set<String> COLUMNS =
-                Set.of("key", "value", "encoding", "key_encoding", "revision", KeyRecord.TTL);
-
-        private final String name;
-        private final CsvReader rows;
-        private final List<String> header;
-
-        private CsvRecordReader(String name, BufferedReader text, int linesBefore) throws IOException {
-            this.name = name;
-            this.rows = new CsvReader(text, linesBefore + 1L);
-            List<String> first = header(row());
-            // Excel may declare the delimiter on a separate first line.
-            this.header = first.equals(List.of("sep=")) ? header(row()) : first;
-            rows.resetPadding();
-            Optional<String> unknown =
-                    header.stream().filter(cell -> !COLUMNS.contains(cell)).findFirst();
-            if (unknown.isPresent() && header.containsAll(List.of("key", "value"))) {
-                throw invalidInput(
-                        name + ":" + rows.line(),
-                        "unknown column '" + unknown.get() + "'; remove it (supported columns: "
-                                + String.join(", ", new TreeSet<>(COLUMNS)) + ")",
-                        null);
-            }
-            if (new HashSet<>(header).size() < header.size() || !header.containsAll(List.of("key", "value"))) {
-                throw new CtlException(
-                        ExitCode.USAGE,
-                        name + ":" + rows.line() + ": expected a JSON object or a CSV header",
-                        "write {\"key\":\"a\",\"value\":\"1\"} for each key, or begin a CSV file with key,value");
-            }
-        }
-
-        private static List<String> header(List<String> row) {
-            return row == null
-                    ? List.of()
-                    : trimTrailingCells(row, 0).stream()
-                            .map(cell -> cell.strip().toLowerCase(Locale.ROOT))
-                            .toList();
-        }
-
-        @Override
-        public TransferRecord next() throws IOException {
-            List<String> row = row();
-            while (row != null && row.stream().allMatch(String::isBlank)) {
-                row = row(); // skip a cleared spreadsheet row
-            }
-            if (row == null) {
-                return null;
-            }
-            trimTrailingCells(row, header.size());
-            String origin = name + ":" + rows.line();
-            try {
-                Check.argument(
-                        row.size() == header.size(),
-                        "%s cells, but the header has %s; quote any cell that contains a separator",
-                        row.size(),
-                        header.size());
-                KeyRecord item = KeyRecord.of(
-                        cell(row, "key"),
-                        cell(row, "key_encoding"),
-                        cell(row, "value"),
-                        cell(row, "encoding"),
-                        cell(row, KeyRecord.TTL));
-                return toTransferRecord(item, origin);
-            } catch (IllegalArgumentException e) {
-                throw invalidInput(origin, e.getMessage(), e);
-            }
-        }
-
-        @Override
-        public List<String> warnings() {
-            return rows.paddedLine() == 0
-                    ? List.of()
-                    : List.of("spaces around a key or value are imported as part of it (first at " + name + ":"
-                            + rows.paddedLine() + "); remove them, or quote the cell if they are intended");
-        }
-
-        private List<String> row() throws IOException {
-            try {
-                return rows.next();
-            } catch (IllegalArgumentException e) {
-                throw invalidInput(name + ":" + rows.line(), e.getMessage(), e);
-            }
-        }
-
-        /** Removes trailing empty cells, which spreadsheets write for any column that was ever edited. */
-        private static List<String> trimTrailingCells(List<String> row, int sizeMin) {
-            while (row.size() > sizeMin && row.get(row.size() - 1).isEmpty()) {
-                row.remove(row.size() - 1);
-            }
-            return row;
-        }
-
-        private String cell(List<String> row, String column) {
-            int index = header.indexOf(column);
-            return index < 0 ? "" : row.get(index);
         }
     }
 }

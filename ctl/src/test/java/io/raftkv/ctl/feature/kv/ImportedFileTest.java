@@ -97,8 +97,7 @@ final class ImportedFileTest {
 
     @Test
     void shouldWarnAboutSuspiciousInput() {
-        assertThat(runWithStdin("key, value\na,1\nb, 2\n", "kv", "import").err())
-                .contains("spaces around", "stdin:3");
+        assertThat(runWithStdin("key,value\na,1\nb, 2\n", "kv", "import").err()).contains("spaces around", "stdin:3");
         assertThat(cluster.value("b")).isEqualTo(" 2");
         assertThat(runWithStdin("key,value\n", "kv", "import").err()).contains("stdin has no keys");
     }
@@ -236,6 +235,20 @@ final class ImportedFileTest {
         assertThat(cluster.value("a")).isEqualTo("1");
         assertThat(cluster.value("b")).isEqualTo("say \"x, y; z\"\r\nand go");
         assertThat(cluster.keyCount()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            \\nkey,value\\na,"1\\n2"\\n\\nb,"3\\n4 | stdin:6: not CSV: Missing closing quote
+            key,value\\r\\na,"1"2\\r\\n            | stdin:2: not CSV: Unexpected character
+            key,value\\n\\n"a\\n",1,2\\n           | stdin:3: 3 cells
+            """)
+    void shouldNameTheLineOfInvalidCsv(String text, String problem) {
+        CtlRun run = runWithStdin(text.translateEscapes(), "kv", "import");
+
+        assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains(problem);
+        assertThat(cluster.keyCount()).isZero();
     }
 
     @Test
