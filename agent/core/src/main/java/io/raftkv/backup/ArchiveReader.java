@@ -94,7 +94,8 @@ public final class ArchiveReader {
         } catch (EOFException e) {
             throw new BackupInvalidException(archive, "it is incomplete: its end is missing");
         } catch (ZipException e) {
-            throw new BackupInvalidException(archive, "its compressed data is corrupt: " + e.getMessage());
+            throw new BackupInvalidException(
+                    archive, "it is corrupt, or not a RaftKV backup (a .tar.gz archive): " + e.getMessage());
         }
     }
 
@@ -114,12 +115,6 @@ public final class ArchiveReader {
         buffered.mark(TarHeaderEncoder.BLOCK_BYTES);
         byte[] block = buffered.readNBytes(TarHeaderEncoder.BLOCK_BYTES);
         buffered.reset();
-        if (EtcdSnapshotHeader.matches(block)) {
-            throw new BackupInvalidException(
-                    archive,
-                    "it is an etcd snapshot, not a RaftKV backup. To migrate, run etcd on it, export its keys with"
-                            + " etcdctl get \"\" --prefix --write-out=json, and load them with raftkvctl kv import");
-        }
         String start = new String(block, StandardCharsets.ISO_8859_1);
         return start.startsWith("ustar", TAR_MAGIC_OFFSET) && !start.startsWith("\037\213");
     }

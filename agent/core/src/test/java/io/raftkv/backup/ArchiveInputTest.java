@@ -29,7 +29,7 @@ final class ArchiveInputTest {
     }
 
     @Test
-    void shouldNameAnEtcdSnapshot(@TempDir Path directory) throws IOException {
+    void shouldNameTheExpectedFormatForAnEtcdSnapshot(@TempDir Path directory) throws IOException {
         // The start of a bbolt meta page, with the magic number 0xED0CDAED in little-endian order.
         byte[] firstPage =
                 Arrays.copyOf(HexFormat.of().parseHex("00000000000000000400000000000000edda0ced02000000"), 4096);
@@ -37,6 +37,6 @@ final class ArchiveInputTest {
 
         assertThatThrownBy(() ->
                         new ArchiveReader(snapshot, Optional.empty(), BackupProgressListener.NONE).readFirst(null))
-                .hasMessageContaining("it is an etcd snapshot, not a RaftKV backup");
+                .hasMessageContaining("not a RaftKV backup (a .tar.gz archive)");
     }
 }

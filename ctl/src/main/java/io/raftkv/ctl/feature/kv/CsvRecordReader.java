@@ -66,9 +66,7 @@ final class CsvRecordReader implements ImportRecordReader {
         }
         if (new HashSet<>(header).size() < header.size() || !header.containsAll(List.of("key", "value"))) {
             throw new CtlException(
-                    ExitCode.USAGE,
-                    origin + ": expected a JSON object or a CSV header",
-                    "write {\"key\":\"a\",\"value\":\"1\"} for each key, or begin a CSV file with key,value");
+                    ExitCode.USAGE, origin + ": expected a JSON object or a CSV header", EXPECTED_FORMAT);
         }
     }
 

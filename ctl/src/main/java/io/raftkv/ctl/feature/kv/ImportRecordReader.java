@@ -28,6 +28,11 @@ import java.util.Set;
  * in the input are informational and are not imported.
  */
 interface ImportRecordReader {
+    /** The remedy for input in any other format. */
+    String EXPECTED_FORMAT = """
+            import text with {"key":"a","value":"1"} for each key, or CSV that begins with key,value
+            instead of a snapshot or backup, use etcdctl get --write-out=json, consul kv export or raftkvctl restore keys""";
+
     /**
      * Returns the next record, or {@code null} at the end.
      *

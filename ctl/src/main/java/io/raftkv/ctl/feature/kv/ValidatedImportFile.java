@@ -84,7 +84,6 @@ final class ValidatedImportFile implements RecordSource {
     private static ValidatedImportFile validate(String name, FileChannel file, ImportFileOptions options)
             throws IOException {
         try {
-            SnapshotFileCheck.reject(name, file);
             long count = 0;
             long bytes = 0;
             long flaggedKeys = 0;
@@ -110,7 +109,7 @@ final class ValidatedImportFile implements RecordSource {
                     file, fromStart(name, file, options), count, bytes, warnings, ttlKeys, flaggedKeys);
         } catch (TextEncodingException e) {
             file.close();
-            throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
+            throw new CtlException(ExitCode.USAGE, e.getMessage(), ImportRecordReader.EXPECTED_FORMAT, e);
         } catch (IOException | CtlException e) {
             file.close();
             throw e;

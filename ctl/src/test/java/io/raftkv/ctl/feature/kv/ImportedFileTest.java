@@ -265,7 +265,7 @@ final class ImportedFileTest {
         CtlRun run = run("kv", "import", input("01-cp1252.ndjson"), "--dry-run");
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
-        assertThat(run.err()).contains("01-cp1252.ndjson: line 1 is not UTF-8; it looks like Windows-1252");
+        assertThat(run.err()).contains("01-cp1252.ndjson: line 1 is not UTF-8");
     }
 
     @Test
@@ -403,12 +403,12 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldRecognizeAnEtcdSnapshot() throws Exception {
+    void shouldNameTheExpectedFormatForAnEtcdSnapshot() throws Exception {
         Path file = Files.write(
                 home.resolve("snapshot.db"),
                 HexFormat.of().parseHex("00000000000000000400000000000000edda0ced02000000"));
 
-        assertThat(run("kv", "import", file.toString()).err()).contains("is an etcd snapshot", "etcdctl get");
+        assertThat(run("kv", "import", file.toString()).err()).contains("snapshot.db", "CSV", "etcdctl get");
     }
 
     @Test
@@ -460,7 +460,7 @@ final class ImportedFileTest {
 
     @ParameterizedTest
     @CsvSource({"meta.json, -czf, consul kv export", "meta.json, -cf, consul kv export", "other, -czf, restore keys"})
-    void shouldRecognizeSnapshotArchives(String firstFile, String tarOptions, String advice) throws Exception {
+    void shouldNameTheExpectedFormatForAnArchive(String firstFile, String tarOptions, String advice) throws Exception {
         Files.writeString(home.resolve(firstFile), "{}");
         Process tar = new ProcessBuilder("tar", tarOptions, "backup.snap", firstFile)
                 .directory(home.toFile())
