@@ -24,6 +24,8 @@ import java.util.stream.Stream;
  */
 record ClusterProtection(Optional<String> requiredName, List<String> notes) {
 
+    static final ClusterProtection NONE = new ClusterProtection(Optional.empty(), List.of());
+
     static ClusterProtection of(Invocation invocation) {
         Context context = invocation.context();
         List<Context> stored = storedContexts(invocation);

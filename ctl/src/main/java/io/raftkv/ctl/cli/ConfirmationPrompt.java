@@ -66,14 +66,6 @@ public final class ConfirmationPrompt {
                 .toList());
     }
 
-    /** Confirms a plan that the command line does not determine, and shows it even if it was confirmed in advance. */
-    boolean confirmAndShow(Plan plan) throws IOException {
-        if (!options.dryRun() && (options.yes() || options.confirm().isPresent() || !invocation.canPrompt())) {
-            show(withAddressing(plan), invocation.output());
-        }
-        return confirm(plan);
-    }
-
     /** Confirms a rolling change. If the change causes an outage, the user must type the cluster's name. */
     public boolean permitsRolling(Plan plan, RollingUpdatePlan rolling) throws IOException {
         return rolling.outageAccepted()
@@ -83,7 +75,8 @@ public final class ConfirmationPrompt {
 
     /** Confirms a routine change, prompting only if the cluster is protected. */
     public boolean confirmIfProtected(Plan plan) throws IOException {
-        invocation.onPlanned(options);
+        invocation.changeOptions(options);
+        invocation.onPlanned(false);
         if (protection().requiredName().isPresent() || options.dryRun()) {
             return confirm(plan);
         }
@@ -118,7 +111,8 @@ public final class ConfirmationPrompt {
      */
     public boolean confirm(Plan plan, String requiredName) throws IOException {
         Output output = invocation.output();
-        invocation.onPlanned(options);
+        invocation.changeOptions(options);
+        invocation.onPlanned(false);
         invocation.warnIfContextOutdated();
         recordChange(plan);
         if (options.dryRun()) {

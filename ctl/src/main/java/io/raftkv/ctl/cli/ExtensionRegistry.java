@@ -16,7 +16,7 @@ import java.util.function.Function;
  */
 public record ExtensionRegistry(
         Function<NodeEntry, Optional<HostService>> services,
-        Function<Invocation, List<OperationKind>> kinds,
+        Function<Invocation, List<OperationKind<?>>> kinds,
         NestedCommands commands) {
     /** A registry without any features. */
     public static final ExtensionRegistry EMPTY =

@@ -3,9 +3,9 @@ package io.raftkv.ctl.cli;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.ClusterTag;
-import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterProbe;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ConnectedCluster;
 import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.HeldLease;
 import io.raftkv.ctl.base.cluster.HostRecorder;
@@ -66,7 +66,7 @@ public final class Invocation implements Closeable {
     private Duration timeoutOverride;
     private volatile ClusterStatus lastStatus;
     private Optional<ConfirmedPlan> uncheckedPlan = Optional.empty();
-    private ChangeOptions planOptions;
+    private ChangeOptions changeOptions = new ChangeOptions();
     private boolean driftReported;
     private boolean contextIsUnstored;
     private boolean changed;
@@ -198,6 +198,7 @@ public final class Invocation implements Closeable {
         next.hosts = sharedHosts;
         next.reportsChanges = reportsChanges;
         next.changed = changed;
+        next.changeOptions = changeOptions;
         last().successor = next;
         return next;
     }
@@ -297,7 +298,7 @@ public final class Invocation implements Closeable {
      *
      * @throws CtlException if the kind is unknown because a newer raftkvctl started the operation
      */
-    public OperationKind kindOf(Operation operation) {
+    public OperationKind<?> kindOf(Operation operation) {
         return findKind(operation)
                 .orElseThrow(() -> new CtlException(
                         ExitCode.REFUSED,
@@ -306,14 +307,14 @@ public final class Invocation implements Closeable {
                         "use the version that started it: " + operation.begun().program()));
     }
 
-    Optional<OperationKind> findKind(Operation operation) {
+    Optional<OperationKind<?>> findKind(Operation operation) {
         return registry.kinds().apply(this).stream()
                 .filter(kind -> kind.name().equals(operation.begun().kind()))
                 .findFirst();
     }
 
     /** Returns a registered kind of operation, including its dependencies on other features. */
-    public <T extends OperationKind> T kind(Class<T> type) {
+    public <T extends OperationKind<?>> T kind(Class<T> type) {
         return registry.kinds().apply(this).stream()
                 .filter(type::isInstance)
                 .map(type::cast)
@@ -380,10 +381,26 @@ public final class Invocation implements Closeable {
         return agents.withTimeout(explicitTimeout().orElse(LiveCluster.MEMBERSHIP_CHANGE_TIMEOUT));
     }
 
-    /** Records that a plan, made from the latest probe, is about to be confirmed. */
-    void onPlanned(ChangeOptions changeOptions) {
+    /**
+     * Records that a plan, made from the latest probe, is about to be confirmed.
+     *
+     * @param changes the field {@code changed} in the result of a {@link SetupCommand}
+     */
+    void onPlanned(boolean changes) {
         uncheckedPlan = Optional.ofNullable(lastStatus).map(ConfirmedPlan::new);
-        planOptions = changeOptions;
+        changed |= changes;
+    }
+
+    public ChangeOptions changeOptions() {
+        return changeOptions;
+    }
+
+    public void changeOptions(ChangeOptions given) {
+        changeOptions = given;
+    }
+
+    public boolean isDryRun() {
+        return changeOptions.dryRun();
     }
 
     /** Lets the confirmed plan run even if the members change. Only a plan that takes nothing away may do so. */
@@ -404,7 +421,7 @@ public final class Invocation implements Closeable {
 
     /** Returns an invocation in which the command that has just been planned only prints its plan. */
     Invocation forNewPlan() {
-        planOptions.switchToDryRun();
+        changeOptions.switchToDryRun();
         return nested();
     }
 
@@ -431,8 +448,13 @@ public final class Invocation implements Closeable {
         }
     }
 
+    /** Returns a node's inventory entry; see {@link NodeArgument#entry}. */
+    public NodeEntry node(String id) {
+        return NodeArgument.entry(context(), id);
+    }
+
     /** Returns the cluster interface that procedures use. */
-    public Cluster cluster() {
+    public ConnectedCluster cluster() {
         return new LiveCluster(this);
     }
 

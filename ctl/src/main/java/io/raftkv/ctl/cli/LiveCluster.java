@@ -14,6 +14,7 @@ import io.raftkv.ctl.base.client.ClusterTag;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ConnectedCluster;
 import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.JoinWatcher;
 import io.raftkv.ctl.base.cluster.ManagedNode;
@@ -24,8 +25,10 @@ import io.raftkv.ctl.base.cluster.PlacementClient;
 import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.service.config.JoinAddressEditor;
 import io.raftkv.util.DaemonThreads;
 import java.nio.file.Path;
@@ -41,7 +44,7 @@ import java.util.function.Consumer;
  * Implements {@link Cluster} for the current context, reaching agents over HTTP and machines through their host
  * connections.
  */
-final class LiveCluster implements Cluster {
+final class LiveCluster implements ConnectedCluster {
     /** Exceeds the one minute for which an agent waits for other nodes during a membership change. */
     static final Duration MEMBERSHIP_CHANGE_TIMEOUT = Duration.ofSeconds(75);
 
@@ -56,6 +59,31 @@ final class LiveCluster implements Cluster {
 
     LiveCluster(Invocation invocation) {
         this.invocation = invocation;
+    }
+
+    @Override
+    public AgentClient client() {
+        return invocation.client();
+    }
+
+    @Override
+    public boolean hasToken() {
+        return invocation.hasToken();
+    }
+
+    @Override
+    public HostConnector hosts() {
+        return invocation.hosts();
+    }
+
+    @Override
+    public NodeEntry entry(String id) {
+        return invocation.node(id);
+    }
+
+    @Override
+    public Output output() {
+        return invocation.output();
     }
 
     @Override

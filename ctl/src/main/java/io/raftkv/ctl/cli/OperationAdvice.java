@@ -65,7 +65,7 @@ public record OperationAdvice(Invocation invocation) {
     }
 
     /** Returns empty if the kind is unknown, or if a shared record has parameters that the kind cannot interpret. */
-    private <T> Optional<T> askKind(KnownOperation known, Function<OperationKind, Optional<T>> question) {
+    private <T> Optional<T> askKind(KnownOperation known, Function<OperationKind<?>, Optional<T>> question) {
         try {
             return invocation.findKind(known.operation()).flatMap(question);
         } catch (RuntimeException e) {

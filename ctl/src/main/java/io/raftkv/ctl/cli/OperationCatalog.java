@@ -1,6 +1,5 @@
 package io.raftkv.ctl.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.ctl.base.client.AgentClient;
@@ -130,7 +129,7 @@ public record OperationCatalog(Invocation invocation) {
     }
 
     /** Returns the inventory entries of {@link OperationKind#recordingNodes}. */
-    List<NodeEntry> recordingHosts(OperationKind kind, JsonNode parameters) {
+    <P> List<NodeEntry> recordingHosts(OperationKind<P> kind, P parameters) {
         return kind.recordingNodes(parameters).stream()
                 .flatMap(id -> invocation.context().node(id).stream())
                 .toList();

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.ctl.base.cluster.SharedOperations;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.KnownOperation;
@@ -47,15 +46,22 @@ public record OperationConflicts(Invocation invocation) {
     /** Adds the progress of other machines to a journal, and returns the records that were read. */
     SharedOperations catchUp(LockedOperation open) throws IOException {
         Operation operation = open.operation();
-        JsonNode parameters = operation.begun().parameters();
-        Optional<OperationKind> kind = invocation.findKind(operation).filter(known -> known.isShared(parameters));
-        if (operation.ended().isPresent() || kind.isEmpty()) {
+        Optional<List<NodeEntry>> hosts = invocation
+                .findKind(operation)
+                .filter(kind -> operation.ended().isEmpty())
+                .flatMap(kind -> recordingHostsIfShared(kind, operation));
+        if (hosts.isEmpty()) {
             return SharedOperations.NONE;
         }
-        OperationCatalog catalog = new OperationCatalog(invocation);
-        SharedOperations shared = catalog.readShared(catalog.recordingHosts(kind.get(), parameters));
+        SharedOperations shared = new OperationCatalog(invocation).readShared(hosts.get());
         open.catchUpWith(shared.copyOf(operation).orElse(operation));
         return shared;
+    }
+
+    private <P> Optional<List<NodeEntry>> recordingHostsIfShared(OperationKind<P> kind, Operation operation) {
+        return Optional.of(kind.parameters(operation))
+                .filter(kind::isShared)
+                .map(parameters -> new OperationCatalog(invocation).recordingHosts(kind, parameters));
     }
 
     /**
@@ -64,7 +70,7 @@ public record OperationConflicts(Invocation invocation) {
      *
      * @throws CtlException if another administrator's operation is unfinished
      */
-    public void requireNoneOfOthers(OperationKind kind, List<NodeEntry> hosts) {
+    public void requireNoneOfOthers(OperationKind<?> kind, List<NodeEntry> hosts) {
         OperationCatalog catalog = new OperationCatalog(invocation);
         SharedOperations onHosts = catalog.readHosts(hosts);
         for (KnownOperation other :

@@ -15,7 +15,7 @@ public final class OperationPlans {
     private OperationPlans() {}
 
     /** Lists the steps from the first one whose postcondition does not hold. */
-    public static Plan resume(OperationKind kind, Operation operation) throws IOException {
+    public static Plan resume(OperationKind<?> kind, Operation operation) throws IOException {
         Procedure procedure = kind.rebuild(operation);
         List<Step> remainingSteps = new ArrayList<>();
         for (Step step : procedure.steps()) {
@@ -27,12 +27,12 @@ public final class OperationPlans {
     }
 
     /** @throws CtlException if the operation has progressed too far for a rollback */
-    public static Plan checkedRollback(OperationKind kind, Operation operation) {
+    public static Plan checkedRollback(OperationKind<?> kind, Operation operation) {
         kind.requireRollbackPossible(operation);
         return rollback(kind, operation);
     }
 
-    public static Plan rollback(OperationKind kind, Operation operation) {
+    public static Plan rollback(OperationKind<?> kind, Operation operation) {
         List<StepState> done =
                 operation.steps().stream().filter(StepState::isToBeUndone).toList();
         Plan plan = new Plan("Abort " + label(operation), List.of(), kind.rollbackLosses(operation));

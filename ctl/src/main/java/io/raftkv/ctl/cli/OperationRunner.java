@@ -2,7 +2,6 @@ package io.raftkv.ctl.cli;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.RunningNodeUnreachableException;
 import io.raftkv.ctl.base.context.StateDirectoryLocator;
@@ -57,16 +56,21 @@ public final class OperationRunner {
         return store;
     }
 
-    /** Runs a procedure to completion. */
-    public Operation execute(OperationKind kind, Procedure procedure, String id) throws IOException {
+    /** Runs a procedure to completion, under a new operation ID. */
+    public Operation execute(OperationKind<?> kind, Procedure procedure) throws IOException {
+        return execute(kind, procedure, store.newId());
+    }
+
+    public Operation execute(OperationKind<?> kind, Procedure procedure, String id) throws IOException {
         return execute(kind, procedure, id, () -> {});
     }
 
     /** @param beforeStart runs once the plan has been checked under the lease */
-    public Operation execute(OperationKind kind, Procedure procedure, String id, Runnable beforeStart)
+    public <P> Operation execute(OperationKind<P> kind, Procedure procedure, String id, Runnable beforeStart)
             throws IOException {
-        allowNewCluster(kind, procedure.parameters());
-        boolean shared = kind.isShared(procedure.parameters());
+        P parameters = kind.parameters(procedure);
+        allowNewCluster(kind, parameters);
+        boolean shared = kind.isShared(parameters);
         Optional<Long> epoch =
                 shared ? Optional.ofNullable(invocation.latestStatus().epoch()) : Optional.empty();
         Operation operation = Operation.begin(JournalRecord.Begun.of(
@@ -85,8 +89,7 @@ public final class OperationRunner {
             lease.require(1, procedure.steps().get(0));
             invocation.recheckPlan(lease.number().isPresent());
             if (shared) {
-                conflicts.requireNoneOfOthers(
-                        kind, new OperationCatalog(invocation).recordingHosts(kind, procedure.parameters()));
+                conflicts.requireNoneOfOthers(kind, new OperationCatalog(invocation).recordingHosts(kind, parameters));
             }
             beforeStart.run();
             publisher.begin(operation);
@@ -97,24 +100,19 @@ public final class OperationRunner {
         }
     }
 
-    private void allowNewCluster(OperationKind kind, JsonNode parameters) {
+    private <P> void allowNewCluster(OperationKind<P> kind, P parameters) {
         if (kind.replacesCluster(parameters)) {
             invocation.allowAnyCluster();
         }
     }
 
-    private Procedure rebuild(OperationKind kind, Operation operation) throws IOException {
-        allowNewCluster(kind, operation.begun().parameters());
+    private <P> Procedure rebuild(OperationKind<P> kind, Operation operation) throws IOException {
+        allowNewCluster(kind, kind.parameters(operation));
         return check(operation, () -> kind.rebuild(operation));
     }
 
-    /** Runs a procedure under a new operation ID and prints the result. */
-    public void executeAndPrint(OperationKind kind, Procedure procedure) throws IOException {
-        invocation.print(kind.report(execute(kind, procedure, store.newId())));
-    }
-
-    private OperationLeaseGuard lease(OperationKind kind, Operation operation) {
-        return lease(kind.lease(operation.begun().parameters()), operation);
+    private <P> OperationLeaseGuard lease(OperationKind<P> kind, Operation operation) {
+        return lease(kind.lease(kind.parameters(operation)), operation);
     }
 
     private OperationLeaseGuard lease(LeasePolicy policy, Operation operation) {
@@ -123,8 +121,8 @@ public final class OperationRunner {
                 invocation, policy, operation.id(), operation.begun().title());
     }
 
-    private OperationPublisher publisher(OperationKind kind, Operation operation, OperationLeaseGuard lease) {
-        JsonNode parameters = operation.begun().parameters();
+    private <P> OperationPublisher publisher(OperationKind<P> kind, Operation operation, OperationLeaseGuard lease) {
+        P parameters = kind.parameters(operation);
         return new OperationPublisher(
                 invocation,
                 lease,
@@ -152,7 +150,7 @@ public final class OperationRunner {
     }
 
     /** Resumes an interrupted operation; does nothing for one that is already done. */
-    public Operation resume(OperationKind kind, LockedOperation open) throws IOException {
+    public Operation resume(OperationKind<?> kind, LockedOperation open) throws IOException {
         if (hasEndedAs(OperationOutcome.DONE, open)) {
             publishEnd(open.operation());
             output.done("operation " + open.operation().id() + " is already done");
@@ -170,7 +168,8 @@ public final class OperationRunner {
         }
     }
 
-    private Operation run(OperationKind kind, Procedure procedure, LockedOperation open, OperationPublisher publisher)
+    private <P> Operation run(
+            OperationKind<P> kind, Procedure procedure, LockedOperation open, OperationPublisher publisher)
             throws IOException {
         String id = open.operation().id();
         Operation initial = open.operation();
@@ -195,7 +194,7 @@ public final class OperationRunner {
             throw e;
         }
         publisher.publish(open.operation());
-        if (kind.replacesCluster(procedure.parameters())) {
+        if (kind.replacesCluster(kind.parameters(procedure))) {
             invocation.adoptCluster();
         }
         cleanUp(kind, open.operation());
@@ -203,7 +202,7 @@ public final class OperationRunner {
     }
 
     /** Cleans up and only warns on failure, because leftover empty directories should not fail a finished operation. */
-    private void cleanUp(OperationKind kind, Operation done) {
+    private void cleanUp(OperationKind<?> kind, Operation done) {
         try {
             kind.cleanUp(done);
         } catch (IOException | CtlException e) {
@@ -218,7 +217,7 @@ public final class OperationRunner {
      * restart them. It is never rolled back if unreachable nodes may be serving clients.
      */
     private static boolean shouldRollBack(
-            OperationKind kind, Operation initial, Operation current, int failed, Exception cause) {
+            OperationKind<?> kind, Operation initial, Operation current, int failed, Exception cause) {
         boolean acted = current.steps().get(failed - 1).progress() == StepPhase.FAILED;
         boolean inUse = cause instanceof CtlException known && known.exitCode() == ExitCode.LOCKED;
         boolean justStopped = initial.isWithoutEffect() && kind.hasStoppedNodes(current);
@@ -257,7 +256,7 @@ public final class OperationRunner {
     }
 
     /** Rolls the operation back, unless it was already aborted. */
-    public Operation abort(OperationKind kind, LockedOperation open) throws IOException {
+    public Operation abort(OperationKind<?> kind, LockedOperation open) throws IOException {
         String id = open.operation().id();
         if (hasEndedAs(OperationOutcome.ABORTED, open)) {
             publishEnd(open.operation());

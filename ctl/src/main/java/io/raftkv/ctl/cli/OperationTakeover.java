@@ -20,6 +20,7 @@ import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.base.journal.OperationState;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.remedy.Remedy;
@@ -28,13 +29,14 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
  * Hands an operation over between machines. Another administrator's operation gets a journal on this machine, with the
  * same ID and progress, and is then resumed or rolled back like any other.
  */
-public record OperationTakeover(Invocation invocation, ChangeOptions options) {
+public record OperationTakeover(Invocation invocation) {
     /** Exceeds the lease's TTL, which an election restarts. */
     private static final Duration EXPIRY_TIMEOUT = HeldLease.TTL.plusSeconds(15);
 
@@ -90,7 +92,7 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
     /** Waits until the lease of an operation's last process has expired, and returns the operation's state then. */
     public Operation awaitIdle(KnownOperation known, List<NodeEntry> hosts) {
         KnownOperation current = known;
-        if (current.state() == OperationState.RUNNING && !options.dryRun()) {
+        if (current.state() == OperationState.RUNNING && !invocation.isDryRun()) {
             Deadline deadline = announceWait(known.operation());
             while (current.state() == OperationState.RUNNING) {
                 pause(known.operation(), deadline);
@@ -122,7 +124,7 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
     }
 
     /** Returns another administrator's unfinished operation of this kind, once no process is running it. */
-    public Optional<Operation> findUnfinished(OperationKind kind, List<NodeEntry> hosts) {
+    public Optional<Operation> findUnfinished(OperationKind<?> kind, List<NodeEntry> hosts) {
         Predicate<KnownOperation> matches = known -> known.isUnfinished()
                 && !known.local()
                 && known.operation().begun().kind().equals(kind.name());
@@ -148,54 +150,55 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
         return operation;
     }
 
-    /**
-     * Lets a repeated command finish another administrator's operation. Call it before planning, because a half-finished
-     * change misleads the planner.
-     *
-     * @param adoption has the inputs from the command line
-     * @return false if no operation is unfinished, so that the command starts a new one
-     * @throws CtlException if another operation has to be finished first
-     */
-    public boolean finishUnfinished(OperationKind kind, Adoption adoption) throws IOException {
+    /** See {@link Change#takeOverOr}. */
+    Optional<Change> finishUnfinished(OperationKind<?> kind, Adoption adoption) throws IOException {
         OperationConflicts conflicts = new OperationConflicts(invocation);
-        if (!options.dryRun()) {
+        if (!invocation.isDryRun()) {
             conflicts.requireNoneOfThisUser("context " + invocation.context().name());
         }
         Optional<Operation> unfinished =
                 findUnfinished(kind, invocation.context().nodes());
         if (unfinished.isPresent()) {
-            finish(kind, unfinished.get(), adoption, () -> {});
-        } else if (!options.dryRun()) {
+            return Optional.of(finish(kind, unfinished.get(), adoption, () -> {}));
+        }
+        if (!invocation.isDryRun()) {
             conflicts.requireNoneOfOthers(kind, List.of());
         }
-        return unfinished.isPresent();
+        return Optional.empty();
     }
 
     /**
-     * Takes an operation over for a repeated command, and prints the result.
+     * Returns the change that takes an operation over for a repeated command, and prints the result.
      *
      * @param onConfirmed runs before the first change
      */
-    public void finish(OperationKind kind, Operation recorded, Adoption adoption, Runnable onConfirmed)
+    public Change finish(OperationKind<?> kind, Operation recorded, Adoption adoption, Runnable onConfirmed)
             throws IOException {
         if (recorded.aborting()) {
             throw conflict(recorded);
         }
-        takeOver(recorded, adoption, onConfirmed).map(kind::conclude).ifPresent(invocation::print);
+        return takeOver(recorded, adoption, onConfirmed, printing(kind::conclude));
     }
 
-    /** Resumes an operation with only the inventory as input. Returns empty after a dry run. */
-    public Optional<Operation> resume(Operation recorded) throws IOException {
+    /** Returns the change that resumes an operation with only the inventory as input. */
+    public Change resume(Operation recorded, Function<Operation, CommandReport> result) throws IOException {
         if (recorded.aborting()) {
             throw conflict(recorded);
         }
-        return takeOver(recorded, adoption(recorded), () -> {});
+        return takeOver(recorded, adoption(recorded), () -> {}, printing(result));
+    }
+
+    private Function<Operation, ExitCode> printing(Function<Operation, CommandReport> result) {
+        return done -> {
+            invocation.print(result.apply(done));
+            return ExitCode.OK;
+        };
     }
 
     /** See {@link OperationKind#concludeElsewhere}. The record must be on a host, where only root can write it. */
     public List<String> conclude(Operation done) throws IOException {
-        Optional<OperationKind> kind = invocation.findKind(done).filter(OperationKind::startsEpoch);
-        if (kind.isEmpty() || options.dryRun()) {
+        Optional<OperationKind<?>> kind = invocation.findKind(done).filter(OperationKind::startsEpoch);
+        if (kind.isEmpty()) {
             return List.of();
         }
         Operation verified;
@@ -222,11 +225,11 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
         return catalog().readHosts(invocation.context().nodes()).copyOf(recorded);
     }
 
-    /** Rolls an operation back with only the inventory as input. Returns empty after a dry run. */
-    public Optional<Operation> abort(Operation recorded) throws IOException {
+    /** Returns the change that rolls an operation back with only the inventory as input. */
+    public Change abort(Operation recorded, Function<Operation, ExitCode> conclusion) throws IOException {
         JournalRecord abort =
                 new JournalRecord.AbortBegun(OperatorIdentity.of(invocation.environment()), System.currentTimeMillis());
-        return takeOver(recorded.with(abort), adoption(recorded), () -> {});
+        return takeOver(recorded.with(abort), adoption(recorded), () -> {}, conclusion);
     }
 
     private Adoption adoption(Operation recorded) {
@@ -245,12 +248,13 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
         return new OperationAdvice(invocation).conflict(new KnownOperation(recorded, recorded.state(false), false));
     }
 
-    private Optional<Operation> takeOver(Operation recorded, Adoption adoption, Runnable onConfirmed)
+    private Change takeOver(
+            Operation recorded, Adoption adoption, Runnable onConfirmed, Function<Operation, ExitCode> conclusion)
             throws IOException {
-        OperationKind kind = invocation.kindOf(recorded);
+        OperationKind<?> kind = invocation.kindOf(recorded);
         OperationRunner runner = new OperationRunner(invocation);
         Operation adopted = adopt(kind, recorded, adoption);
-        if (!options.dryRun()) {
+        if (!invocation.isDryRun()) {
             new OperationConflicts(invocation)
                     .requireNoneOfThisUser(adopted.begun().subject());
         }
@@ -261,16 +265,17 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
                         : OperationPlans.resume(kind, adopted));
         invocation.info("operation " + adopted.id() + " was started by "
                 + adopted.begun().operator().describe() + ", according to its record");
-        if (!new ConfirmationPrompt(invocation, options).confirmAndShow(plan)) {
-            return Optional.empty();
-        }
-        onConfirmed.run();
-        try (LockedOperation open = runner.store().begin(adopted)) {
-            return Optional.of(adopted.aborting() ? runner.abort(kind, open) : runner.resume(kind, open));
-        }
+        return Change.printing(invocation, plan, Consent.TAKEOVER, () -> {
+            onConfirmed.run();
+            Operation ended;
+            try (LockedOperation open = runner.store().begin(adopted)) {
+                ended = adopted.aborting() ? runner.abort(kind, open) : runner.resume(kind, open);
+            }
+            return conclusion.apply(ended);
+        });
     }
 
-    private Operation adopt(OperationKind kind, Operation recorded, Adoption adoption) throws IOException {
+    private Operation adopt(OperationKind<?> kind, Operation recorded, Adoption adoption) throws IOException {
         if (kind.startsEpoch()) {
             Adoption.require(
                     hostRecord(recorded)

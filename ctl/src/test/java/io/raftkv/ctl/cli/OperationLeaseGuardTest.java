@@ -100,7 +100,7 @@ final class OperationLeaseGuardTest {
     @Test
     void shouldNotStartIfARoleHasChangedSinceThePlanWasConfirmed() throws IOException {
         invocation.clusterProbe().collect();
-        invocation.onPlanned(new ChangeOptions());
+        invocation.onPlanned(true);
         cluster.node(2).nonvoter();
         addStep(() -> {});
 
@@ -335,10 +335,9 @@ final class OperationLeaseGuardTest {
         }
     }
 
-    private final class Kind implements OperationKind {
-        @Override
-        public String name() {
-            return "change";
+    private final class Kind extends OperationKind<JsonNode> {
+        Kind() {
+            super("change", JsonNode.class);
         }
 
         @Override

@@ -4,7 +4,6 @@ import static io.raftkv.ctl.testing.TwoAdministrators.FIRST;
 import static io.raftkv.ctl.testing.TwoAdministrators.ID;
 import static io.raftkv.ctl.testing.TwoAdministrators.SECOND;
 import static io.raftkv.ctl.testing.TwoAdministrators.recorded;
-import static io.raftkv.ctl.testing.TwoAdministrators.takeover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -127,7 +126,7 @@ final class OperationTakeoverTest {
         assertThatThrownBy(() -> team.as("third", invocation -> {
                     Operation outdated = recorded(invocation);
                     team.resumeAsSecond();
-                    takeover(invocation).abort(outdated);
+                    TwoAdministrators.abort(invocation, outdated);
                 }))
                 .hasMessageContaining("has ended: done");
 

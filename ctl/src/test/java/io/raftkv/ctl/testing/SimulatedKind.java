@@ -1,5 +1,6 @@
 package io.raftkv.ctl.testing;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
@@ -13,11 +14,21 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** An operation type whose steps act on a simulated cluster instead of the invocation's cluster. */
-public record SimulatedKind(Invocation invocation, Function<Operation, List<Step>> steps, Optional<Adoption> adoption)
-        implements OperationKind {
+public final class SimulatedKind extends OperationKind<JsonNode> {
+    private final Invocation invocation;
+    private final Function<Operation, List<Step>> steps;
+    private final Optional<Adoption> adoption;
+
+    public SimulatedKind(Invocation invocation, Function<Operation, List<Step>> steps, Optional<Adoption> adoption) {
+        super("simulated", JsonNode.class);
+        this.invocation = invocation;
+        this.steps = steps;
+        this.adoption = adoption;
+    }
+
     @Override
-    public String name() {
-        return "simulated";
+    public Optional<Adoption> adoption() {
+        return adoption;
     }
 
     @Override

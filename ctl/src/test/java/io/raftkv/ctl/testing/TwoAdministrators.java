@@ -2,7 +2,9 @@ package io.raftkv.ctl.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
+import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.Role;
 import io.raftkv.ctl.base.context.Context;
@@ -18,10 +20,12 @@ import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.StepPhase;
 import io.raftkv.ctl.base.journal.UndoResult;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.base.output.OutputFormat;
 import io.raftkv.ctl.base.output.Verbosity;
+import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ExtensionRegistry;
 import io.raftkv.ctl.cli.GlobalOptions;
@@ -61,10 +65,10 @@ public final class TwoAdministrators implements AutoCloseable {
     public final Path directory;
 
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
-    private final Function<Invocation, OperationKind> kind;
+    private final Function<Invocation, OperationKind<?>> kind;
     private Function<NodeEntry, Optional<HostService>> services = node -> Optional.empty();
 
-    public TwoAdministrators(Path parent, Function<Invocation, OperationKind> kind) throws IOException {
+    public TwoAdministrators(Path parent, Function<Invocation, OperationKind<?>> kind) throws IOException {
         this.directory = Files.createTempDirectory(parent, "team");
         this.kind = kind;
         agents.records().caller("admin", Role.ADMIN);
@@ -116,6 +120,7 @@ public final class TwoAdministrators implements AutoCloseable {
                     .with(stored)
                     .withCurrent(context)
                     .save();
+            invocation.changeOptions(CommandLine.populateCommand(new ChangeOptions(), "--yes"));
             command.accept(invocation);
         }
     }
@@ -161,7 +166,12 @@ public final class TwoAdministrators implements AutoCloseable {
     }
 
     public static OperationTakeover takeover(Invocation invocation) {
-        return new OperationTakeover(invocation, CommandLine.populateCommand(new ChangeOptions(), "--yes"));
+        return new OperationTakeover(invocation);
+    }
+
+    /** Runs {@code op abort} for another administrator's operation. */
+    public static void abort(Invocation invocation, Operation recorded) throws IOException {
+        takeover(invocation).abort(recorded, ended -> ExitCode.OK).run();
     }
 
     public static Operation recorded(Invocation invocation) {
@@ -170,16 +180,23 @@ public final class TwoAdministrators implements AutoCloseable {
 
     /** Runs {@code op resume} on the second workstation. */
     public void resumeAsSecond() {
-        as(SECOND, invocation -> takeover(invocation).resume(recorded(invocation)));
+        as(
+                SECOND,
+                invocation -> takeover(invocation)
+                        .resume(recorded(invocation), done -> CommandReport.of("Resumed", Map.of()))
+                        .run());
     }
 
     /** Repeats the command on the second workstation. */
     public void repeatAsSecond(Function<Invocation, Adoption> inputs) {
         as(
                 SECOND,
-                invocation -> assertThat(
-                                takeover(invocation).finishUnfinished(kind.apply(invocation), inputs.apply(invocation)))
-                        .isTrue());
+                invocation -> Change.takeOverOr(
+                                invocation,
+                                kind.apply(invocation),
+                                inputs.apply(invocation),
+                                () -> fail("no operation is unfinished"))
+                        .run());
     }
 
     /** Runs {@code op resume} or {@code op abort} on the first workstation, which has returned. */

@@ -54,6 +54,10 @@ public record Plan(String title, List<String> steps, List<String> descriptions, 
         return new Plan(title, steps, descriptions, replacement);
     }
 
+    public Plan withConsequencesAdded(List<String> more) {
+        return withConsequences(concat(consequences, more));
+    }
+
     /** Returns a copy with an additional step before all others. */
     public Plan withFirstStep(String step) {
         return new Plan(title, concat(List.of(step), steps), concat(List.of(step), descriptions), consequences);

@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * A multi-step change, which serves both as the plan shown to the operator and as the steps to execute.
  *
- * @param kind the name of the {@code ProcedureKind} that can rebuild the procedure
+ * @param kind the name of the {@link OperationKind} that can rebuild the procedure
  * @param title a description that names the target
  * @param subject the resource that only one procedure may work on at a time, such as {@code context prod}
  * @param clusterId the cluster's ID, if known

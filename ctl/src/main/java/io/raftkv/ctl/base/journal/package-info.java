@@ -5,7 +5,7 @@
  * precondition, an action, a postcondition and an undo. The same object is shown as the plan and then executed.
  * {@link io.raftkv.ctl.base.journal.OperationExecutor} executes it or rolls it back, and writes a journal
  * ({@code agent/docs/formats/operation.md}) to the user's {@link io.raftkv.ctl.base.journal.OperationStore}. After an
- * interruption, a {@link io.raftkv.ctl.base.journal.ProcedureKind} rebuilds the same steps from the journaled
+ * interruption, an {@link io.raftkv.ctl.base.journal.OperationKind} rebuilds the same steps from the journaled
  * parameters.
  *
  * <p>Invariants: a record is fsynced before the action that it announces. A step whose postcondition holds is skipped.

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.base.output;
 
+import java.io.Closeable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -12,7 +13,7 @@ import sun.misc.SignalHandler;
  * terminates the process immediately. SIGHUP and SIGTERM are handled the same way. Close the handler when the work is
  * done.
  */
-public final class GracefulStopHandler implements AutoCloseable, BooleanSupplier {
+public final class GracefulStopHandler implements Closeable, BooleanSupplier {
     private final Output output;
     private final Map<Signal, SignalHandler> previousHandlers = new LinkedHashMap<>();
     private final BiFunction<Signal, SignalHandler, SignalHandler> installer;

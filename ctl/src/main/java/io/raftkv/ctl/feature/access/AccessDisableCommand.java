@@ -4,7 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.config.EtcdSettings;
@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code raftkvctl access disable}, which disables TLS and authentication on a running cluster. */
@@ -32,11 +31,8 @@ class AccessDisableCommand extends SetupCommand {
                     + " were locked out can connect again, and other clients have time to switch to HTTP.")
     private boolean halfway;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation original) throws IOException {
+    protected Change prepare(Invocation original) throws IOException {
         ClusterSecurity cluster = ClusterSecurity.fetchForChange(original);
         Invocation invocation = cluster.invocation();
         List<AccessMigrationPhase> phases = AccessMigrationPhase.toDisable(cluster.securityModes()).stream()
@@ -44,10 +40,11 @@ class AccessDisableCommand extends SetupCommand {
                 .toList();
         requireNoEtcdClientCa(cluster);
         RestartRoundCoordinator.requireEditable(invocation, cluster, phases, CredentialInstallPlan.NONE);
-        if (!phases.isEmpty()
-                && !RestartRoundCoordinator.confirm(invocation, change, cluster, plan(invocation, cluster, phases))) {
-            return ExitCode.OK;
-        }
+        Plan plan = phases.isEmpty() ? Plan.NONE : plan(invocation, cluster, phases);
+        return RestartRoundCoordinator.change(cluster, plan, () -> disable(invocation, phases));
+    }
+
+    private ExitCode disable(Invocation invocation, List<AccessMigrationPhase> phases) throws IOException {
         for (AccessMigrationPhase rolloutPhase : phases) {
             if (rolloutPhase.stage() == SecurityStage.OPEN) {
                 invocation.contextTls().disableTls();

@@ -1,17 +1,19 @@
 package io.raftkv.ctl.feature.access;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code raftkvctl access enable}, which enables TLS and authentication on a running cluster. */
@@ -55,24 +57,27 @@ class AccessEnableCommand extends SetupCommand {
                     + " CA issued the certificates.")
     private String peerName;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation original) throws IOException {
+    protected Change prepare(Invocation original) throws IOException {
         Duration quietPeriod = parseQuietPeriod();
         ClusterSecurity before = ClusterSecurity.fetchForChange(original);
         Invocation invocation = before.invocation();
         AccessEnablePlanner planner = new AccessEnablePlanner(invocation, plain);
         AccessMigration migration = planner.plan(before, Optional.ofNullable(peerName), quietPeriod, anyway);
-        if (!migration.rounds().isEmpty()
-                && !RestartRoundCoordinator.confirm(invocation, change, before, planner.describe(migration))) {
-            return ExitCode.OK;
+        Change.Action<ExitCode> enable = () -> enable(invocation, migration, quietPeriod);
+        if (!migration.rounds().isEmpty()) {
+            return RestartRoundCoordinator.change(before, planner.describe(migration), enable);
         }
-        if (migration.rounds().isEmpty()) {
-            invocation.setChanged(!AdminTokenProvisioner.isAdministrator(invocation)); // only the login remains
-        }
-        ClusterSecurity cluster = change.dryRun() ? before : migration.execute(invocation);
+        Plan login = new Plan("Log in to " + invocation.context().name(), List.of("obtain an admin token"), List.of());
+        return Change.printing(
+                invocation,
+                login.unless(AdminTokenProvisioner.isAdministrator(invocation)),
+                Consent.NOT_NEEDED,
+                enable);
+    }
+
+    private ExitCode enable(Invocation invocation, AccessMigration migration, Duration quietPeriod) throws IOException {
+        ClusterSecurity cluster = migration.execute(invocation);
         boolean waitForClients = migration.waitsForClients();
         InsecureClients insecureClients = InsecureClients.of(cluster);
         CommandReport report = AccessStatusFormatter.of(invocation, cluster, insecureClients);

@@ -2,8 +2,8 @@ package io.raftkv.ctl.feature.access;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.PassphraseOption;
 import io.raftkv.ctl.service.backup.WritableDirectoryCheck;
@@ -31,18 +31,15 @@ import picocli.CommandLine.Mixin;
             "# After the applications have the new tokens and CA file",
             "raftkvctl access offboard bob --kit new.kit --finish"
         })
-final class AccessOffboardCommand extends CtlCommand {
+final class AccessOffboardCommand extends ChangeCommand {
     @Mixin
     private OffboardingOptions options;
 
     @Mixin
     private PassphraseOption passphrase;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation original) throws IOException {
+    protected Change prepare(Invocation original) throws IOException {
         options.validate();
         ClusterSecurity cluster = ClusterSecurity.fetchForChange(original);
         Invocation invocation = cluster.invocation();
@@ -61,10 +58,9 @@ final class AccessOffboardCommand extends CtlCommand {
                             + " is in progress on this machine",
                     "to start an offboarding, choose a new file and a passphrase that the person does not know");
         }
-        if (!RestartRoundCoordinator.confirm(invocation, change, cluster, offboarding.plan())) {
-            return ExitCode.OK;
-        }
-        invocation.info("the recovery kit needs a passphrase that " + options.person() + " does not know");
-        return offboarding.execute();
+        return RestartRoundCoordinator.change(cluster, offboarding.plan(), () -> {
+            invocation.info("the recovery kit needs a passphrase that " + options.person() + " does not know");
+            return offboarding.execute();
+        });
     }
 }

@@ -10,8 +10,8 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Hazard;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.credentials.JwtSecretProvisioner;
 import io.raftkv.ctl.service.credentials.SecurityStage;
@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code raftkvctl access rotate}, which rotates the JWT secret on a running cluster. */
@@ -35,7 +34,7 @@ import picocli.CommandLine.Option;
             "If the command is interrupted, run 'raftkvctl op resume' and then repeat the command."
         },
         footer = {"raftkvctl access rotate", "# After all JWTs have been reissued", "raftkvctl access rotate --finish"})
-final class AccessRotateCommand extends CtlCommand {
+final class AccessRotateCommand extends ChangeCommand {
     @Option(
             names = "--finish",
             description = "Revoke the old secret and its JWTs. If no rotation is in progress, create a new secret"
@@ -45,13 +44,10 @@ final class AccessRotateCommand extends CtlCommand {
     @Option(names = "--accept-incomplete", description = "Rotate the JWT secret, but not an explicit cluster token.")
     private boolean acceptIncomplete;
 
-    @Mixin
-    private ChangeOptions change;
-
     private record Rotated(String cluster, boolean finished) {}
 
     @Override
-    protected ExitCode run(Invocation original) throws IOException {
+    protected Change prepare(Invocation original) throws IOException {
         ClusterSecurity cluster = ClusterSecurity.fetchForChange(original);
         Invocation invocation = cluster.invocation();
         cluster.members().forEach(member -> requireSecretInFile(invocation, member));
@@ -66,11 +62,14 @@ final class AccessRotateCommand extends CtlCommand {
                     "rotate both secrets manually: raftkvctl runbook show secret");
         }
         List<SecretRotationPhase> phases = pendingPhases(files, number, finish);
-        if (!phases.isEmpty()
-                && !RestartRoundCoordinator.confirm(invocation, change, cluster, plan(invocation, cluster, phases))) {
-            return ExitCode.OK;
-        }
-        execute(invocation, cluster, phases, number);
+        Plan plan = phases.isEmpty() ? Plan.NONE : plan(invocation, cluster, phases);
+        return RestartRoundCoordinator.change(cluster, plan, () -> {
+            execute(invocation, cluster, phases, number);
+            return print(invocation);
+        });
+    }
+
+    private ExitCode print(Invocation invocation) {
         String name = invocation.context().name();
         CommandReport report =
                 CommandReport.of("SecretRotated", new Rotated(name, finish)).name(name);

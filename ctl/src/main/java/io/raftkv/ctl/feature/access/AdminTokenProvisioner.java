@@ -4,7 +4,6 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.credentials.LoginService;
 import java.io.IOException;
 
@@ -18,7 +17,7 @@ final class AdminTokenProvisioner {
         if (isAdministrator(invocation)) {
             return;
         }
-        WhoAmIResponse who = login.viaHost(NodeArgument.entry(invocation.context(), node));
+        WhoAmIResponse who = login.viaHost(invocation.node(node));
         invocation.reloadContext();
         if (!isAdministrator(invocation)) {
             throw new CtlException(

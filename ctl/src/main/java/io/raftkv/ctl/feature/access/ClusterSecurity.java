@@ -12,7 +12,6 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.OperationConflicts;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import java.io.IOException;
@@ -130,9 +129,7 @@ record ClusterSecurity(Invocation invocation, ClusterStatus status, List<MemberS
     }
 
     List<NodeEntry> entries() {
-        return members.stream()
-                .map(member -> NodeArgument.entry(invocation.context(), member.id()))
-                .toList();
+        return members.stream().map(member -> invocation.node(member.id())).toList();
     }
 
     List<String> ids() {

@@ -9,7 +9,6 @@ import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.credentials.DesiredTlsSettings;
 import io.raftkv.ctl.service.credentials.JwtSecretProvisioner;
 import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
@@ -96,7 +95,7 @@ record CredentialInstallPlan(List<String> certified, List<String> moreNames, Str
     }
 
     DesiredTlsSettings certificatesOf(Invocation invocation, String node) {
-        NodeEntry entry = NodeArgument.entry(invocation.context(), node);
+        NodeEntry entry = invocation.node(node);
         NodeCertificateProvisioner certificates = invocation.certificates();
         return new DesiredTlsSettings(certificates.nodeFile(entry), certificates.caFile(entry), peerName);
     }
@@ -113,9 +112,7 @@ record CredentialInstallPlan(List<String> certified, List<String> moreNames, Str
     }
 
     private static List<NodeEntry> entries(Invocation invocation, List<String> ids) {
-        return ids.stream()
-                .map(id -> NodeArgument.entry(invocation.context(), id))
-                .toList();
+        return ids.stream().map(id -> invocation.node(id)).toList();
     }
 
     private record IssueCertificates(

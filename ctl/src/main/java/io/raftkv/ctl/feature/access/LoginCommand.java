@@ -8,7 +8,6 @@ import io.raftkv.ctl.cli.BearerTokenParser;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.credentials.LoginService;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,9 +39,8 @@ public final class LoginCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         LoginService login = invocation.login();
-        WhoAmIResponse identity = node == null
-                ? login.withToken(readToken(invocation))
-                : login.viaHost(NodeArgument.entry(invocation.context(), node));
+        WhoAmIResponse identity =
+                node == null ? login.withToken(readToken(invocation)) : login.viaHost(invocation.node(node));
         CommandReport report = WhoAmICommand.report(invocation, identity);
         invocation.print(
                 identity.isAnybody()

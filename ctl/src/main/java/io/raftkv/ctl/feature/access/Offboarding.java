@@ -185,12 +185,7 @@ final class Offboarding {
     }
 
     private void writeKit(char[] passphrase) throws IOException {
-        new KitWriter(
-                        invocation.contextStore(),
-                        invocation.selectedContext().stored(),
-                        invocation.client(),
-                        invocation.hosts(),
-                        invocation.output())
+        new KitWriter(invocation.contextStore(), invocation.selectedContext().stored(), invocation.cluster())
                 .write(options.kit(), passphrase, invocation.clusterProbe().collectWithRetry(), backups.repositories());
     }
 

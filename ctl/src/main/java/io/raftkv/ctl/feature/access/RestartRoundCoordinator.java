@@ -1,22 +1,17 @@
 package io.raftkv.ctl.feature.access;
 
+import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.RemoteFile;
-import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.base.journal.Plan;
-import io.raftkv.ctl.base.journal.Procedure;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.rolling.NodeFile;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -44,11 +39,8 @@ final class RestartRoundCoordinator {
         }
         for (MemberSecurity member : cluster.members()) {
             NodeFile file = NodeFile.ofConfiguration(
-                    invocation.hosts(),
-                    id -> NodeArgument.entry(invocation.context(), id),
-                    member.id(),
-                    member.config().file());
-            Host host = invocation.hosts().host(NodeArgument.entry(invocation.context(), member.id()));
+                    invocation.cluster(), member.id(), member.config().file());
+            Host host = invocation.hosts().host(invocation.node(member.id()));
             String text = new RemoteFile(host, file.path()).text();
             SecurityMode current = member.securityMode();
             for (AccessMigrationPhase rolloutPhase : phases) {
@@ -76,32 +68,20 @@ final class RestartRoundCoordinator {
                 + description;
     }
 
-    /**
-     * Asks for confirmation and then saves the context.
-     *
-     * @return false after a dry run
-     */
-    static boolean confirm(Invocation invocation, ChangeOptions change, ClusterSecurity cluster, Plan plan)
-            throws IOException {
-        RollingUpdatePlan rolling = RollingUpdatePlan.plan(
-                invocation.context().name(),
-                invocation.cluster(),
-                invocation.client(),
-                invocation::hasToken,
-                cluster.status(),
-                cluster.ids());
-        List<String> consequences = new ArrayList<>(plan.consequences());
-        consequences.addAll(rolling.consequences(OBSERVATION_PERIOD));
-        if (!new ConfirmationPrompt(invocation, change).permitsRolling(plan.withConsequences(consequences), rolling)) {
-            return false;
+    /** Returns the change that saves the context and then runs the rounds. Without rounds, pass {@link Plan#NONE}. */
+    static Change change(ClusterSecurity cluster, Plan plan, Change.Action<ExitCode> rounds) {
+        Invocation invocation = cluster.invocation();
+        if (plan.equals(Plan.NONE)) {
+            return Change.printing(invocation, plan, Consent.NOT_NEEDED, rounds);
         }
-        ClusterSecurity.storeContext(invocation);
-        return true;
-    }
-
-    /** Runs one round as a journaled operation, without printing the round's report. */
-    static void executeRound(Invocation invocation, OperationKind kind, Procedure round) throws IOException {
-        OperationRunner operationRunner = new OperationRunner(invocation);
-        operationRunner.execute(kind, round, operationRunner.store().newId());
+        RollingUpdatePlan rolling = RollingUpdatePlan.plan(invocation.cluster(), cluster.status(), cluster.ids());
+        return Change.printing(
+                invocation,
+                plan.withConsequencesAdded(rolling.consequences(OBSERVATION_PERIOD)),
+                Consent.toRestart(rolling),
+                () -> {
+                    ClusterSecurity.storeContext(invocation);
+                    return rounds.run();
+                });
     }
 }

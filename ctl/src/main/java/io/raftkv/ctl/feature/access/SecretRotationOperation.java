@@ -11,14 +11,14 @@ import io.raftkv.ctl.base.journal.OperationOutcome;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.service.credentials.JwtSecretProvisioner;
 import io.raftkv.ctl.service.credentials.RotatedSecret;
 import io.raftkv.ctl.service.credentials.RotationRecords;
-import io.raftkv.ctl.service.rolling.FileRolloutOperation;
 import io.raftkv.ctl.service.rolling.NodeFile;
 import io.raftkv.ctl.service.rolling.NodeFileEdit;
 import io.raftkv.ctl.service.rolling.NodeUpdate;
+import io.raftkv.ctl.service.rolling.RollingOperation;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
 import io.raftkv.ctl.service.rolling.RolloutParameters;
@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * Runs one phase of {@code access rotate} as an operation. The journal records only the new secret's sequence number.
  * The secret itself is written to the first node's file and copied from there to the other nodes.
  */
-public final class SecretRotationOperation extends FileRolloutOperation<SecretRotationOperation.Parameters> {
+public final class SecretRotationOperation extends RollingOperation<SecretRotationOperation.Parameters> {
     /**
      * Marks the second secret as the old one. Without the marker, an unnumbered second secret could be a new one that
      * was added manually.
@@ -59,7 +59,7 @@ public final class SecretRotationOperation extends FileRolloutOperation<SecretRo
     private record Done(String cluster, String done, List<String> nodes) {}
 
     ServiceEnvFile fileOf(String node) {
-        return new ServiceEnvFile(invocation.hosts(), NodeArgument.entry(invocation.context(), node));
+        return new ServiceEnvFile(invocation.hosts(), invocation.node(node));
     }
 
     /** Runs the phase and returns once all nodes have completed it. */
@@ -70,17 +70,9 @@ public final class SecretRotationOperation extends FileRolloutOperation<SecretRo
         List<NodeFile> files = pending.stream()
                 .map(node -> NodeFile.of(node, fileOf(node).file()))
                 .toList();
-        RollingUpdatePlan rolling = RollingUpdatePlan.plan(
-                invocation.context().name(),
-                invocation.cluster(),
-                invocation.client(),
-                invocation::hasToken,
-                cluster.status(),
-                pending);
-        RestartRoundCoordinator.executeRound(
-                invocation,
-                this,
-                procedure(new Parameters(secretRotationPhase, number, cluster.ids(), rolling, files)));
+        RollingUpdatePlan rolling = RollingUpdatePlan.plan(invocation.cluster(), cluster.status(), pending);
+        new OperationRunner(invocation)
+                .execute(this, procedure(new Parameters(secretRotationPhase, number, cluster.ids(), rolling, files)));
     }
 
     @Override
@@ -101,11 +93,12 @@ public final class SecretRotationOperation extends FileRolloutOperation<SecretRo
         if (ended.ended().filter(end -> end.as() == OperationOutcome.DONE).isPresent()) {
             new RotationRecords(invocation.client()).record(RotatedSecret.JWT_SECRET, invocation.output());
         }
-        new SecretFileEdits(ended.parameters(Parameters.class)).deleteOriginals();
+        new SecretFileEdits(parameters(ended)).deleteOriginals();
     }
 
     @Override
-    protected CommandReport result(Parameters parameters) {
+    public CommandReport report(Operation done) {
+        Parameters parameters = parameters(done);
         RollingUpdatePlan rolling = parameters.rolling();
         return CommandReport.of(
                         "SecretRound",
@@ -121,7 +114,7 @@ public final class SecretRotationOperation extends FileRolloutOperation<SecretRo
     @Override
     public Optional<String> continuation(Operation done) {
         String context = command(" --context %s", done.begun().context());
-        return switch (done.parameters(Parameters.class).turn()) {
+        return switch (parameters(done).turn()) {
             case ACCEPT -> Optional.of("continue with: raftkvctl access rotate" + context);
             case USE -> Optional.of("when all JWTs are renewed: raftkvctl access rotate --finish" + context);
             case FORGET -> Optional.empty();
@@ -133,7 +126,7 @@ public final class SecretRotationOperation extends FileRolloutOperation<SecretRo
         private String newSecret;
 
         SecretFileEdits(Parameters parameters) {
-            super(invocation.hosts(), id -> NodeArgument.entry(invocation.context(), id), parameters.files());
+            super(invocation.cluster(), parameters.files());
             this.parameters = parameters;
         }
 

@@ -13,15 +13,15 @@ import io.raftkv.ctl.base.journal.WaitStep;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.credentials.DesiredTlsSettings;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.credentials.SecurityStage;
-import io.raftkv.ctl.service.rolling.FileRolloutOperation;
 import io.raftkv.ctl.service.rolling.NodeFile;
 import io.raftkv.ctl.service.rolling.NodeFileEdit;
 import io.raftkv.ctl.service.rolling.NodeUpdate;
+import io.raftkv.ctl.service.rolling.RollingOperation;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
 import io.raftkv.ctl.service.rolling.RolloutParameters;
@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * Runs one {@link AccessMigrationPhase} of {@code access enable} or {@code access disable} as an operation. Nodes restart one
  * at a time, so the cluster stays available.
  */
-public final class SecurityStageOperation extends FileRolloutOperation<SecurityStageOperation.Parameters> {
+public final class SecurityStageOperation extends RollingOperation<SecurityStageOperation.Parameters> {
     private final Invocation invocation;
 
     public SecurityStageOperation(Invocation invocation) {
@@ -74,21 +74,13 @@ public final class SecurityStageOperation extends FileRolloutOperation<SecurityS
                         new NodeTransition(
                                 rolloutPhase.edits(member, current, nodeTlsSettings), rolloutPhase.applyTo(current)));
                 files.add(NodeFile.ofConfiguration(
-                        invocation.hosts(),
-                        id -> NodeArgument.entry(invocation.context(), id),
-                        member.id(),
-                        member.config().file()));
+                        invocation.cluster(), member.id(), member.config().file()));
             }
         }
-        RollingUpdatePlan rolling = RollingUpdatePlan.plan(
-                invocation.context().name(),
-                invocation.cluster(),
-                invocation.client(),
-                invocation::hasToken,
-                cluster.status(),
-                List.copyOf(moves.keySet()));
-        RestartRoundCoordinator.executeRound(
-                invocation, this, procedure(new Parameters(rolloutPhase, hostCredentials, rolling, files, moves)));
+        RollingUpdatePlan rolling =
+                RollingUpdatePlan.plan(invocation.cluster(), cluster.status(), List.copyOf(moves.keySet()));
+        new OperationRunner(invocation)
+                .execute(this, procedure(new Parameters(rolloutPhase, hostCredentials, rolling, files, moves)));
     }
 
     /**
@@ -139,7 +131,8 @@ public final class SecurityStageOperation extends FileRolloutOperation<SecurityS
     }
 
     @Override
-    protected CommandReport result(Parameters parameters) {
+    public CommandReport report(Operation done) {
+        Parameters parameters = parameters(done);
         AccessMigrationPhase rolloutPhase = parameters.round();
         RollingUpdatePlan rolling = parameters.rolling();
         return CommandReport.of(
@@ -151,7 +144,7 @@ public final class SecurityStageOperation extends FileRolloutOperation<SecurityS
 
     @Override
     public Optional<String> continuation(Operation done) {
-        AccessMigrationPhase rolloutPhase = done.parameters(Parameters.class).round();
+        AccessMigrationPhase rolloutPhase = parameters(done).round();
         if (rolloutPhase.stage() == SecurityStage.CLOSED || rolloutPhase.stage() == SecurityStage.OPEN) {
             return Optional.empty();
         }
@@ -164,7 +157,7 @@ public final class SecurityStageOperation extends FileRolloutOperation<SecurityS
         private final Parameters parameters;
 
         ConfigFileEdits(Parameters parameters) {
-            super(invocation.hosts(), id -> NodeArgument.entry(invocation.context(), id), parameters.files());
+            super(invocation.cluster(), parameters.files());
             this.parameters = parameters;
         }
 
@@ -193,7 +186,7 @@ public final class SecurityStageOperation extends FileRolloutOperation<SecurityS
 
         @Override
         public void verify(String node) {
-            NodeEntry entry = NodeArgument.entry(invocation.context(), node);
+            NodeEntry entry = invocation.node(node);
             if (!SecurityMode.of(invocation.client().at(entry.http()).config())
                     .equals(parameters.moves().get(node).to())) {
                 throw new CtlException(

@@ -19,9 +19,9 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -89,9 +89,6 @@ public final class TokenCommand extends GroupCommand {
         @Mixin
         private TokenExpiryOption lifetime;
 
-        @Mixin
-        private ChangeOptions change;
-
         /**
          * The structured output for a new secret.
          *
@@ -112,7 +109,7 @@ public final class TokenCommand extends GroupCommand {
          * @param invalidatesOldSecret whether the change immediately invalidates another secret
          * @param request sends the change, given the secret's hash
          */
-        ExitCode issue(
+        Change issue(
                 Invocation invocation,
                 String name,
                 Long expiryMillis,
@@ -121,27 +118,29 @@ public final class TokenCommand extends GroupCommand {
                 boolean invalidatesOldSecret,
                 Function<String, TokenChangeResponse> request)
                 throws IOException {
-            if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)) {
-                return ExitCode.OK;
-            }
-            String secret = TokenSecretFormat.random();
-            Path out = file();
-            TokenPropagationStatus tokenPropagation;
-            try (StagedSecretFile file = out == null ? null : StagedSecretFile.prepare(out, secret)) {
-                tokenPropagation = TokenPropagationStatus.applyAndAwait(
-                        invocation.context(), invocation.client(), () -> request.apply(TokenSecretFormat.hash(secret)));
-                if (file != null) {
-                    file.commit();
+            return Change.printing(invocation, plan, Consent.IF_PROTECTED, () -> {
+                String secret = TokenSecretFormat.random();
+                Path out = file();
+                TokenPropagationStatus tokenPropagation;
+                try (StagedSecretFile file = out == null ? null : StagedSecretFile.prepare(out, secret)) {
+                    tokenPropagation = TokenPropagationStatus.applyAndAwait(
+                            invocation.context(),
+                            invocation.client(),
+                            () -> request.apply(TokenSecretFormat.hash(secret)));
+                    if (file != null) {
+                        file.commit();
+                    }
                 }
-            }
-            invocation.success(summary + "; " + tokenPropagation.description());
-            String shown = out == null ? secret : null;
-            CommandReport report = CommandReport.of(
-                    "Token",
-                    new Issued(name, shown, out, expiryMillis, tokenPropagation.inForce(), tokenPropagation.behind()));
-            invocation.print(
-                    (out == null ? report.line(secret) : report.line("the secret was written to ", out)).name(name));
-            return tokenPropagation.warnAboutLaggingNodes(invocation.output(), invalidatesOldSecret);
+                invocation.success(summary + "; " + tokenPropagation.description());
+                String shown = out == null ? secret : null;
+                CommandReport report = CommandReport.of(
+                        "Token",
+                        new Issued(
+                                name, shown, out, expiryMillis, tokenPropagation.inForce(), tokenPropagation.behind()));
+                invocation.print((out == null ? report.line(secret) : report.line("the secret was written to ", out))
+                        .name(name));
+                return tokenPropagation.warnAboutLaggingNodes(invocation.output(), invalidatesOldSecret);
+            });
         }
     }
 
@@ -199,7 +198,7 @@ public final class TokenCommand extends GroupCommand {
         private SecretIssuer secret;
 
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             requireNotSecret(name);
             List<Grant> grants = grants();
             if (reinstate && ifNotExists) { // a script would reinstate the certificate after every revocation
@@ -233,7 +232,7 @@ public final class TokenCommand extends GroupCommand {
             return secret.issue(invocation, name, expiryMillis, plan, summary, false, request);
         }
 
-        private ExitCode keep(Invocation invocation, StoredToken token, List<Grant> grants) throws IOException {
+        private Change keep(Invocation invocation, StoredToken token, List<Grant> grants) throws IOException {
             String exists = "the token " + name + " already exists";
             if (!Set.copyOf(token.grants()).equals(Set.copyOf(grants)) || token.usesCertificate() != certificate) {
                 throw new CtlException(ExitCode.REFUSED, exists + " with other settings", "raftkvctl token list");
@@ -260,11 +259,11 @@ public final class TokenCommand extends GroupCommand {
             }
             invocation.info(exists); // scripts read a secret from standard output
             Object result = new SecretIssuer.Issued(name, null, file, token.expiresMs(), List.of(), List.of());
-            return new ConfirmationPrompt(invocation, secret.change).printUnchanged(CommandReport.of("Token", result));
+            return Change.none(invocation, CommandReport.of("Token", result));
         }
 
         /** The token has no expiry, because only a rotation could extend it. */
-        private ExitCode createForCertificate(Invocation invocation, List<Grant> grants) throws IOException {
+        private Change createForCertificate(Invocation invocation, List<Grant> grants) throws IOException {
             if (secret.destination != null || (isGiven("--expires") && secret.lifetime.expiryMillis() != null)) {
                 throw new CtlException(
                         ExitCode.USAGE,
@@ -282,22 +281,21 @@ public final class TokenCommand extends GroupCommand {
                     "Create the token " + name + " in " + invocation.context().name(),
                     List.of("grant " + permissions),
                     List.of());
-            if (!new ConfirmationPrompt(invocation, secret.change).confirmIfProtected(plan)) {
-                return ExitCode.OK;
-            }
-            CreateTokenRequest request =
-                    new CreateTokenRequest(name, TokenSecretFormat.certificateHash(name), grants, null);
-            TokenPropagationStatus propagation = TokenPropagationStatus.applyAndAwait(
-                    invocation.context(),
-                    invocation.client(),
-                    () -> invocation.client().createToken(request));
-            invocation.print(CommandReport.of(
-                            "Token",
-                            new SecretIssuer.Issued(
-                                    name, null, null, null, propagation.inForce(), propagation.behind()))
-                    .line("token ", name, ": ", permissions, "; ", propagation.description())
-                    .name(name));
-            return propagation.warnAboutLaggingNodes(invocation.output(), false);
+            return Change.printing(invocation, plan, Consent.IF_PROTECTED, () -> {
+                CreateTokenRequest request =
+                        new CreateTokenRequest(name, TokenSecretFormat.certificateHash(name), grants, null);
+                TokenPropagationStatus propagation = TokenPropagationStatus.applyAndAwait(
+                        invocation.context(),
+                        invocation.client(),
+                        () -> invocation.client().createToken(request));
+                invocation.print(CommandReport.of(
+                                "Token",
+                                new SecretIssuer.Issued(
+                                        name, null, null, null, propagation.inForce(), propagation.behind()))
+                        .line("token ", name, ": ", permissions, "; ", propagation.description())
+                        .name(name));
+                return propagation.warnAboutLaggingNodes(invocation.output(), false);
+            });
         }
 
         private List<Grant> grants() {
@@ -362,7 +360,7 @@ public final class TokenCommand extends GroupCommand {
                 "# Replace a leaked secret",
                 "raftkvctl token rotate billing --overlap 0"
             })
-    static final class TokenRotateCommand extends CtlCommand {
+    static final class TokenRotateCommand extends ChangeCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the token.")
         private String name;
 
@@ -376,7 +374,7 @@ public final class TokenCommand extends GroupCommand {
         private SecretIssuer secret;
 
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             requireNotSecret(name);
             Long requestedMillis = secret.lifetime.expiryMillis();
             Duration overlap = OptionValueParser.parse("--overlap", () -> HumanDuration.parse(overlapText));
@@ -422,14 +420,11 @@ public final class TokenCommand extends GroupCommand {
         @Option(names = "--if-exists", description = "Succeed without a change if there is no such token.")
         private boolean ifExists;
 
-        @Mixin
-        private ChangeOptions change;
-
         private record Revoked(
                 String name, boolean jwt, List<String> inForce, List<String> behind, List<String> issuedTokens) {}
 
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             String target = (jwt ? "every JWT for " : "the token ") + requireNotSecret(name);
             TokensResponse current = ifExists && !jwt ? currentTokens(invocation) : null;
             boolean absent = current != null
@@ -445,28 +440,27 @@ public final class TokenCommand extends GroupCommand {
                     "Revoke " + target + " in " + invocation.context().name(),
                     List.of("revoke it on all nodes"),
                     consequences);
-            if (!new ConfirmationPrompt(invocation, change).confirm(plan.unless(absent))) {
-                return ExitCode.OK;
-            }
-            TokenPropagationStatus tokenPropagation = TokenPropagationStatus.applyAndAwait(
-                    invocation.context(),
-                    invocation.client(),
-                    () -> absent
-                            ? new TokenChangeResponse(name, current.revision())
-                            : invocation.client().revokeToken(name, jwt));
-            invocation.print(CommandReport.of(
-                            "TokenRevoked",
-                            new Revoked(
-                                    name,
-                                    jwt,
-                                    tokenPropagation.inForce(),
-                                    tokenPropagation.behind(),
-                                    issued.stream().map(StoredToken::name).toList()))
-                    .line(target, absent ? " does not exist; " : " is revoked; ", tokenPropagation.description())
-                    .name(name));
-            describe(issued).ifPresent(invocation::warn);
-            ExitCode propagated = tokenPropagation.warnAboutLaggingNodes(invocation.output(), true);
-            return lookup.isPresent() ? propagated : ExitCode.PARTIAL;
+            return Change.printing(invocation, plan.unless(absent), Consent.ALWAYS, () -> {
+                TokenPropagationStatus tokenPropagation = TokenPropagationStatus.applyAndAwait(
+                        invocation.context(),
+                        invocation.client(),
+                        () -> absent
+                                ? new TokenChangeResponse(name, current.revision())
+                                : invocation.client().revokeToken(name, jwt));
+                invocation.print(CommandReport.of(
+                                "TokenRevoked",
+                                new Revoked(
+                                        name,
+                                        jwt,
+                                        tokenPropagation.inForce(),
+                                        tokenPropagation.behind(),
+                                        issued.stream().map(StoredToken::name).toList()))
+                        .line(target, absent ? " does not exist; " : " is revoked; ", tokenPropagation.description())
+                        .name(name));
+                describe(issued).ifPresent(invocation::warn);
+                ExitCode propagated = tokenPropagation.warnAboutLaggingNodes(invocation.output(), true);
+                return lookup.isPresent() ? propagated : ExitCode.PARTIAL;
+            });
         }
 
         /** Returns the tokens that the credential issued. A failed lookup must not prevent the revocation. */

@@ -13,7 +13,6 @@ import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.credentials.LoginService;
 import io.raftkv.ctl.service.credentials.ScheduleTokenFiles;
 import io.raftkv.ctl.service.credentials.TokenPropagationStatus;
@@ -211,9 +210,7 @@ record TokenOffboarding(
                             + command(" --host %s", node));
         }
         return new OffboardingTask("log in again as " + name + ", because your own token is affected", () -> {
-            if (!login.viaHost(NodeArgument.entry(invocation.context(), node))
-                    .kind()
-                    .equals("token")) {
+            if (!login.viaHost(invocation.node(node)).kind().equals("token")) {
                 throw new CtlException(
                         ExitCode.REFUSED, "the cluster could not store your new token", "raftkvctl status");
             }

@@ -8,9 +8,9 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.BackupIdCompletions;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
                     + " some backups cannot be deleted yet, for example because of Object Lock."
         },
         footer = "raftkvctl backup branch remove b-20261217T020001Z --repo main --dry-run")
-final class BackupBranchRemoveCommand extends CtlCommand {
+final class BackupBranchRemoveCommand extends ChangeCommand {
     @Parameters(
             paramLabel = "ID",
             completionCandidates = BackupIdCompletions.class,
@@ -50,13 +50,10 @@ final class BackupBranchRemoveCommand extends CtlCommand {
     @Mixin
     private RepositoryOption repository;
 
-    @Mixin
-    private ChangeOptions change;
-
     private record Removed(String repository, List<String> deleted, List<String> kept) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         Repository opened = repository.open(invocation);
         Optional<HistoryPoint> live = LiveHistory.find(invocation);
         List<CatalogEntry> backups = removable(opened, live);
@@ -67,18 +64,18 @@ final class BackupBranchRemoveCommand extends CtlCommand {
                         "LOST: all data that was written only on this branch",
                         "make sure that no cluster is still running on this branch"));
         // The lock is acquired afterward, so that an unanswered prompt does not block backups.
-        if (!new ConfirmationPrompt(invocation, change).confirm(plan, null)) {
-            return ExitCode.OK;
-        }
-        try (RepositoryLock lock = opened.lockExclusive("backup branch remove", invocation.output()::warnUnlessQuiet)) {
-            if (!removable(opened, live).equals(backups)) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
-                        "the branch has changed since the plan was shown, so it may be in use; nothing was deleted",
-                        BackupBranchCommand.listCommand(opened));
+        return Change.printing(invocation, plan, Consent.YES, () -> {
+            try (RepositoryLock lock =
+                    opened.lockExclusive("backup branch remove", invocation.output()::warnUnlessQuiet)) {
+                if (!removable(opened, live).equals(backups)) {
+                    throw new CtlException(
+                            ExitCode.REFUSED,
+                            "the branch has changed since the plan was shown, so it may be in use; nothing was deleted",
+                            BackupBranchCommand.listCommand(opened));
+                }
+                return remove(invocation, opened, new BackupPruner(opened, lock, Clock.systemUTC()), backups);
             }
-            return remove(invocation, opened, new BackupPruner(opened, lock, Clock.systemUTC()), backups);
-        }
+        });
     }
 
     private List<CatalogEntry> removable(Repository opened, Optional<HistoryPoint> live) throws IOException {

@@ -8,9 +8,9 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.BackupIdCompletions;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "A later backup of the retired branch cancels the confirmation."
         },
         footer = "raftkvctl backup branch retire b-20261217T020001Z --repo main")
-final class BackupBranchRetireCommand extends CtlCommand {
+final class BackupBranchRetireCommand extends ChangeCommand {
     @Parameters(
             paramLabel = "ID",
             completionCandidates = BackupIdCompletions.class,
@@ -55,13 +55,10 @@ final class BackupBranchRetireCommand extends CtlCommand {
     @Mixin
     private RepositoryOption repository;
 
-    @Mixin
-    private ChangeOptions change;
-
     private record Retired(String repository, String branch, String successor) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         Repository opened = repository.open(invocation);
         Optional<HistoryPoint> live = LiveHistory.find(invocation);
         BranchTree tree = BranchTree.read(opened);
@@ -79,18 +76,17 @@ final class BackupBranchRetireCommand extends CtlCommand {
                 "Retire the branch of " + branch.tip().describe(),
                 List.of("record that the branch of " + successor.tip().describe() + " has replaced it"),
                 List.of("the next prune may delete all of the retired branch's backups"));
-        if (new ConfirmationPrompt(invocation, change).confirm(plan, null)) {
+        return Change.of(invocation, plan, Consent.YES, () -> {
             new SuccessionFile(opened).update(current -> current.retire(branch, successor));
-            invocation.print(CommandReport.of(
+            return CommandReport.of(
                             "BackupBranchRetired",
                             new Retired(
                                     opened.location(),
                                     branch.tip().id(),
                                     successor.tip().id()))
                     .line("retired the branch of ", branch.tip().id())
-                    .name(branch.tip().id()));
-        }
-        return ExitCode.OK;
+                    .name(branch.tip().id());
+        });
     }
 
     private BackupBranch successor(Repository opened, BranchTree tree, Optional<HistoryPoint> live) throws IOException {

@@ -13,12 +13,11 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.journal.Plan;
-import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.DataDirectoryLocation;
 import io.raftkv.ctl.cli.DataDirectoryOptions;
 import io.raftkv.ctl.cli.Invocation;
@@ -70,7 +69,7 @@ import picocli.CommandLine.Parameters;
             "# Back up a stopped node",
             "raftkvctl backup create node1.tar.gz --offline /var/lib/raftkv"
         })
-public final class BackupCreateCommand extends CtlCommand {
+public final class BackupCreateCommand extends ChangeCommand {
     /**
      * The time to wait for a usable node, so that an election or a briefly busy machine does not fail a nightly backup.
      */
@@ -120,8 +119,7 @@ public final class BackupCreateCommand extends CtlCommand {
     @Mixin
     private KeyFileOption keyFile = new KeyFileOption();
 
-    @Mixin
-    private ChangeOptions change = new ChangeOptions();
+    private BackupDestination destination;
 
     private String sourceName = "";
 
@@ -135,17 +133,24 @@ public final class BackupCreateCommand extends CtlCommand {
     }
 
     @Override
+    protected Change prepare(Invocation invocation) throws IOException {
+        destination.requireReady();
+        return stopped.isGiven() ? offlineBackup(invocation) : onlineBackup(invocation);
+    }
+
+    /** Records the outcome for monitoring, also if the backup fails before it has a plan. */
+    @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        BackupDestination destination = destination(invocation);
-        if (change.dryRun()) {
-            return createBackup(invocation, destination);
+        destination = destination(invocation);
+        if (isDryRun()) {
+            return super.run(invocation);
         }
         long startedNanos = System.nanoTime();
         ExitCode code;
         try {
-            code = createBackup(invocation, destination);
+            code = super.run(invocation);
         } catch (IOException | RuntimeException e) {
-            recordRun(invocation, destination, CtlException.exitCodeOf(e), Optional.of(e), startedNanos);
+            recordRun(invocation, CtlException.exitCodeOf(e), Optional.of(e), startedNanos);
             if (noOverlap
                     && e instanceof CtlException refusal
                     && ScheduleCredentials.isDeniedByCluster(invocation, refusal)) {
@@ -153,7 +158,7 @@ public final class BackupCreateCommand extends CtlCommand {
             }
             throw e;
         }
-        recordRun(invocation, destination, code, Optional.empty(), startedNanos);
+        recordRun(invocation, code, Optional.empty(), startedNanos);
         if (noOverlap && !stopped.isGiven()) {
             ScheduleCredentials.warnIfAdminToken(invocation);
         }
@@ -161,12 +166,7 @@ public final class BackupCreateCommand extends CtlCommand {
     }
 
     /** Records the run's outcome in the repository and the metrics. A failure to record does not change the outcome. */
-    private void recordRun(
-            Invocation invocation,
-            BackupDestination destination,
-            ExitCode code,
-            Optional<Exception> failure,
-            long startedNanos) {
+    private void recordRun(Invocation invocation, ExitCode code, Optional<Exception> failure, long startedNanos) {
         try {
             destination.recordOutcome(code, failure.map(ErrorMessages::of));
         } catch (IOException | RuntimeException e) {
@@ -192,11 +192,7 @@ public final class BackupCreateCommand extends CtlCommand {
         }
     }
 
-    private ExitCode createBackup(Invocation invocation, BackupDestination destination) throws IOException {
-        destination.requireReady();
-        if (stopped.isGiven()) {
-            return createOfflineBackup(invocation, destination);
-        }
+    private Change onlineBackup(Invocation invocation) throws IOException {
         BackupRequestOptions terms = new BackupRequestOptions(stale, rate.kibibytesPerSecond());
         Context context = invocation.context();
         ClusterStatus status = awaitSource(invocation);
@@ -204,7 +200,7 @@ public final class BackupCreateCommand extends CtlCommand {
         Optional<IncrementalRequest> continuing = continuing(invocation, status);
         SourceNode source = sources.get(0);
         Plan plan = plan(context, source, destination, continuing);
-        return confirmAndCreate(invocation, destination, plan, continuing, () -> origin(invocation, sources, terms));
+        return backup(invocation, plan, continuing, () -> origin(invocation, sources, terms));
     }
 
     /** Waits for a usable source node and returns the cluster status. On timeout, returns the latest status. */
@@ -219,7 +215,7 @@ public final class BackupCreateCommand extends CtlCommand {
         return status;
     }
 
-    private ExitCode createOfflineBackup(Invocation invocation, BackupDestination destination) throws IOException {
+    private Change offlineBackup(Invocation invocation) throws IOException {
         if (stale || rate.isGiven() || incremental.limit().isPresent()) {
             throw new CtlException(
                     ExitCode.USAGE,
@@ -230,30 +226,18 @@ public final class BackupCreateCommand extends CtlCommand {
         String words = "up to index " + origin.preview().lastIndex() + ", all of the node's entries";
         invocation.info("Source " + sourceName + " (stopped), " + words);
         Plan plan = stopped.plan(sourceName, words, destination);
-        return confirmAndCreate(invocation, destination, plan, Optional.empty(), () -> origin);
+        return backup(invocation, plan, Optional.empty(), () -> origin);
     }
 
-    private ExitCode confirmAndCreate(
-            Invocation invocation,
-            BackupDestination destination,
-            Plan plan,
-            Optional<IncrementalRequest> continuing,
-            Supplier<BackupFetcher> origin)
-            throws IOException {
-        ConfirmationPrompt confirmation = new ConfirmationPrompt(invocation, change);
-        if (!(destination.replacesExisting()
-                ? confirmation.confirm(plan, null)
-                : confirmation.proceedUnlessDryRun(plan))) {
-            return ExitCode.OK;
-        }
-        CommandReport report;
-        try (StepProgressDisplay progress = new StepProgressDisplay(invocation.output());
-                InterruptHook ignored = InterruptHook.withMessage(
-                        invocation.output(), () -> "interrupted: no backup was created; run the command again")) {
-            report = destination.create(origin.get(), continuing, () -> sourceName, progress);
-        }
-        invocation.print(report);
-        return ExitCode.OK;
+    private Change backup(
+            Invocation invocation, Plan plan, Optional<IncrementalRequest> continuing, Supplier<BackupFetcher> origin) {
+        return Change.of(invocation, plan, destination.replacesExisting() ? Consent.YES : Consent.NOT_NEEDED, () -> {
+            try (StepProgressDisplay progress = new StepProgressDisplay(invocation.output());
+                    InterruptHook ignored = InterruptHook.withMessage(
+                            invocation.output(), () -> "interrupted: no backup was created; run the command again")) {
+                return destination.create(origin.get(), continuing, () -> sourceName, progress);
+            }
+        });
     }
 
     private BackupDestination destination(Invocation invocation) throws IOException {
@@ -311,7 +295,7 @@ public final class BackupCreateCommand extends CtlCommand {
         try {
             return RepositoryOption.open(invocation, location);
         } catch (IOException | RuntimeException e) {
-            if (!change.dryRun()) {
+            if (!isDryRun()) {
                 BackupMetricKind requestedKind =
                         incremental.isGiven() ? BackupMetricKind.INCREMENTAL : BackupMetricKind.FULL;
                 metrics.write(

@@ -20,9 +20,9 @@ import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.BackupIdCompletions;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.LiveHistory;
@@ -64,7 +64,7 @@ import picocli.CommandLine.Parameters;
             "raftkvctl backup drill --repo main --random-time",
             "raftkvctl backup drill b-20261217T020001Z --repo main --sample 1000 --work-dir /mnt/scratch"
         })
-final class BackupDrillCommand extends CtlCommand {
+final class BackupDrillCommand extends ChangeCommand {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration LIVE_REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
@@ -106,11 +106,8 @@ final class BackupDrillCommand extends CtlCommand {
     @Mixin
     private KeyFileOption keyFile;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         if (sampleSize < 0) {
             throw new CtlException(ExitCode.USAGE, "--sample must not be negative: " + sampleSize);
         }
@@ -123,9 +120,15 @@ final class BackupDrillCommand extends CtlCommand {
         Path agentBinary = AgentBinaryLocator.find(invocation.environment());
         Path directory = workDirectory.choose(invocation);
         DrillTarget subject = subject(invocation);
-        if (!new ConfirmationPrompt(invocation, change).proceedUnlessDryRun(plan(subject, directory))) {
-            return ExitCode.OK;
-        }
+        return Change.printing(
+                invocation,
+                plan(subject, directory),
+                Consent.NOT_NEEDED,
+                () -> drillAndRecord(invocation, subject, agentBinary, directory));
+    }
+
+    private ExitCode drillAndRecord(Invocation invocation, DrillTarget subject, Path agentBinary, Path directory)
+            throws IOException {
         StopWatch watch = new StopWatch();
         ExitCode code = ExitCode.FAILURE;
         try {

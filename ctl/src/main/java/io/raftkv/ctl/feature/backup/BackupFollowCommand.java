@@ -8,9 +8,9 @@ import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.GracefulStopHandler;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Mixin;
             "raftkvctl backup follow --repo main --keep-daily 7",
             "raftkvctl backup follow --repo offsite --interval 1m"
         })
-final class BackupFollowCommand extends CtlCommand {
+final class BackupFollowCommand extends ChangeCommand {
     /** An idle cluster gets no other backup, and checks of the backup age allow for a little more than a day. */
     private static final Duration FULL_INTERVAL = Duration.ofDays(1);
 
@@ -69,39 +69,33 @@ final class BackupFollowCommand extends CtlCommand {
     @Mixin
     private KeyFileOption keyFile;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         NamedRepository location = repository.location(invocation);
-        try (ReopenableStorage reopenable = new ReopenableStorage(invocation, location.address());
-                GracefulStopHandler stop = new GracefulStopHandler(invocation.output())) {
-
-            FollowThreads threads = new FollowThreads(stop, STOP_TIMEOUT);
-            FollowedRepository followed = new FollowedRepository(
-                    reopenable::current,
-                    location,
-                    () -> keyFile.key(invocation, location.keyFile()),
-                    Clock.systemUTC(),
-                    threads.cancelOnStop(),
-                    invocation::warn);
-            Repository opened = followed.open();
-            LiveFollowedCluster cluster = new LiveFollowedCluster(
-                    invocation, requestOptions(), opened.marker().id());
-            FollowSettings settings = new FollowSettings(
-                    interval.forRepository(opened),
-                    chainLimit.limit(FULL_INTERVAL),
-                    chainLimit.extraFullBackups(),
-                    keep.isGiven() ? Optional.of(keep.policy()) : Optional.empty(),
-                    keep.givenClusters());
-            Plan plan = plan(invocation, reopenable.current(), settings);
-            if (change.dryRun()) {
-                cluster.state(0);
-            }
-            if (!new ConfirmationPrompt(invocation, change).proceedUnlessDryRun(plan)) {
-                return ExitCode.OK;
-            }
+        ReopenableStorage reopenable = hold(new ReopenableStorage(invocation, location.address()));
+        GracefulStopHandler stop = hold(new GracefulStopHandler(invocation.output()));
+        FollowThreads threads = new FollowThreads(stop, STOP_TIMEOUT);
+        FollowedRepository followed = new FollowedRepository(
+                reopenable::current,
+                location,
+                () -> keyFile.key(invocation, location.keyFile()),
+                Clock.systemUTC(),
+                threads.cancelOnStop(),
+                invocation::warn);
+        Repository opened = followed.open();
+        LiveFollowedCluster cluster = new LiveFollowedCluster(
+                invocation, requestOptions(), opened.marker().id());
+        FollowSettings settings = new FollowSettings(
+                interval.forRepository(opened),
+                chainLimit.limit(FULL_INTERVAL),
+                chainLimit.extraFullBackups(),
+                keep.isGiven() ? Optional.of(keep.policy()) : Optional.empty(),
+                keep.givenClusters());
+        Plan plan = plan(invocation, reopenable.current(), settings);
+        if (isDryRun()) {
+            cluster.state(0);
+        }
+        return Change.printing(invocation, plan, Consent.NOT_NEEDED, () -> {
             invocation.info(plan.title() + "; press Ctrl-C to stop");
             FollowRecovery recovery = new FollowRecovery(
                     reopenable::reopen, new EnvironmentCredentials(invocation, location.address())::rejectedBy);
@@ -124,7 +118,7 @@ final class BackupFollowCommand extends CtlCommand {
             Optional<Boolean> uploaded = threads.run(loop::run);
             reportStop(invocation, location, uploaded);
             return uploaded.orElse(false) ? ExitCode.OK : ExitCode.PARTIAL;
-        }
+        });
     }
 
     /** A rate limit indicates a slow link, so the node then compresses the archives before it sends them. */

@@ -2,16 +2,15 @@ package io.raftkv.ctl.feature.backup;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
@@ -52,59 +51,57 @@ import picocli.CommandLine.Mixin;
             "raftkvctl backup prune --repo main --keep-daily 7 --dry-run",
             "raftkvctl backup prune --repo main --keep-last 3 --keep-daily 7 --keep-weekly 5"
         })
-final class BackupPruneCommand extends CtlCommand {
+final class BackupPruneCommand extends ChangeCommand {
     @Mixin
     private RetentionOptions keep;
 
     @Mixin
     private RepositoryOption repository;
 
-    @Mixin
-    private ChangeOptions change;
-
     private record PruneDecision(String id, boolean kept, List<String> reasons) {}
 
     private record Pruned(String repository, boolean dryRun, List<PruneDecision> decisions, List<String> deleted) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         BackupRetentionPolicy policy = keep.policy();
         Repository opened = repository.open(invocation);
-        Set<String> clusters = keep.clusters(invocation, opened, change.yes() && !change.dryRun());
+        Set<String> clusters =
+                keep.clusters(invocation, opened, invocation.changeOptions().yes() && !isDryRun());
         Optional<HistoryPoint> live = LiveHistory.find(invocation);
-        try (RepositoryLock lock = lock(invocation, opened)) {
-            BackupPruner prune = new BackupPruner(opened, lock, Clock.systemUTC());
-            List<RetentionDecision> decisions = prune.decide(policy, clusters, live);
-            if (BranchTree.read(opened).hasFork(clusters)) {
-                invocation
-                        .output()
-                        .warnUnlessQuiet(command(
-                                "the rules apply to each branch separately, because no branch is known to have replaced the others: raftkvctl backup branch list --repo %s",
-                                opened.location()));
-            }
-            List<String> deleted = new ArrayList<>();
-            if (change.dryRun()) {
-                invocation.print(report(opened, decisions, deleted));
-                invocation.info("DRY RUN: nothing changed");
-                return ExitCode.OK;
-            }
-            if (decisions.stream().anyMatch(decision -> !decision.kept())
-                    && !new ConfirmationPrompt(invocation, change).confirm(plan(opened, policy, decisions), null)) {
-                return ExitCode.OK;
-            }
-            prune.execute(decisions, entry -> deleted.add(entry.id()));
-            try {
-                prune.updateMirror();
-            } catch (IOException e) {
-                invocation.warn("the copies of the catalog entries were not updated: " + ErrorMessages.of(e));
-            }
-            invocation.print(report(opened, decisions, deleted));
+        BackupPruner prune = new BackupPruner(opened, hold(lock(invocation, opened)), Clock.systemUTC());
+        List<RetentionDecision> decisions = prune.decide(policy, clusters, live);
+        if (BranchTree.read(opened).hasFork(clusters)) {
+            invocation
+                    .output()
+                    .warnUnlessQuiet(command(
+                            "the rules apply to each branch separately, because no branch is known to have replaced the others: raftkvctl backup branch list --repo %s",
+                            opened.location()));
         }
-        return ExitCode.OK;
+        Plan plan = plan(opened, policy, decisions).unless(decisions.stream().allMatch(RetentionDecision::kept));
+        return Change.of(
+                        invocation,
+                        plan,
+                        Consent.YES,
+                        () -> report(opened, decisions, prune(invocation, prune, decisions)))
+                .preview(report(opened, decisions, List.of()));
+    }
+
+    /** Returns the IDs of the deleted backups. */
+    private static List<String> prune(Invocation invocation, BackupPruner prune, List<RetentionDecision> decisions)
+            throws IOException {
+        List<String> deleted = new ArrayList<>();
+        prune.execute(decisions, entry -> deleted.add(entry.id()));
+        try {
+            prune.updateMirror();
+        } catch (IOException e) {
+            invocation.warn("the copies of the catalog entries were not updated: " + ErrorMessages.of(e));
+        }
+        return deleted;
     }
 
     private RepositoryLock lock(Invocation invocation, Repository opened) throws IOException {
-        return change.dryRun()
+        return isDryRun()
                 ? opened.lockShared("backup prune --dry-run", invocation.output()::warnUnlessQuiet)
                 : opened.lockExclusive("backup prune", invocation.output()::warnUnlessQuiet);
     }
@@ -132,8 +129,7 @@ final class BackupPruneCommand extends CtlCommand {
         List<PruneDecision> pruneDecisions = decisions.stream()
                 .map(decision -> new PruneDecision(decision.entry().id(), decision.kept(), decision.reasons()))
                 .toList();
-        return CommandReport.of(
-                        "BackupsPruned", new Pruned(opened.location(), change.dryRun(), pruneDecisions, deleted))
+        return CommandReport.of("BackupsPruned", new Pruned(opened.location(), isDryRun(), pruneDecisions, deleted))
                 .table(table)
                 .names(deleted);
     }

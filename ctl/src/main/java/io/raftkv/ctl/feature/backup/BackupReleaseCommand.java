@@ -13,9 +13,9 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.Table;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryNameCompletions;
 import io.raftkv.ctl.cli.RepositoryOption;
@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Implements {@code raftkvctl backup release}, which deletes a repository's position from the cluster. */
@@ -38,7 +37,7 @@ import picocli.CommandLine.Parameters;
                     + " and its backups are not changed. Without REPO, the command lists the repositories."
         },
         footer = {"raftkvctl backup release", "raftkvctl backup release main"})
-final class BackupReleaseCommand extends CtlCommand {
+final class BackupReleaseCommand extends ChangeCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "REPO",
@@ -46,19 +45,15 @@ final class BackupReleaseCommand extends CtlCommand {
             description = "A repository's name or ID, as this command lists it.")
     private String name;
 
-    @Mixin
-    private ChangeOptions change;
-
     private record Positions(List<BackupPositionStatus> positions) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         BackupPositionClient client = new BackupPositionClient(invocation.client());
         List<BackupPositionStatus> all =
                 client.read().map(BackupPositionsResponse::positions).orElse(List.of());
         if (name == null) {
-            invocation.print(list(all));
-            return ExitCode.OK;
+            return Change.readOnly(invocation, list(all));
         }
         BackupPosition position = select(all);
         Plan plan = new Plan(
@@ -67,13 +62,12 @@ final class BackupReleaseCommand extends CtlCommand {
                 List.of(
                         "its next backup may have to be a full backup",
                         "a backup job that is still running records the position again"));
-        if (new ConfirmationPrompt(invocation, change).confirm(plan, null)) {
+        return Change.of(invocation, plan, Consent.YES, () -> {
             client.delete(position.repository());
-            invocation.print(CommandReport.of("BackupPositionReleased", position)
+            return CommandReport.of("BackupPositionReleased", position)
                     .line("the nodes no longer keep the log for ", position.name())
-                    .name(position.name()));
-        }
-        return ExitCode.OK;
+                    .name(position.name());
+        });
     }
 
     /**

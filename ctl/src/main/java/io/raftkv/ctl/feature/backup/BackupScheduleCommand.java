@@ -3,8 +3,8 @@ package io.raftkv.ctl.feature.backup;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -99,13 +99,10 @@ final class BackupScheduleCommand extends GroupCommand {
         @Option(names = "--if-exists", description = "Succeed without a change if there is no such schedule.")
         private boolean ifExists;
 
-        @Mixin
-        private ChangeOptions change;
-
         private record Removed(List<String> files) {}
 
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             RepositoryIdentity owner = schedule.owner(invocation);
             Path directory = schedule.directory();
             List<BackupSchedule> installed = schedule.installed().of(owner);
@@ -119,7 +116,7 @@ final class BackupScheduleCommand extends GroupCommand {
                     .toList();
             if (existingFiles.isEmpty() && ifExists) {
                 CommandReport report = CommandReport.of("BackupScheduleRemoved", new Removed(List.of()));
-                return new ConfirmationPrompt(invocation, change).printUnchanged(report.line("there is no schedule"));
+                return Change.none(invocation, report.line("there is no schedule"));
             }
             if (existingFiles.isEmpty()) {
                 throw schedule.notFound("remove", owner);
@@ -137,36 +134,36 @@ final class BackupScheduleCommand extends GroupCommand {
             }
             Plan plan = new Plan(
                     "Stop scheduled backups into " + owner.repoArgument(), steps, List.of("existing backups are kept"));
-            if (!new ConfirmationPrompt(invocation, change).confirm(plan, null)) {
-                return ExitCode.OK;
-            }
-            schedule.requireWritable(commandLine());
-            if (schedule.notifiesSystemd()) {
-                BackupScheduleInstallCommand.disable(invocation, installed);
-            }
-            if (retainsLog) {
-                BackupReleaseCommand.releaseForSchedule(
-                        invocation, schedule.repository().location(invocation), cluster.orElseThrow());
-            }
-            List<String> removed = new ArrayList<>();
-            // Leftover metrics would go stale and keep an alert firing forever.
-            for (Path metrics : schedule.installed().metricsDirectoriesOf(owner)) {
-                removed.addAll(BackupMetricsFile.remove(new LocalDisk(), metrics, owner));
-            }
-            // Revoke the token while the files still reference it, so that an interrupted removal can be retried.
-            boolean tokenRevoked = token.isEmpty() || token.get().revoke(invocation, cluster.orElseThrow());
-            removed.addAll(ScheduleFileWriter.remove(new LocalDisk(), directory, names));
-            if (schedule.notifiesSystemd()) {
-                BackupScheduleInstallCommand.systemctl(invocation, "daemon-reload");
-                for (BackupSchedule each : installed) { // otherwise, a new schedule would immediately run to catch up
-                    Files.deleteIfExists(TIMER_STAMP_DIRECTORY.resolve("stamp-" + each.timer()));
+            return Change.printing(invocation, plan, Consent.YES, () -> {
+                schedule.requireWritable(commandLine());
+                if (schedule.notifiesSystemd()) {
+                    BackupScheduleInstallCommand.disable(invocation, installed);
                 }
-            }
-            CommandReport report = CommandReport.of("BackupScheduleRemoved", new Removed(removed))
-                    .names(removed);
-            removed.forEach(file -> report.line("removed ", file));
-            invocation.print(report);
-            return tokenRevoked ? ExitCode.OK : ExitCode.PARTIAL;
+                if (retainsLog) {
+                    BackupReleaseCommand.releaseForSchedule(
+                            invocation, schedule.repository().location(invocation), cluster.orElseThrow());
+                }
+                List<String> removed = new ArrayList<>();
+                // Leftover metrics would go stale and keep an alert firing forever.
+                for (Path metrics : schedule.installed().metricsDirectoriesOf(owner)) {
+                    removed.addAll(BackupMetricsFile.remove(new LocalDisk(), metrics, owner));
+                }
+                // Revoke the token while the files still reference it, so that an interrupted removal can be retried.
+                boolean tokenRevoked = token.isEmpty() || token.get().revoke(invocation, cluster.orElseThrow());
+                removed.addAll(ScheduleFileWriter.remove(new LocalDisk(), directory, names));
+                if (schedule.notifiesSystemd()) {
+                    BackupScheduleInstallCommand.systemctl(invocation, "daemon-reload");
+                    for (BackupSchedule each :
+                            installed) { // otherwise, a new schedule would immediately run to catch up
+                        Files.deleteIfExists(TIMER_STAMP_DIRECTORY.resolve("stamp-" + each.timer()));
+                    }
+                }
+                CommandReport report = CommandReport.of("BackupScheduleRemoved", new Removed(removed))
+                        .names(removed);
+                removed.forEach(file -> report.line("removed ", file));
+                invocation.print(report);
+                return tokenRevoked ? ExitCode.OK : ExitCode.PARTIAL;
+            });
         }
     }
 }

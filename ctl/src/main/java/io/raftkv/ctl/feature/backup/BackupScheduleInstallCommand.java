@@ -11,8 +11,8 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Hazard;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.ExecutableSearch;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
@@ -118,16 +118,13 @@ final class BackupScheduleInstallCommand extends SetupCommand {
     @Mixin
     private CopyToOption copies;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Option(names = "--accept-incomplete", description = "With --cron: install even if no cron daemon is found.")
     private boolean acceptIncomplete;
 
     private record Installed(String name, List<String> files, String when) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         requireCompatibleOptions(invocation);
         installation = schedule.isForThisMachine()
                 ? ScheduleInstallation.current(invocation.environment())
@@ -167,7 +164,7 @@ final class BackupScheduleInstallCommand extends SetupCommand {
         }
     }
 
-    private ExitCode install(Invocation invocation, ScheduleCredentials access) throws IOException {
+    private Change install(Invocation invocation, ScheduleCredentials access) throws IOException {
         List<BackupSchedule> planned = planned(invocation, access);
         Map<String, String> files = new TreeMap<>();
         try {
@@ -211,67 +208,70 @@ final class BackupScheduleInstallCommand extends SetupCommand {
                 && obsolete.isEmpty()
                 && ScheduleFileWriter.isCurrent(directory, files)
                 && (!schedule.notifiesSystemd() || units.stream().allMatch(unit -> isActive(invocation, unit)));
-        if (!new ConfirmationPrompt(invocation, change).proceedUnlessDryRun(plan.unless(done))) {
+        if (isDryRun()) {
             access.warning().ifPresent(invocation::warn);
-            return ExitCode.OK;
         }
-        schedule.requireWritable(commandLine());
-        if (access.own().isPresent()) {
-            ScheduleToken token = access.own().get();
-            Optional<String> refusal = access.isNew() ? token.create(invocation.client()) : Optional.empty();
-            if (refusal.isPresent()) {
-                return install(invocation, ScheduleCredentials.withoutDedicatedToken(refusal.get(), false));
+        return Change.printing(invocation, plan.unless(done), Consent.NOT_NEEDED, () -> {
+            schedule.requireWritable(commandLine());
+            if (access.own().isPresent()) {
+                ScheduleToken token = access.own().get();
+                Optional<String> refusal = access.isNew() ? token.create(invocation.client()) : Optional.empty();
+                if (refusal.isPresent()) {
+                    return install(invocation, ScheduleCredentials.withoutDedicatedToken(refusal.get(), false))
+                            .run();
+                }
+                assignToken(invocation, token, planned.get(0), cluster);
             }
-            assignToken(invocation, token, planned.get(0), cluster);
-        }
-        boolean wasContinuous = obsolete.stream().anyMatch(each -> each.purpose() == ScheduledJobKind.CONTINUOUS);
-        boolean releasesLog = wasContinuous
-                || (!continuous
-                        && !incremental.isGiven()
-                        && schedule.installed().retainsLog(owner));
-        List<String> written = done
-                ? files.keySet().stream()
-                        .map(file -> directory.resolve(file).toString())
-                        .toList()
-                : ScheduleFileWriter.write(new LocalDisk(), directory, files);
-        if (schedule.notifiesSystemd()) {
-            disable(invocation, obsolete);
-        }
-        ScheduleFileWriter.remove(new LocalDisk(), directory, obsoleteFiles);
-        if (schedule.notifiesSystemd() && !done) {
-            systemctl(invocation, "daemon-reload");
-            if (continuous) {
-                systemctl(invocation, "try-restart", name); // applies new options to a running service
+            boolean wasContinuous = obsolete.stream().anyMatch(each -> each.purpose() == ScheduledJobKind.CONTINUOUS);
+            boolean releasesLog = wasContinuous
+                    || (!continuous
+                            && !incremental.isGiven()
+                            && schedule.installed().retainsLog(owner));
+            List<String> written = done
+                    ? files.keySet().stream()
+                            .map(file -> directory.resolve(file).toString())
+                            .toList()
+                    : ScheduleFileWriter.write(new LocalDisk(), directory, files);
+            if (schedule.notifiesSystemd()) {
+                disable(invocation, obsolete);
             }
-            units.forEach(unit -> systemctl(invocation, "enable", "--now", unit));
-        }
-        if (releasesLog && schedule.isForThisMachine()) {
-            BackupReleaseCommand.releaseForSchedule(
-                    invocation, schedule.repository().location(invocation), cluster);
-        }
-        if (schedule.isForThisMachine()) {
-            schedule.otherSchedulerCommand("remove", owner)
-                    .ifPresent(command ->
-                            invocation.warn("there is another schedule for the same repository, so each backup runs"
-                                    + " twice; to remove the other schedule: " + command));
-        }
-        CommandReport report = CommandReport.of(
-                        "BackupScheduleInstalled", new Installed(planned.get(0).name(), written, when))
-                .names(written);
-        written.forEach(file -> report.line(done ? "kept " : "wrote ", file));
-        invocation.print(report);
-        access.own()
-                .ifPresent(token -> invocation.info("the schedule uses the token " + token.name()
-                        + ", with the backup role, from " + token.file()));
-        access.warning().ifPresent(invocation::warn);
-        if (!ScheduleToken.isUsedByAll(schedule.installed(), owner, access.own())) {
-            invocation.warn("the drill schedule still uses its previous token; to update it, run this command"
-                    + " again with --drill");
-        }
-        boolean unused = schedule.isForThisMachine()
-                && before.isPresent()
-                && ScheduleToken.installed(schedule.installed(), owner).isEmpty();
-        return unused && !before.get().revoke(invocation, cluster) ? ExitCode.PARTIAL : ExitCode.OK;
+            ScheduleFileWriter.remove(new LocalDisk(), directory, obsoleteFiles);
+            if (schedule.notifiesSystemd() && !done) {
+                systemctl(invocation, "daemon-reload");
+                if (continuous) {
+                    systemctl(invocation, "try-restart", name); // applies new options to a running service
+                }
+                units.forEach(unit -> systemctl(invocation, "enable", "--now", unit));
+            }
+            if (releasesLog && schedule.isForThisMachine()) {
+                BackupReleaseCommand.releaseForSchedule(
+                        invocation, schedule.repository().location(invocation), cluster);
+            }
+            if (schedule.isForThisMachine()) {
+                schedule.otherSchedulerCommand("remove", owner)
+                        .ifPresent(command ->
+                                invocation.warn("there is another schedule for the same repository, so each backup runs"
+                                        + " twice; to remove the other schedule: " + command));
+            }
+            CommandReport report = CommandReport.of(
+                            "BackupScheduleInstalled",
+                            new Installed(planned.get(0).name(), written, when))
+                    .names(written);
+            written.forEach(file -> report.line(done ? "kept " : "wrote ", file));
+            invocation.print(report);
+            access.own()
+                    .ifPresent(token -> invocation.info("the schedule uses the token " + token.name()
+                            + ", with the backup role, from " + token.file()));
+            access.warning().ifPresent(invocation::warn);
+            if (!ScheduleToken.isUsedByAll(schedule.installed(), owner, access.own())) {
+                invocation.warn("the drill schedule still uses its previous token; to update it, run this command"
+                        + " again with --drill");
+            }
+            boolean unused = schedule.isForThisMachine()
+                    && before.isPresent()
+                    && ScheduleToken.installed(schedule.installed(), owner).isEmpty();
+            return unused && !before.get().revoke(invocation, cluster) ? ExitCode.PARTIAL : ExitCode.OK;
+        });
     }
 
     /** Returns whether systemd has loaded the unit's current file, and has enabled and started the unit. */

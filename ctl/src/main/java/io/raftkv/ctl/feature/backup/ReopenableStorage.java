@@ -4,12 +4,13 @@ import io.raftkv.ctl.base.context.RepositoryAddress;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.RepositoryStorage;
+import java.io.Closeable;
 
 /**
  * Owns a repository's storage, and can replace it together with its credentials, connections, caches and temporary
  * files.
  */
-final class ReopenableStorage implements AutoCloseable {
+final class ReopenableStorage implements Closeable {
     private final Invocation invocation;
     private final RepositoryAddress address;
     private volatile Opened current;

@@ -9,9 +9,9 @@ import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.TextStyle;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
@@ -51,7 +51,7 @@ import picocli.CommandLine.Option;
                     + " but not changed."
         },
         footer = {"raftkvctl repo check --repo main --read-data", "raftkvctl repo check --repo main --rebuild"})
-final class RepoCheckCommand extends CtlCommand {
+final class RepoCheckCommand extends ChangeCommand {
     @Mixin
     private RepositoryOption repository;
 
@@ -72,9 +72,6 @@ final class RepoCheckCommand extends CtlCommand {
             description = "Repair the catalog: verify and add uncataloged archives, and remove entries whose"
                     + " archive is missing.")
     private boolean rebuild;
-
-    @Mixin
-    private ChangeOptions change;
 
     private record CheckFinding(String kind, String name, String words, boolean problem, boolean repaired) {}
 
@@ -117,34 +114,33 @@ final class RepoCheckCommand extends CtlCommand {
     }
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         NamedRepository location = repository.location(invocation);
-        Repository opened = rebuild && !change.dryRun()
+        Repository opened = rebuild && !isDryRun()
                 ? Repository.openOrRepair(
                         RepositoryOption.storage(invocation, location.address()), invocation.output()::warnUnlessQuiet)
                 : RepositoryOption.open(invocation, location);
         Optional<BackupKey> key = readData || rebuild ? keyFile.key(invocation, location.keyFile()) : Optional.empty();
-        List<CheckFinding> findings;
-        int backups;
-        List<String> notReplayed = List.of();
-        ObjectLockStatus objectLockStatus;
-        try (RepositoryLock lock = rebuild
-                ? opened.lockExclusive("repo check --rebuild", invocation.output()::warnUnlessQuiet)
-                : opened.lockShared("repo check", invocation.output()::warnUnlessQuiet)) {
-            if (readData) {
-                notReplayed = verifyAll(invocation, opened, lock, key, location);
-            }
-            List<RepositoryIssue> differences = new CatalogConsistencyCheck(opened).run();
-            if (rebuild && !confirmRebuild(invocation, opened, differences)) {
-                return ExitCode.OK;
-            }
-            findings = rebuild
-                    ? repaired(invocation, opened, lock, key, location.isEncrypted(), differences)
-                    : toFindings(differences);
-            backups = opened.catalog().entries().size();
-            objectLockStatus = ObjectLockStatus.of(opened);
+        RepositoryLock lock = hold(
+                rebuild
+                        ? opened.lockExclusive("repo check --rebuild", invocation.output()::warnUnlessQuiet)
+                        : opened.lockShared("repo check", invocation.output()::warnUnlessQuiet));
+        List<String> notReplayed = readData ? verifyAll(invocation, opened, lock, key, location) : List.of();
+        List<RepositoryIssue> differences = new CatalogConsistencyCheck(opened).run();
+        if (!rebuild) {
+            return Change.readOnly(invocation, () -> print(invocation, opened, toFindings(differences), notReplayed));
         }
-        invocation.print(report(opened, backups, findings, objectLockStatus, notReplayed));
+        return Change.printing(invocation, plan(opened, differences), Consent.YES, () -> {
+            List<CheckFinding> findings = repaired(invocation, opened, lock, key, location.isEncrypted(), differences);
+            return print(invocation, opened, findings, notReplayed);
+        });
+    }
+
+    private ExitCode print(
+            Invocation invocation, Repository opened, List<CheckFinding> findings, List<String> notReplayed)
+            throws IOException {
+        invocation.print(
+                report(opened, opened.catalog().entries().size(), findings, ObjectLockStatus.of(opened), notReplayed));
         boolean unresolved = findings.stream().anyMatch(each -> each.problem() && !each.repaired());
         return unresolved ? ExitCode.DAMAGED : notReplayed.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
@@ -180,19 +176,16 @@ final class RepoCheckCommand extends CtlCommand {
         return notReplayed;
     }
 
-    private boolean confirmRebuild(Invocation invocation, Repository opened, List<RepositoryIssue> differences)
-            throws IOException {
-        if (differences.stream().noneMatch(each -> each.kind().isProblem())) {
-            return true;
-        }
-        Plan plan = new Plan(
-                "Rebuild the catalog of " + opened.location() + " from its archives",
-                differences.stream()
-                        .filter(each -> each.kind().isProblem())
-                        .map(each -> each.name() + ": " + each.kind().description())
-                        .toList(),
-                List.of("archives are read but not changed; entries without an archive are removed"));
-        return new ConfirmationPrompt(invocation, change).confirm(plan, null);
+    private static Plan plan(Repository opened, List<RepositoryIssue> differences) {
+        List<String> problems = differences.stream()
+                .filter(each -> each.kind().isProblem())
+                .map(each -> each.name() + ": " + each.kind().description())
+                .toList();
+        return new Plan(
+                        "Rebuild the catalog of " + opened.location() + " from its archives",
+                        problems,
+                        List.of("archives are read but not changed; entries without an archive are removed"))
+                .unless(problems.isEmpty());
     }
 
     private static List<CheckFinding> toFindings(List<RepositoryIssue> differences) {

@@ -11,9 +11,9 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LocalSetupCommand;
@@ -102,7 +102,7 @@ public final class RepoCommand extends GroupCommand {
         private record Initialized(String path, String repositoryId, String name, String keyId, Long lockForMillis) {}
 
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             RepositoryAddress address = RepositoryOption.address(place);
             Optional<Duration> lock = lockFor();
             Optional<Path> keyPath = keyPath(address);
@@ -127,38 +127,38 @@ public final class RepoCommand extends GroupCommand {
             boolean addsName =
                     named != null && !invocation.contextStore().repositories().contains(named);
             String step = exists ? "name it " + name : "initialize " + address.key();
-            if (!proceed(invocation, "Create a repository", step, exists && !addsName)) {
+            Plan plan = new Plan("Create a repository", List.of(step), List.of()).unless(exists && !addsName);
+            return Change.printing(invocation, plan, Consent.NOT_NEEDED, () -> {
+                Optional<BackupKey> key = keyPath.isEmpty() ? Optional.empty() : Optional.of(key(keyPath.get()));
+                Repository created = exists
+                        ? Repository.open(storage)
+                        : Repository.init(storage, key.map(BackupKey::id), lock, Instant.now());
+                if (addsName) {
+                    invocation.contextStore().writable().with(named).save();
+                }
+                String id = created.marker().repositoryId();
+                CommandReport report = CommandReport.of(
+                                "RepositoryInitialised",
+                                new Initialized(
+                                        address.text(),
+                                        id,
+                                        name,
+                                        created.marker().keyId(),
+                                        created.marker().lockForMillis()))
+                        .line("repository ", id, " in ", address.text(), name == null ? "" : ", named " + name)
+                        .name(name == null ? address.text() : name);
+                lock.ifPresent(time -> report.line(
+                        "each backup is locked for ",
+                        HumanDuration.format(time),
+                        " and cannot be deleted during that time"));
+                invocation.print(report);
+                if (newKey) {
+                    invocation.warn("the only copy of the new key is in " + keyPath.get()
+                            + ": copy this file to a safe location now, because the backups cannot be restored without"
+                            + " it (raftkvctl repo key show prints the key)");
+                }
                 return ExitCode.OK;
-            }
-            Optional<BackupKey> key = keyPath.isEmpty() ? Optional.empty() : Optional.of(key(keyPath.get()));
-            Repository created = exists
-                    ? Repository.open(storage)
-                    : Repository.init(storage, key.map(BackupKey::id), lock, Instant.now());
-            if (addsName) {
-                invocation.contextStore().writable().with(named).save();
-            }
-            String id = created.marker().repositoryId();
-            CommandReport report = CommandReport.of(
-                            "RepositoryInitialised",
-                            new Initialized(
-                                    address.text(),
-                                    id,
-                                    name,
-                                    created.marker().keyId(),
-                                    created.marker().lockForMillis()))
-                    .line("repository ", id, " in ", address.text(), name == null ? "" : ", named " + name)
-                    .name(name == null ? address.text() : name);
-            lock.ifPresent(time -> report.line(
-                    "each backup is locked for ",
-                    HumanDuration.format(time),
-                    " and cannot be deleted during that time"));
-            invocation.print(report);
-            if (newKey) {
-                invocation.warn("the only copy of the new key is in " + keyPath.get()
-                        + ": copy this file to a safe location now, because the backups cannot be restored without"
-                        + " it (raftkvctl repo key show prints the key)");
-            }
-            return ExitCode.OK;
+            });
         }
 
         /** A new repository on an empty mount point would hide that the real one is missing. */
@@ -262,42 +262,38 @@ public final class RepoCommand extends GroupCommand {
                         + " deletes a backup."
             },
             footer = {"raftkvctl repo unlock --repo main"})
-    static final class RepoUnlockCommand extends CtlCommand {
+    static final class RepoUnlockCommand extends ChangeCommand {
         @Mixin
         private RepositoryOption repository;
-
-        @Mixin
-        private ChangeOptions change;
 
         private record Unlocked(String repository, List<RepositoryLockFile> removed) {}
 
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             Repository opened = repository.open(invocation);
             List<RepositoryLockFile> holders = opened.holders();
             if (holders.isEmpty()) {
-                invocation.print(CommandReport.of("RepositoryUnlocked", new Unlocked(opened.location(), List.of()))
-                        .line("there are no locks on ", opened.location()));
-                return ExitCode.OK;
+                return Change.none(
+                        invocation,
+                        CommandReport.of("RepositoryUnlocked", new Unlocked(opened.location(), List.of()))
+                                .line("there are no locks on ", opened.location()));
             }
             Plan plan = new Plan(
                     "Remove the locks on " + opened.location(),
                     holders.stream().map(RepoUnlockCommand::describe).toList(),
                     List.of("a holder that is still running stops before it adds or deletes a backup"));
-            if (!new ConfirmationPrompt(invocation, change).confirm(plan, null)) {
-                return ExitCode.OK;
-            }
-            List<RepositoryLockFile> removed = new ArrayList<>();
-            for (RepositoryLockFile repositoryLockFile : holders) {
-                if (opened.removeLock(repositoryLockFile)) {
-                    removed.add(repositoryLockFile);
+            return Change.of(invocation, plan, Consent.YES, () -> {
+                List<RepositoryLockFile> removed = new ArrayList<>();
+                for (RepositoryLockFile repositoryLockFile : holders) {
+                    if (opened.removeLock(repositoryLockFile)) {
+                        removed.add(repositoryLockFile);
+                    }
                 }
-            }
-            CommandReport report = CommandReport.of("RepositoryUnlocked", new Unlocked(opened.location(), removed));
-            removed.forEach(repositoryLockFile -> report.line(
-                    "removed the lock held by ", repositoryLockFile.holder().describe(Instant.now())));
-            invocation.print(report);
-            return ExitCode.OK;
+                CommandReport report = CommandReport.of("RepositoryUnlocked", new Unlocked(opened.location(), removed));
+                removed.forEach(repositoryLockFile -> report.line(
+                        "removed the lock held by ", repositoryLockFile.holder().describe(Instant.now())));
+                return report;
+            });
         }
 
         private static String describe(RepositoryLockFile repositoryLockFile) {

@@ -11,8 +11,9 @@ import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.TextStyle;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -144,20 +145,17 @@ final class RepoKeyCommand extends GroupCommand {
                         + " interrupted rotation, run the command again."
             },
             footer = {"raftkvctl repo key rotate --repo main"})
-    static final class RepoKeyRotateCommand extends CtlCommand {
+    static final class RepoKeyRotateCommand extends ChangeCommand {
         @Mixin
         private RepositoryOption repository;
 
         @Mixin
         private KeyFileOption keyFile;
 
-        @Mixin
-        private ChangeOptions change;
-
         private record RotatedKey(List<String> repositories, String keyId, List<Path> keyFiles) {}
 
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             NamedRepository location = repository.location(invocation);
             requiredKeyId(invocation, location);
             BackupKeyRotation rotation = BackupKeyRotation.of(
@@ -171,30 +169,30 @@ final class RepoKeyCommand extends GroupCommand {
                     List.of(
                             "backups from other machines fail until those machines have the new key file",
                             "the previous key can still decrypt the existing backups"));
-            if (!new ConfirmationPrompt(invocation, change).confirm(plan, null)) {
-                return ExitCode.OK;
-            }
-            String keyId = rotation.execute(Set.of(), invocation::warn);
-            invocation.print(CommandReport.of(
-                            "RepositoryKeyRotated", new RotatedKey(rotation.repositories(), keyId, rotation.keyFiles()))
-                    .line(
-                            "new backups in ",
-                            String.join(", ", rotation.repositories()),
-                            " are encrypted with key ",
-                            keyId)
-                    .name(keyId));
-            invocation.warn("new backups cannot be restored without the new key: store a copy of "
-                    + rotation.keyFiles().get(0)
-                    + " in a safe place now, or create a new recovery kit: raftkvctl kit create FILE");
-            ContextStore store = invocation.contextStore();
-            try {
-                if (!store.contexts().isEmpty()) {
-                    new RotationRecords(invocation.client()).recordBackupKey(keyId, invocation.output());
+            return Change.printing(invocation, plan, Consent.YES, () -> {
+                String keyId = rotation.execute(Set.of(), invocation::warn);
+                invocation.print(CommandReport.of(
+                                "RepositoryKeyRotated",
+                                new RotatedKey(rotation.repositories(), keyId, rotation.keyFiles()))
+                        .line(
+                                "new backups in ",
+                                String.join(", ", rotation.repositories()),
+                                " are encrypted with key ",
+                                keyId)
+                        .name(keyId));
+                invocation.warn("new backups cannot be restored without the new key: store a copy of "
+                        + rotation.keyFiles().get(0)
+                        + " in a safe place now, or create a new recovery kit: raftkvctl kit create FILE");
+                ContextStore store = invocation.contextStore();
+                try {
+                    if (!store.contexts().isEmpty()) {
+                        new RotationRecords(invocation.client()).recordBackupKey(keyId, invocation.output());
+                    }
+                } catch (CtlException noCluster) {
+                    invocation.warn("the rotation was not recorded in a cluster: " + noCluster.getMessage());
                 }
-            } catch (CtlException noCluster) {
-                invocation.warn("the rotation was not recorded in a cluster: " + noCluster.getMessage());
-            }
-            return ExitCode.OK;
+                return ExitCode.OK;
+            });
         }
     }
 }

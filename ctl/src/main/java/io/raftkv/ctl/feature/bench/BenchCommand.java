@@ -12,9 +12,9 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OptionValueParser;
@@ -26,9 +26,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,8 +42,8 @@ public final class BenchCommand extends GroupCommand {
     private static final Duration DURATION_MIN = Duration.ofMillis(100);
 
     /** Runs the benchmark. A protected context requires confirmation, because the load slows down other clients. */
-    private static Optional<BenchResult> measure(Invocation invocation, ChangeOptions change, BenchSettings settings)
-            throws IOException {
+    private static Change measure(
+            Invocation invocation, BenchSettings settings, Function<BenchResult, ExitCode> conclusion) {
         long seconds =
                 Math.round(settings.partSeconds() * 2 * settings.clients().size());
         Plan plan = new Plan(
@@ -55,9 +54,11 @@ public final class BenchCommand extends GroupCommand {
                         "read them",
                         "delete them"),
                 List.of("other clients will see higher latency during the benchmark"));
-        return new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)
-                ? Optional.of(new Benchmark(invocation, settings).run())
-                : Optional.empty();
+        return Change.printing(
+                invocation,
+                plan,
+                Consent.IF_PROTECTED,
+                () -> conclusion.apply(new Benchmark(invocation, settings).run()));
     }
 
     /** Implements {@code raftkvctl bench run}. */
@@ -69,7 +70,7 @@ public final class BenchCommand extends GroupCommand {
                         + " later, save it with '-o json > FILE'."
             },
             footer = {"raftkvctl bench run", "raftkvctl bench run --clients 1,16,64 --duration 30s --value-size 1KiB"})
-    static final class BenchRunCommand extends CtlCommand {
+    static final class BenchRunCommand extends ChangeCommand {
         @Option(
                 names = "--clients",
                 paramLabel = "N",
@@ -94,19 +95,17 @@ public final class BenchCommand extends GroupCommand {
                 description = "Size of each value (default: ${DEFAULT-VALUE}).")
         private String valueSize;
 
-        @Mixin
-        private ChangeOptions change;
-
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             BenchSettings settings = new BenchSettings(measurementDuration().toMillis() / 1e3, valueBytes(), clients);
             if (clients.stream().anyMatch(number -> number < 1 || number > CLIENTS_MAX)) {
                 throw new CtlException(
                         ExitCode.USAGE, "--clients: expected numbers from 1 to " + CLIENTS_MAX + ", such as 1,64");
             }
-            Optional<BenchResult> result = measure(invocation, change, settings);
-            result.map(BenchResult::report).ifPresent(invocation::print);
-            return result.map(BenchResult::exitCode).orElse(ExitCode.OK);
+            return measure(invocation, settings, result -> {
+                invocation.print(result.report());
+                return result.exitCode();
+            });
         }
 
         private Duration measurementDuration() {
@@ -137,7 +136,7 @@ public final class BenchCommand extends GroupCommand {
                 "Exits with code 10 if throughput has dropped by more than 25 percent in any measurement."
             },
             footer = {"raftkvctl bench compare before.json", "raftkvctl bench compare before.json after.json"})
-    static final class BenchCompareCommand extends CtlCommand {
+    static final class BenchCompareCommand extends ChangeCommand {
         /** On most machines, throughput below this fraction of the baseline is a regression rather than noise. */
         private static final double REGRESSION_RATIO = 0.75;
 
@@ -151,9 +150,6 @@ public final class BenchCommand extends GroupCommand {
                 description = "File with the later result (default: run the benchmark now).")
         private Path after;
 
-        @Mixin
-        private ChangeOptions change;
-
         /**
          * A pair of matching measurements.
          *
@@ -165,25 +161,25 @@ public final class BenchCommand extends GroupCommand {
         private record Comparison(BenchResult before, BenchResult after, List<Difference> differences) {}
 
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             BenchResult earlier = BenchResult.read(before);
-            Optional<BenchResult> later = after == null
-                    ? measure(invocation, change, earlier.settings())
-                    : Optional.of(BenchResult.read(after));
-            if (later.isEmpty()) {
-                return ExitCode.OK;
-            }
-            List<Difference> differences = differences(earlier, later.get());
+            return after == null
+                    ? measure(invocation, earlier.settings(), later -> compare(invocation, earlier, later))
+                    : Change.readOnly(invocation, () -> compare(invocation, earlier, BenchResult.read(after)));
+        }
+
+        private ExitCode compare(Invocation invocation, BenchResult earlier, BenchResult later) {
+            List<Difference> differences = differences(earlier, later);
             if (differences.isEmpty()) {
                 throw new CtlException(
                         ExitCode.USAGE,
                         "the results cannot be compared, because they use different client counts",
                         command("raftkvctl bench compare %s", before));
             }
-            invocation.print(report(new Comparison(earlier, later.get(), differences)));
+            invocation.print(report(new Comparison(earlier, later, differences)));
             return differences.stream().anyMatch(each -> each.ratio() < REGRESSION_RATIO)
                     ? ExitCode.UNHEALTHY
-                    : later.get().exitCode();
+                    : later.exitCode();
         }
 
         private static List<Difference> differences(BenchResult earlier, BenchResult later) {

@@ -10,14 +10,9 @@ import io.raftkv.config.SettingSource;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Adoption;
-import io.raftkv.ctl.base.journal.Plan;
-import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.OperationRunner;
-import io.raftkv.ctl.cli.OperationTakeover;
 import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
@@ -32,7 +27,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -73,39 +67,26 @@ final class ConfigApplyCommand extends SetupCommand {
     @Option(names = "--node", paramLabel = "ID", description = "Change only this node (default: all members).")
     private List<String> nodes = List.of();
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         ClusterStatus status = invocation.clusterProbe().collect();
         ConfigApplyOperation kind = new ConfigApplyOperation(invocation);
         Adoption adoption = kind.adoption(Optional.of(recorded -> isRequested(invocation, recorded)));
-        if (new OperationTakeover(invocation, change).finishUnfinished(kind, adoption)) {
-            return ExitCode.OK;
-        }
-        List<String> selected =
-                RollingUpdatePlan.selectNodes(invocation.context().name(), invocation.output(), status, nodes);
+        return Change.takeOverOr(invocation, kind, adoption, () -> newChange(invocation, kind, status));
+    }
+
+    private Change newChange(Invocation invocation, ConfigApplyOperation kind, ClusterStatus status)
+            throws IOException {
+        List<String> selected = RollingUpdatePlan.selectNodes(invocation.output(), status, nodes);
         requireUp(status, selected);
         List<ConfigEdit> edits = edits(invocation, status, selected);
         List<String> ids = ConfigEditCheck.outdatedNodes(invocation, status, selected, edits);
         if (ids.isEmpty()) {
-            return new ConfirmationPrompt(invocation, change).printUnchanged(kind.unchanged(selected, edits));
+            return Change.none(invocation, kind.unchanged(selected, edits));
         }
-        RollingUpdatePlan rolling = RollingUpdatePlan.plan(
-                invocation.context().name(),
-                invocation.cluster(),
-                invocation.client(),
-                invocation::hasToken,
-                status,
-                ids);
+        RollingUpdatePlan rolling = RollingUpdatePlan.plan(invocation.cluster(), status, ids);
 
-        Procedure procedure = kind.procedure(rolling, edits);
-        if (!new ConfirmationPrompt(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
-            return ExitCode.OK;
-        }
-        new OperationRunner(invocation).executeAndPrint(kind, procedure);
-        return ExitCode.OK;
+        return Change.rolling(invocation, kind, kind.validatedParameters(rolling, edits));
     }
 
     /** Returns whether this command line names each edit of an unfinished operation, and needs no other edit or node. */

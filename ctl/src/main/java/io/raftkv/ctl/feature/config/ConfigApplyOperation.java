@@ -1,19 +1,16 @@
 package io.raftkv.ctl.feature.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Adoption;
-import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
-import io.raftkv.ctl.service.rolling.FileRolloutOperation;
 import io.raftkv.ctl.service.rolling.NodeFile;
 import io.raftkv.ctl.service.rolling.NodeFileEdit;
 import io.raftkv.ctl.service.rolling.NodeUpdate;
+import io.raftkv.ctl.service.rolling.RollingOperation;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
 import java.util.ArrayList;
@@ -25,7 +22,7 @@ import java.util.function.Predicate;
  * The {@code config apply} operation, which changes the same settings in several nodes' configuration files, one node
  * at a time.
  */
-public final class ConfigApplyOperation extends FileRolloutOperation<ConfigApplyParameters> {
+public final class ConfigApplyOperation extends RollingOperation<ConfigApplyParameters> {
     private final Invocation invocation;
 
     public ConfigApplyOperation(Invocation invocation) {
@@ -36,21 +33,24 @@ public final class ConfigApplyOperation extends FileRolloutOperation<ConfigApply
     private record Applied(String cluster, List<String> nodes, List<ConfigEdit> changes) {}
 
     /**
-     * Builds the procedure after each node's own agent has validated the edited file.
+     * Returns the parameters after each node's own agent has validated the edited file.
      *
      * @throws CtlException if any agent would not start with its edited file, in which case nothing is changed
      */
-    Procedure procedure(RollingUpdatePlan rolling, List<ConfigEdit> edits) {
+    ConfigApplyParameters validatedParameters(RollingUpdatePlan rolling, List<ConfigEdit> edits) {
         List<NodeFile> files = rolling.ids().stream()
                 .map(node -> NodeFile.ofConfiguration(
-                        invocation.hosts(),
-                        this::entry,
+                        invocation.cluster(),
                         node,
-                        invocation.client().at(entry(node).http()).config().file()))
+                        invocation
+                                .client()
+                                .at(invocation.node(node).http())
+                                .config()
+                                .file()))
                 .toList();
         ConfigApplyParameters parameters = new ConfigApplyParameters(rolling.toJson(), edits, files);
         new ConfigFiles(parameters).requireValid(rolling.ids());
-        return procedure(parameters);
+        return parameters;
     }
 
     @Override
@@ -62,16 +62,13 @@ public final class ConfigApplyOperation extends FileRolloutOperation<ConfigApply
         return new ConfigApplyAdoption(
                 invocation.context(),
                 invocation.cluster(),
-                node -> NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), node)
-                        .file(),
+                node -> NodeStartupConfig.of(invocation.cluster(), node).file(),
                 isRequested);
     }
 
     @Override
-    public List<String> recordingNodes(JsonNode parameters) {
-        return Procedure.readParameters(parameters, ConfigApplyParameters.class)
-                .rolling()
-                .recordingNodes();
+    public List<String> recordingNodes(ConfigApplyParameters parameters) {
+        return parameters.rolling().recordingNodes();
     }
 
     @Override
@@ -96,7 +93,8 @@ public final class ConfigApplyOperation extends FileRolloutOperation<ConfigApply
     }
 
     @Override
-    protected CommandReport result(ConfigApplyParameters parameters) {
+    public CommandReport report(Operation done) {
+        ConfigApplyParameters parameters = parameters(done);
         RollingUpdatePlan rolling = parameters.rolling();
         return CommandReport.of("ConfigApplied", new Applied(rolling.cluster(), rolling.ids(), parameters.edits()))
                 .line(String.join(", ", rolling.ids()), " of ", rolling.cluster(), " run with: ", parameters.describe())
@@ -110,16 +108,12 @@ public final class ConfigApplyOperation extends FileRolloutOperation<ConfigApply
                 .names(nodes);
     }
 
-    private NodeEntry entry(String node) {
-        return NodeArgument.entry(invocation.context(), node);
-    }
-
     /** Applies the same edits to every node's configuration file. */
     private final class ConfigFiles extends NodeFileEdit {
         private final ConfigApplyParameters parameters;
 
         ConfigFiles(ConfigApplyParameters parameters) {
-            super(invocation.hosts(), ConfigApplyOperation.this::entry, parameters.files());
+            super(invocation.cluster(), parameters.files());
             this.parameters = parameters;
         }
 

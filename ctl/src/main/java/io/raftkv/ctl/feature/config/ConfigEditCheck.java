@@ -7,7 +7,6 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import java.io.StringReader;
 import java.util.ArrayList;
@@ -24,7 +23,7 @@ record ConfigEditCheck(ConfigResponse running, String text) {
             status.requireCurrentHost(id);
             ConfigResponse running =
                     invocation.agentOf(status, status.require(id)).config();
-            Host host = invocation.hosts().host(NodeArgument.entry(invocation.context(), id));
+            Host host = invocation.hosts().host(invocation.node(id));
             if (running.file() == null
                     || !new ConfigEditCheck(running, new RemoteFile(host, running.file()).text()).isInEffect(edits)) {
                 outdated.add(id);

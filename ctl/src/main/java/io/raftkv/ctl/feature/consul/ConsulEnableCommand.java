@@ -7,16 +7,16 @@ import io.raftkv.ctl.base.client.ConsulAdminClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code raftkvctl consul enable}. */
@@ -37,11 +37,8 @@ final class ConsulEnableCommand extends SetupCommand {
                     + ConsulSettings.DEFAULT_DATACENTER + "').")
     private String datacenter;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         if (datacenter != null && !ConsulSettings.isValidDatacenter(datacenter)) {
             throw new CtlException(
                     ExitCode.USAGE,
@@ -50,21 +47,20 @@ final class ConsulEnableCommand extends SetupCommand {
         ConsulAdminClient consul = new ConsulAdminClient(invocation.client());
         Optional<String> current = consul.settings().map(ConsulSettings::datacenter);
         String name = datacenter != null ? datacenter : current.orElse(ConsulSettings.DEFAULT_DATACENTER);
+        CommandReport result = ConsulStatusCommand.report(new ConsulSettings(true, name));
+        if (current.equals(Optional.of(name))) {
+            invocation.info("nothing to change");
+            return Change.none(invocation, result);
+        }
         if (current.isEmpty()) {
             requireCurrentMembers(invocation);
         }
-        if (current.equals(Optional.of(name))) {
-            invocation.info("nothing to change");
-        } else {
-            String cluster = invocation.context().name();
-            Plan plan = current.map(old -> renamePlan(cluster, old, name)).orElseGet(() -> enablePlan(cluster, name));
-            if (!new ConfirmationPrompt(invocation, change).showConsequences().confirm(plan)) {
-                return ExitCode.OK;
-            }
+        String cluster = invocation.context().name();
+        Plan plan = current.map(old -> renamePlan(cluster, old, name)).orElseGet(() -> enablePlan(cluster, name));
+        return Change.of(invocation, plan, Consent.IRREVERSIBLE, () -> {
             consul.enable(name);
-        }
-        invocation.print(ConsulStatusCommand.report(new ConsulSettings(true, name)));
-        return ExitCode.OK;
+            return result;
+        });
     }
 
     /** Names the older members before the prompt. An older agent itself would report only an unknown path. */

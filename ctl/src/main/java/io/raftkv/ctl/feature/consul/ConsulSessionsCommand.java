@@ -9,16 +9,14 @@ import io.raftkv.ctl.base.output.Column;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Table;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code raftkvctl consul sessions}. */
@@ -32,7 +30,7 @@ import picocli.CommandLine.Option;
                     + " by default). Exits with code 4 if the session to end does not exist."
         },
         footer = {"raftkvctl consul sessions", "raftkvctl consul sessions --end 6f1c2a9e-53b0-4d7e-0000-00000000003a"})
-final class ConsulSessionsCommand extends CtlCommand {
+final class ConsulSessionsCommand extends ChangeCommand {
     private static final String NATIVE_ID = "[1-9][0-9]{0,17}";
     private static final String CONSUL_ID = "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}";
 
@@ -42,9 +40,6 @@ final class ConsulSessionsCommand extends CtlCommand {
             description = "End the session with this UUID or native ID. Stop its client first.")
     private String end;
 
-    @Mixin
-    private ChangeOptions change;
-
     private record SessionList(List<SessionSummary> sessions) {}
 
     @Override
@@ -53,14 +48,23 @@ final class ConsulSessionsCommand extends CtlCommand {
     }
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) {
         SessionAdminClient sessions = new SessionAdminClient(invocation.client());
         if (end == null) {
-            invocation.print(list(sessions));
-        } else {
-            endSession(invocation, sessions);
+            return Change.readOnly(invocation, list(sessions));
         }
-        return ExitCode.OK;
+        SessionSummary session =
+                nativeId(sessions).flatMap(id -> describe(sessions, id)).orElseThrow(this::notFound);
+        return Change.of(invocation, plan(invocation, session), Consent.ALWAYS, () -> {
+            if (!sessions.end(session.details().session())) {
+                throw notFound();
+            }
+            CommandReport report = CommandReport.of("SessionEnded", session)
+                    .line("session ", session.id(), " was ended")
+                    .name(session.id());
+            lockDelayNote(session).ifPresent(report::line);
+            return report;
+        });
     }
 
     private static Optional<SessionSummary> describe(SessionAdminClient sessions, String nativeId) {
@@ -95,22 +99,6 @@ final class ConsulSessionsCommand extends CtlCommand {
         return CommandReport.of("SessionList", new SessionList(found))
                 .table(table, "no sessions")
                 .names(found.stream().map(SessionSummary::id).toList());
-    }
-
-    private void endSession(Invocation invocation, SessionAdminClient sessions) throws IOException {
-        SessionSummary session =
-                nativeId(sessions).flatMap(id -> describe(sessions, id)).orElseThrow(this::notFound);
-        if (!new ConfirmationPrompt(invocation, change).confirm(plan(invocation, session))) {
-            return;
-        }
-        if (!sessions.end(session.details().session())) {
-            throw notFound();
-        }
-        CommandReport report = CommandReport.of("SessionEnded", session)
-                .line("session ", session.id(), " was ended")
-                .name(session.id());
-        lockDelayNote(session).ifPresent(report::line);
-        invocation.print(report);
     }
 
     private Optional<String> nativeId(SessionAdminClient sessions) {

@@ -12,6 +12,7 @@ import io.raftkv.ctl.base.context.PrometheusEndpoint;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.ContextNameCompletions;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GlobalOptions;
@@ -105,7 +106,7 @@ public final class ContextCommand extends GroupCommand {
         private boolean ifNotExists;
 
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             ContextFile file = invocation.contextStore().writable();
             Context existing = file.context(name).orElse(null);
             boolean kept = ifNotExists && existing != null && includes(existing, context(invocation.globalOptions()));
@@ -117,19 +118,17 @@ public final class ContextCommand extends GroupCommand {
             }
             Context context = context(invocation.globalOptions());
             boolean done = kept || context.equals(existing);
-            if (!proceed(invocation, "Add context " + name, "write " + file.path(), done)) {
-                return ExitCode.OK;
-            }
-            if (!done) {
-                ContextFile changed = file.with(context);
-                (changed.contexts().size() == 1 ? changed.withCurrent(name) : changed).save();
-            }
-            invocation.print(CommandReport.of(
-                            "ContextChange",
-                            Map.of("name", name, "file", file.path().toString()))
-                    .line(done ? name + " is unchanged" : "added " + name + " to " + file.path())
-                    .name(name));
-            return ExitCode.OK;
+            return change(invocation, "Add context " + name, "write " + file.path(), done, () -> {
+                if (!done) {
+                    ContextFile changed = file.with(context);
+                    (changed.contexts().size() == 1 ? changed.withCurrent(name) : changed).save();
+                }
+                return CommandReport.of(
+                                "ContextChange",
+                                Map.of("name", name, "file", file.path().toString()))
+                        .line(done ? name + " is unchanged" : "added " + name + " to " + file.path())
+                        .name(name);
+            });
         }
 
         /** Ignores additional nodes and settings, because commands such as join and login add them. */
@@ -357,25 +356,23 @@ public final class ContextCommand extends GroupCommand {
         private boolean ifExists;
 
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             ContextFile file = invocation.contextStore().writable();
             boolean absent = file.context(name).isEmpty();
             if (absent && !ifExists) {
                 throw new CtlException(ExitCode.NOT_FOUND, "there is no context '" + name + "' in " + file.path());
             }
-            if (!proceed(invocation, "Remove context " + name, "write " + file.path(), absent)) {
-                return ExitCode.OK;
-            }
-            if (!absent) {
-                file.without(name).save();
-                LearnedClusterIds.of(invocation.environment()).forget(name);
-            }
-            invocation.print(CommandReport.of(
-                            "ContextChange",
-                            Map.of("name", name, "file", file.path().toString()))
-                    .line(absent ? name + " is not in " : "removed " + name + " from ", file.path())
-                    .name(name));
-            return ExitCode.OK;
+            return change(invocation, "Remove context " + name, "write " + file.path(), absent, () -> {
+                if (!absent) {
+                    file.without(name).save();
+                    LearnedClusterIds.of(invocation.environment()).forget(name);
+                }
+                return CommandReport.of(
+                                "ContextChange",
+                                Map.of("name", name, "file", file.path().toString()))
+                        .line(absent ? name + " is not in " : "removed " + name + " from ", file.path())
+                        .name(name);
+            });
         }
     }
 }

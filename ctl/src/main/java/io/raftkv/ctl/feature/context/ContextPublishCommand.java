@@ -9,8 +9,8 @@ import io.raftkv.ctl.base.context.SshDestination;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** Implements {@code raftkvctl context publish}. */
 @Command(
@@ -32,13 +31,11 @@ import picocli.CommandLine.Mixin;
         },
         footer = {"raftkvctl context publish --dry-run", "raftkvctl context publish"})
 final class ContextPublishCommand extends SetupCommand {
-    @Mixin
-    private ChangeOptions change;
 
     private record PublishResult(List<String> recorded, List<String> skipped) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         Context context = invocation.context();
         ClusterInventory cluster = ClusterInventory.fetch(invocation, invocation.client(), context);
         Map<String, HostRecord> changed = new TreeMap<>();
@@ -67,15 +64,17 @@ final class ContextPublishCommand extends SetupCommand {
             }
         }
         Plan plan = new Plan("Record the hosts of " + context.name(), steps, List.of());
-        if (!steps.isEmpty() && !new ConfirmationPrompt(invocation, change).confirm(plan)) {
-            return ExitCode.OK;
-        }
-        changed.forEach((id, record) -> put(cluster, id, record));
-        List<String> ids = List.copyOf(changed.keySet());
-        invocation.print(CommandReport.of("HostsRecorded", new PublishResult(ids, skipped))
-                .line(ids.isEmpty() ? "no host record was changed" : "recorded the hosts of " + String.join(", ", ids))
-                .names(ids));
-        return skipped.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+        return Change.printing(invocation, plan.unless(steps.isEmpty()), Consent.ALWAYS, () -> {
+            changed.forEach((id, record) -> put(cluster, id, record));
+            List<String> ids = List.copyOf(changed.keySet());
+            invocation.print(CommandReport.of("HostsRecorded", new PublishResult(ids, skipped))
+                    .line(
+                            ids.isEmpty()
+                                    ? "no host record was changed"
+                                    : "recorded the hosts of " + String.join(", ", ids))
+                    .names(ids));
+            return skipped.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+        });
     }
 
     private static void put(ClusterInventory cluster, String id, HostRecord record) {

@@ -9,6 +9,7 @@ import io.raftkv.ctl.base.context.ContextFile;
 import io.raftkv.ctl.base.context.PrometheusEndpoint;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LocalSetupCommand;
@@ -85,7 +86,7 @@ final class ContextSetCommand extends LocalSetupCommand {
     private List<String> unset = List.of();
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         for (String setting : unset) {
             if (!SETTINGS.contains(setting)) {
                 throw new CtlException(
@@ -97,21 +98,24 @@ final class ContextSetCommand extends LocalSetupCommand {
         Context before = argument.stored(invocation);
         Context after = OptionValueParser.parse(() -> withSettings(withNodes(before), invocation.globalOptions()));
         ContextFile file = invocation.contextStore().writable();
-        if (!proceed(invocation, "Change context " + after.name(), "write " + file.path(), after.equals(before))) {
-            return ExitCode.OK;
-        }
-        if (!after.equals(before)) {
-            file.with(after).save();
-        }
-        invocation.print(CommandReport.of(
-                        "ContextChange",
-                        Map.of("name", after.name(), "file", file.path().toString()))
-                .line(
-                        after.equals(before)
-                                ? after.name() + " is unchanged"
-                                : "updated " + after.name() + " in " + file.path())
-                .name(after.name()));
-        return ExitCode.OK;
+        return change(
+                invocation, "Change context " + after.name(), "write " + file.path(), after.equals(before), () -> {
+                    if (!after.equals(before)) {
+                        file.with(after).save();
+                    }
+                    return CommandReport.of(
+                                    "ContextChange",
+                                    Map.of(
+                                            "name",
+                                            after.name(),
+                                            "file",
+                                            file.path().toString()))
+                            .line(
+                                    after.equals(before)
+                                            ? after.name() + " is unchanged"
+                                            : "updated " + after.name() + " in " + file.path())
+                            .name(after.name());
+                });
     }
 
     private Context withNodes(Context stored) {

@@ -10,8 +10,8 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
@@ -49,30 +49,27 @@ final class ContextSyncCommand extends SetupCommand {
             description = "Only add and remove nodes. Use this option if you have your own SSH aliases.")
     private boolean keepHosts;
 
-    @Mixin
-    private ChangeOptions change;
-
     private record SyncResult(String name, List<String> changes, List<String> skipped) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         return host == null ? update(invocation) : create(invocation);
     }
 
-    private ExitCode update(Invocation original) throws IOException {
+    private Change update(Invocation original) throws IOException {
         Context stored = argument.stored(original);
         Invocation invocation = original.withContext(stored.name());
         ClusterInventory cluster = ClusterInventory.fetch(invocation, invocation.client(), invocation.context());
         requireOneCluster(cluster.status());
         ContextSyncPlan plan = new ContextSyncPlanner(stored, cluster).plan(keepHosts);
         warn(invocation, cluster, plan);
-        if (!plan.steps().isEmpty()) {
-            if (!confirm(invocation, "Update context " + stored.name(), plan)) {
-                return ExitCode.OK;
-            }
-            invocation.contextStore().writable().with(plan.context()).save();
+        if (plan.steps().isEmpty()) {
+            return Change.printing(invocation, Plan.NONE, Consent.NOT_NEEDED, () -> report(invocation, plan));
         }
-        return report(invocation, plan);
+        return change(invocation, "Update context " + stored.name(), plan, () -> {
+            invocation.contextStore().writable().with(plan.context()).save();
+            return report(invocation, plan);
+        });
     }
 
     /** A host that was reused for another cluster must not redirect the context to that cluster. */
@@ -89,7 +86,7 @@ final class ContextSyncCommand extends SetupCommand {
                 });
     }
 
-    private ExitCode create(Invocation invocation) throws IOException {
+    private Change create(Invocation invocation) throws IOException {
         String name = argument.name(invocation)
                 .orElseThrow(() -> new CtlException(
                         ExitCode.USAGE,
@@ -118,13 +115,12 @@ final class ContextSyncCommand extends SetupCommand {
         steps.addAll(seed.loginSteps());
         ContextSyncPlan plan = new ContextSyncPlan(others.context(), steps, others.skipped(), true);
         warn(invocation, cluster, plan);
-        if (!confirm(invocation, "Create context " + name, plan)) {
-            return ExitCode.OK;
-        }
-        ContextFile file = invocation.contextStore().writable().with(plan.context());
-        (file.contexts().size() == 1 ? file.withCurrent(name) : file).save();
-        seed.logIn(plan.context());
-        return report(invocation, plan);
+        return change(invocation, "Create context " + name, plan, () -> {
+            ContextFile file = invocation.contextStore().writable().with(plan.context());
+            (file.contexts().size() == 1 ? file.withCurrent(name) : file).save();
+            seed.logIn(plan.context());
+            return report(invocation, plan);
+        });
     }
 
     private static void warn(Invocation invocation, ClusterInventory cluster, ContextSyncPlan plan) {
@@ -147,17 +143,14 @@ final class ContextSyncCommand extends SetupCommand {
                         + " then: raftkvctl context publish"));
     }
 
-    private boolean confirm(Invocation invocation, String title, ContextSyncPlan plan) throws IOException {
-        ConfirmationPrompt prompt = new ConfirmationPrompt(invocation, change);
-        return plan.changesHosts()
-                ? prompt.confirm(
-                        new Plan(
-                                title,
-                                plan.steps(),
-                                List.of(
-                                        "later commands log in to these hosts and change them as root; check that the hosts are yours")),
-                        null)
-                : prompt.proceedUnlessDryRun(new Plan(title, plan.steps(), List.of()));
+    private static Change change(
+            Invocation invocation, String title, ContextSyncPlan sync, Change.Action<ExitCode> action) {
+        Plan plan = new Plan(title, sync.steps(), List.of());
+        if (!sync.changesHosts()) {
+            return Change.printing(invocation, plan, Consent.NOT_NEEDED, action);
+        }
+        String risk = "later commands log in to these hosts and change them as root; check that the hosts are yours";
+        return Change.printing(invocation, plan.withConsequences(List.of(risk)), Consent.YES, action);
     }
 
     private static ExitCode report(Invocation invocation, ContextSyncPlan plan) {

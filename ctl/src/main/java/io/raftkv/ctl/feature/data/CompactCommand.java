@@ -20,9 +20,9 @@ import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.base.output.Table;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,7 +31,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code raftkvctl compact}, which reclaims disk space one node at a time. */
@@ -47,7 +46,7 @@ import picocli.CommandLine.Option;
                     + " default --timeout is six hours per node."
         },
         footer = {"raftkvctl compact", "raftkvctl compact --node node2"})
-public final class CompactCommand extends CtlCommand {
+public final class CompactCommand extends ChangeCommand {
     private static final Duration TIMEOUT = Duration.ofHours(6);
 
     /** Older agents leave deleted values without reporting them, and delete the WAL that backups need. */
@@ -56,13 +55,10 @@ public final class CompactCommand extends CtlCommand {
     @Option(names = "--node", paramLabel = "ID", description = "Compact only this node.")
     private String only;
 
-    @Mixin
-    private ChangeOptions change;
-
     private record Result(List<CompactResponse> nodes) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         ClusterStatus status = invocation.clusterProbe().collect();
         if (!status.hasLeader()) {
             throw new CtlException(
@@ -74,9 +70,11 @@ public final class CompactCommand extends CtlCommand {
                         .filter(NodeStatus::isMember)
                         .sorted(Comparator.comparing(node -> node.id().equals(status.leader())))
                         .toList();
-        if (!new ConfirmationPrompt(invocation, change).showConsequences().confirm(plan(invocation, nodes, status))) {
-            return ExitCode.OK;
-        }
+        return Change.printing(
+                invocation, plan(invocation, nodes, status), Consent.IRREVERSIBLE, () -> compact(invocation, nodes));
+    }
+
+    private ExitCode compact(Invocation invocation, List<NodeStatus> nodes) {
         List<CompactResponse> compacted = new ArrayList<>();
         List<CtlException> failures = new ArrayList<>();
         for (NodeStatus node : nodes) {

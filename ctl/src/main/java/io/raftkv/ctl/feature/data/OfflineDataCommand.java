@@ -33,7 +33,7 @@ abstract class OfflineDataCommand extends CtlCommand {
     }
 
     @Override
-    protected final ExitCode run(Invocation invocation) {
+    protected ExitCode run(Invocation invocation) {
         DataDirectoryLocation location = stopped.resolve(invocation);
         return runAndPrint(
                 invocation.output(), location.agent(), arguments(), List.of(location.directory()), isStream());

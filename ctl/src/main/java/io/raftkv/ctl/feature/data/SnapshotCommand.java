@@ -25,8 +25,9 @@ import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -54,7 +55,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -79,17 +79,14 @@ public final class SnapshotCommand extends GroupCommand {
                         + " then lack acknowledged writes."
             },
             footer = {"raftkvctl snapshot create", "raftkvctl snapshot create --node node2"})
-    static final class SnapshotCreateCommand extends CtlCommand {
+    static final class SnapshotCreateCommand extends ChangeCommand {
         @Option(names = "--node", paramLabel = "ID", description = "Take the snapshot on this node.")
         private String node;
-
-        @Mixin
-        private ChangeOptions change;
 
         private record Created(String node, SnapshotResponse created) {}
 
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             ClusterStatus status = invocation.clusterProbe().collect();
             SourceNode source = source(status);
             String id = source.node().id();
@@ -97,9 +94,11 @@ public final class SnapshotCommand extends GroupCommand {
                     "Snapshot on " + id + " of " + invocation.context().name(),
                     List.of("take a snapshot on " + id + " (" + source.why() + ")"),
                     List.of());
-            if (!new ConfirmationPrompt(invocation, change).proceedUnlessDryRun(plan)) {
-                return ExitCode.OK;
-            }
+            return Change.printing(invocation, plan, Consent.NOT_NEEDED, () -> create(invocation, status, source));
+        }
+
+        private static ExitCode create(Invocation invocation, ClusterStatus status, SourceNode source) {
+            String id = source.node().id();
             invocation.info("Source " + id + " (" + source.why() + ")");
             SnapshotResponse created;
             try (ProgressBar ignored = invocation.output().waiting("snapshot on " + id)) {

@@ -7,8 +7,8 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code raftkvctl etcd enable}. The revision history is enabled last, because that step has no rollback. */
@@ -64,11 +63,8 @@ final class EtcdEnableCommand extends SetupCommand {
                     "Enable nested transactions now, and not at their first use. Patroni needs them. This prevents a downgrade to version 1.4.")
     private boolean nestedTransactions;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         if (port != null && (port < 1 || port > PORT_MAX)) {
             throw new CtlException(ExitCode.USAGE, "--port must be between 1 and " + PORT_MAX);
         }
@@ -94,26 +90,25 @@ final class EtcdEnableCommand extends SetupCommand {
         Plan plan = accessPlan(invocation.context(), nodes, withoutCa);
         plan = rollout.map(operation::plan).map(plan::followedBy).orElse(plan);
         plan = historyPlan.map(plan::followedBy).orElse(plan);
-        ConfirmationPrompt prompt = new ConfirmationPrompt(invocation, change).showConsequences();
         if (plan.steps().isEmpty()) {
             invocation.info("nothing to change");
-        } else if (!(rollout.isPresent()
-                ? prompt.permitsRolling(plan, rollout.get().rolling())
-                : prompt.confirm(plan))) {
-            return ExitCode.OK;
+            return Change.none(invocation, EtcdStatusCommand.report(invocation));
         }
-        for (EtcdNodeSetup node : withoutCa) {
-            node.installClientCa();
-            invocation.success(describeInstallation(node));
-        }
-        if (rollout.isPresent()) {
-            operation.execute(rollout.get());
-        }
-        if (historyPlan.isPresent()) {
-            history.enable();
-        }
-        invocation.print(EtcdStatusCommand.report(invocation));
-        return ExitCode.OK;
+        Consent consent =
+                rollout.map(restarts -> Consent.toRestart(restarts.rolling())).orElse(Consent.ALWAYS);
+        return Change.of(invocation, plan, consent.showingConsequences(), () -> {
+            for (EtcdNodeSetup node : withoutCa) {
+                node.installClientCa();
+                invocation.success(describeInstallation(node));
+            }
+            if (rollout.isPresent()) {
+                operation.execute(rollout.get());
+            }
+            if (historyPlan.isPresent()) {
+                history.enable();
+            }
+            return EtcdStatusCommand.report(invocation);
+        });
     }
 
     /** Returns only the certificates, so that a private key in the same file is never copied to a node. */

@@ -1,16 +1,15 @@
 package io.raftkv.ctl.feature.etcd;
 
 import io.raftkv.ctl.base.cluster.ClusterStatus;
-import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.service.config.ConfigEdit;
-import io.raftkv.ctl.service.rolling.FileRolloutOperation;
 import io.raftkv.ctl.service.rolling.NodeFile;
 import io.raftkv.ctl.service.rolling.NodeFileEdit;
+import io.raftkv.ctl.service.rolling.RollingOperation;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
 import io.raftkv.ctl.service.rolling.RolloutParameters;
@@ -21,7 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The rolling restart of {@code etcd enable}. Unlike {@code config apply}, it has separate edits for each node. */
-public final class EtcdPortOperation extends FileRolloutOperation<EtcdPortOperation.Parameters> {
+public final class EtcdPortOperation extends RollingOperation<EtcdPortOperation.Parameters> {
     private final Invocation invocation;
 
     public EtcdPortOperation(Invocation invocation) {
@@ -38,22 +37,13 @@ public final class EtcdPortOperation extends FileRolloutOperation<EtcdPortOperat
     Parameters parameters(ClusterStatus status, List<EtcdNodeSetup> nodes) {
         Map<String, List<ConfigEdit>> edits = new TreeMap<>();
         nodes.forEach(node -> edits.put(node.id(), node.edits()));
-        RollingUpdatePlan rolling = RollingUpdatePlan.plan(
-                invocation.context().name(),
-                invocation.cluster(),
-                invocation.client(),
-                invocation::hasToken,
-                status,
-                List.copyOf(edits.keySet()));
+        RollingUpdatePlan rolling = RollingUpdatePlan.plan(invocation.cluster(), status, List.copyOf(edits.keySet()));
         return new Parameters(
                 rolling,
                 edits,
                 nodes.stream()
                         .map(node -> NodeFile.ofConfiguration(
-                                invocation.hosts(),
-                                this::entry,
-                                node.id(),
-                                node.config().file()))
+                                invocation.cluster(), node.id(), node.config().file()))
                         .toList());
     }
 
@@ -64,8 +54,7 @@ public final class EtcdPortOperation extends FileRolloutOperation<EtcdPortOperat
     /** Restarts the nodes after each agent has validated its edited file. The client CA must already be installed. */
     void execute(Parameters parameters) throws IOException {
         edit(parameters).requireValid(parameters.rolling().ids());
-        OperationRunner runner = new OperationRunner(invocation);
-        runner.execute(this, procedure(parameters), runner.store().newId());
+        new OperationRunner(invocation).execute(this, procedure(parameters));
     }
 
     @Override
@@ -75,7 +64,7 @@ public final class EtcdPortOperation extends FileRolloutOperation<EtcdPortOperat
 
     @Override
     protected NodeFileEdit edit(Parameters parameters) {
-        return new NodeFileEdit(invocation.hosts(), this::entry, parameters.files()) {
+        return new NodeFileEdit(invocation.cluster(), parameters.files()) {
             @Override
             public String stepName(RollingUpdateTarget node) {
                 return "configure the etcd port";
@@ -100,14 +89,11 @@ public final class EtcdPortOperation extends FileRolloutOperation<EtcdPortOperat
 
     /** Only {@code op resume} prints this report, and it does not enable the revision history. */
     @Override
-    protected CommandReport result(Parameters parameters) {
+    public CommandReport report(Operation done) {
+        Parameters parameters = parameters(done);
         RollingUpdatePlan rolling = parameters.rolling();
         return CommandReport.of("EtcdPortConfigured", new Configured(rolling.cluster(), rolling.ids()))
                 .line("the etcd port is configured; to finish, repeat raftkvctl etcd enable with the same options")
                 .names(rolling.ids());
-    }
-
-    private NodeEntry entry(String node) {
-        return NodeArgument.entry(invocation.context(), node);
     }
 }

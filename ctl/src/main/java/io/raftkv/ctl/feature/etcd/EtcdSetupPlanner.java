@@ -8,7 +8,6 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.config.EtcdSettings;
 import io.raftkv.ctl.service.credentials.TlsDirectory;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
@@ -29,8 +28,7 @@ final class EtcdSetupPlanner {
     /** @throws CtlException if a member is down */
     EtcdSetupPlanner(Invocation invocation, ClusterStatus status) {
         this.invocation = invocation;
-        for (String id :
-                RollingUpdatePlan.selectNodes(invocation.context().name(), invocation.output(), status, List.of())) {
+        for (String id : RollingUpdatePlan.selectNodes(invocation.output(), status, List.of())) {
             NodeStatus node = status.require(id);
             if (!node.isUp()) {
                 throw new CtlException(
@@ -131,6 +129,6 @@ final class EtcdSetupPlanner {
     }
 
     private TlsDirectory directory(String id) {
-        return new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), id));
+        return new TlsDirectory(invocation.hosts(), invocation.node(id));
     }
 }

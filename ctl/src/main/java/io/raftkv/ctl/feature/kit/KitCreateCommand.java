@@ -75,11 +75,7 @@ final class KitCreateCommand extends CtlCommand {
                     "specify a repository with --repo, or create one first: raftkvctl runbook show repository");
         }
         RecoveryKit kit = new KitWriter(
-                        invocation.contextStore(),
-                        invocation.selectedContext().stored(),
-                        invocation.client(),
-                        invocation.hosts(),
-                        invocation.output())
+                        invocation.contextStore(), invocation.selectedContext().stored(), invocation.cluster())
                 .write(
                         file,
                         passphrase.readNew(invocation),

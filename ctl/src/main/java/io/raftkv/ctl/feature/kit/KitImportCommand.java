@@ -7,9 +7,9 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.cli.PassphraseOption;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
             "Exits with code 17 if the passphrase is wrong, or 11 if the kit is corrupt."
         },
         footer = {"raftkvctl kit import prod.kit", "raftkvctl kit import prod.kit --ssh-user bob"})
-final class KitImportCommand extends CtlCommand {
+final class KitImportCommand extends ChangeCommand {
     @Parameters(paramLabel = "FILE", description = "The recovery kit.")
     private Path file;
 
@@ -51,13 +51,10 @@ final class KitImportCommand extends CtlCommand {
     @Mixin
     private PassphraseOption passphrase;
 
-    @Mixin
-    private ChangeOptions change;
-
     private record Imported(String context, List<String> changes) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         RecoveryKit kit = new KitFile(file).read(() -> passphrase.read(invocation));
         String context = Optional.ofNullable(name)
                 .or(invocation.globalOptions()::contextName)
@@ -69,22 +66,32 @@ final class KitImportCommand extends CtlCommand {
                 kit,
                 OptionValueParser.parse(
                         () -> Context.of(context, kit.context().endpoints()).withNodes(nodes)));
-        if (!new ConfirmationPrompt(invocation, change)
-                .proceedUnlessDryRun(new Plan("Import " + file, planned.changes(), planned.warnings()))) {
-            return ExitCode.OK;
-        }
-        planned.apply();
-        CommandReport report = CommandReport.of("KitImported", new Imported(context, planned.changes()))
-                .name(context)
-                .line("imported the kit from " + kit.created() + " as context ", context);
-        planned.changes().forEach(each -> report.line("  ", each));
-        boolean needsLogin = kit.requiresTokens()
-                && invocation.contextStore().require(context).tokenFile().isEmpty();
-        invocation.print(report.line(command("  next: raftkvctl --context %s", context)
-                        + (needsLogin ? command(" login --host %s", nodes.get(0).id()) : " status"))
-                .line("  if all nodes are lost: raftkvctl runbook show total-loss"));
-        planned.warnings().forEach(invocation::warn);
-        return ExitCode.OK;
+        return Change.printing(
+                invocation,
+                new Plan("Import " + file, planned.changes(), planned.warnings()),
+                Consent.NOT_NEEDED,
+                () -> {
+                    planned.apply();
+                    CommandReport report = CommandReport.of("KitImported", new Imported(context, planned.changes()))
+                            .name(context)
+                            .line("imported the kit from " + kit.created() + " as context ", context);
+                    planned.changes().forEach(each -> report.line("  ", each));
+                    boolean needsLogin = kit.requiresTokens()
+                            && invocation
+                                    .contextStore()
+                                    .require(context)
+                                    .tokenFile()
+                                    .isEmpty();
+                    invocation.print(report.line(command("  next: raftkvctl --context %s", context)
+                                    + (needsLogin
+                                            ? command(
+                                                    " login --host %s",
+                                                    nodes.get(0).id())
+                                            : " status"))
+                            .line("  if all nodes are lost: raftkvctl runbook show total-loss"));
+                    planned.warnings().forEach(invocation::warn);
+                    return ExitCode.OK;
+                });
     }
 
     private NodeEntry withSshUser(NodeEntry node) {

@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.ProgressBar;
+import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.Invocation;
@@ -27,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -142,11 +142,15 @@ final class KvImportCommand extends SetupCommand {
                     + " because 'etcdctl get --keys-only' produces the same output.")
     private boolean allowEmptyValues;
 
-    @Mixin
     private ChangeOptions change;
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) {
+        change = invocation.changeOptions();
+        return Change.readOnly(invocation, () -> runImport(invocation));
+    }
+
+    private ExitCode runImport(Invocation invocation) throws IOException {
         if (diff && !(prune && change.dryRun())) {
             throw new CtlException(ExitCode.USAGE, "--diff needs --prune and --dry-run");
         }

@@ -13,8 +13,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.InitialAccessCompletions;
 import io.raftkv.ctl.cli.Invocation;
@@ -30,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -87,11 +85,8 @@ final class ClusterCreateCommand extends SetupCommand {
                     "Succeed without a change if the context's cluster is running on these hosts, with the specified --access. It may have more members. The package and --tls-name are not compared.")
     private boolean ifNotExists;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         boolean secured = access == null || access.isSecured();
         ProvisioningRequest.requireTlsNames(tlsNames, secured);
         AgentPackage agent = AgentPackage.of(file);
@@ -100,7 +95,7 @@ final class ClusterCreateCommand extends SetupCommand {
         OptionValueParser.parse(() -> ClusterLifecycleOperation.context(name, nodes));
         Optional<Context> existing = invocation.contextStore().writable().context(name);
         if (ifNotExists && existing.isPresent() && isRunning(invocation, nodes)) {
-            return new ConfirmationPrompt(invocation, change).printUnchanged(ClusterLifecycleOperation.existing(name));
+            return Change.none(invocation, ClusterLifecycleOperation.existing(name));
         }
         if (existing.filter(each ->
                         !each.nodes().equals(nodes) && !each.nodes().equals(provisioner.inventory(hosts, !secured)))
@@ -119,7 +114,7 @@ final class ClusterCreateCommand extends SetupCommand {
                 List.of(),
                 planNotes(invocation, nodes, secured),
                 secured ? new SecureBootstrapOptions(tlsNames) : null);
-        return new ClusterLifecycleOperation(invocation).execute(requested, change);
+        return new ClusterLifecycleOperation(invocation).change(requested);
     }
 
     /** Returns false if no node responds. The creation's own checks then reject a host that has an agent or data. */

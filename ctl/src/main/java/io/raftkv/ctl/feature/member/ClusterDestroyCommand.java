@@ -9,8 +9,8 @@ import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.credentials.HostCredentials;
@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** Implements {@code raftkvctl cluster destroy}, which stops all nodes and sets their data aside. */
 @Command(
@@ -34,12 +33,10 @@ import picocli.CommandLine.Mixin;
             "raftkvctl cluster destroy --context staging --dry-run",
             "raftkvctl cluster destroy --context staging --confirm staging"
         })
-final class ClusterDestroyCommand extends CtlCommand {
-    @Mixin
-    private ChangeOptions change;
+final class ClusterDestroyCommand extends ChangeCommand {
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         Context context = invocation.context();
         List<LeavingNode> leavingNodes = new ArrayList<>();
         List<NodeEntry> members = NodeArgument.members(invocation);
@@ -73,6 +70,6 @@ final class ClusterDestroyCommand extends CtlCommand {
                         "NO CLIENT CAN READ OR WRITE afterward",
                         "all data is kept on the hosts, next to the data directories",
                         "the agent binaries, their configuration and context " + context.name() + " are kept"));
-        return new ClusterLifecycleOperation(invocation).execute(requested, change);
+        return new ClusterLifecycleOperation(invocation).change(requested);
     }
 }

@@ -12,9 +12,9 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.ProgressBar;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import java.io.IOException;
 import java.security.cert.CertificateException;
@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code raftkvctl cluster init}. The first initial member makes the safety checks. */
@@ -40,7 +39,7 @@ import picocli.CommandLine.Option;
             "Exits with code 6 if a cluster already exists or a node has unexpected data."
         },
         footer = {"raftkvctl cluster init --endpoints http://raftkv-0:8080", "raftkvctl cluster init --restored"})
-final class ClusterInitCommand extends CtlCommand {
+final class ClusterInitCommand extends ChangeCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String RUNBOOK = "raftkvctl runbook show containers";
 
@@ -50,21 +49,19 @@ final class ClusterInitCommand extends CtlCommand {
                     "Start from the backup that 'restore run --data-dir' put into the first member's data directory.")
     private boolean restored;
 
-    @Mixin
-    private ChangeOptions change;
-
     private record FirstMember(AgentClient client, InitStatus status) {}
 
     private record Result(String clusterId, List<String> members, boolean restored) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         invocation.allowAnyCluster();
         FirstMember first = retry(invocation, "the nodes to start", () -> findFirstMember(invocation.client()));
         requireExpectedCluster(invocation.context(), first.status());
-        if (!new ConfirmationPrompt(invocation, change).confirm(plan(first.status()))) {
-            return ExitCode.OK;
-        }
+        return Change.of(invocation, plan(first.status()), Consent.ALWAYS, () -> initialize(invocation, first));
+    }
+
+    private CommandReport initialize(Invocation invocation, FirstMember first) {
         retry(
                 invocation,
                 "every member to confirm that it is empty",
@@ -75,10 +72,9 @@ final class ClusterInitCommand extends CtlCommand {
                 "the members to join the initialized cluster",
                 () -> requireVoters(first.client(), members.size()));
         invocation.adoptCluster();
-        invocation.print(CommandReport.of("ClusterInitialized", new Result(clusterId, members, restored))
+        return CommandReport.of("ClusterInitialized", new Result(clusterId, members, restored))
                 .line("initialized cluster ", clusterId, restored ? " from the restored data" : "")
-                .name(clusterId));
-        return ExitCode.OK;
+                .name(clusterId);
     }
 
     /** Prefers the context's endpoints, because an advertised address may be unreachable from outside the containers. */

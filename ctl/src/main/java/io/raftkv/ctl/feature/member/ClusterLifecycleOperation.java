@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.member;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
@@ -11,14 +10,13 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Operation;
-import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationRunner;
 import java.io.IOException;
@@ -35,15 +33,10 @@ import java.util.stream.Stream;
  */
 public final class ClusterLifecycleOperation extends MemberChangeOperation {
     public ClusterLifecycleOperation(Invocation invocation) {
-        super(invocation);
+        super("cluster", invocation);
     }
 
     private record ClusterChangeResult(String cluster, List<String> created, List<String> destroyed, long durationMs) {}
-
-    @Override
-    public String name() {
-        return "cluster";
-    }
 
     @Override
     String title(MemberChangeParameters change) {
@@ -80,17 +73,17 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
     }
 
     @Override
-    boolean isPermitted(MemberChangeParameters change, ConfirmationPrompt confirmation, Plan plan) throws IOException {
+    Consent consent(MemberChangeParameters change) {
         return isCreation(change)
-                ? confirmation.confirm(plan, null)
-                : confirmation.showConsequences().confirm(plan, change.cluster());
+                ? Consent.YES
+                : Consent.byName(change.cluster()).showingConsequences();
     }
 
     @Override
-    void executeConfirmed(MemberChangeParameters change, Procedure procedure, String id, Runnable onConfirmed)
+    void execute(MemberChangeParameters change, Procedure procedure, String id, Runnable onConfirmed)
             throws IOException {
         if (!isCreation(change)) {
-            super.executeConfirmed(change, procedure, id, onConfirmed);
+            super.execute(change, procedure, id, onConfirmed);
             return;
         }
         ContextStep context = contextStep(change);
@@ -111,19 +104,17 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
      * being destroyed can grant it only before it stops.
      */
     @Override
-    public LeasePolicy lease(JsonNode parameters) {
-        return isCreation(Procedure.readParameters(parameters, MemberChangeParameters.class))
-                ? LeasePolicy.NONE
-                : new LeasePolicy(step -> step == 1, true, false);
+    public LeasePolicy lease(MemberChangeParameters parameters) {
+        return isCreation(parameters) ? LeasePolicy.NONE : new LeasePolicy(step -> step == 1, true, false);
     }
 
     @Override
-    public boolean isShared(JsonNode parameters) {
-        return isCreation(Procedure.readParameters(parameters, MemberChangeParameters.class));
+    public boolean isShared(MemberChangeParameters parameters) {
+        return isCreation(parameters);
     }
 
     @Override
-    public boolean replacesCluster(JsonNode parameters) {
+    public boolean replacesCluster(MemberChangeParameters parameters) {
         return isShared(parameters);
     }
 
@@ -135,7 +126,7 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
     @Override
     public void cleanUp(Operation ended) {
         super.cleanUp(ended);
-        MemberChangeParameters change = ended.parameters(MemberChangeParameters.class);
+        MemberChangeParameters change = parameters(ended);
         if (change.closed() != null) {
             new SecureBootstrapSteps(invocation, change, ended.id()).cleanUp();
         }
@@ -143,7 +134,7 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
 
     @Override
     public CommandReport report(Operation done) {
-        MemberChangeParameters change = done.parameters(MemberChangeParameters.class);
+        MemberChangeParameters change = parameters(done);
         long millis = Math.max(0, done.lastMillis() - done.begun().atMillis());
         CommandReport report = CommandReport.of(
                 "ClusterChanged",

@@ -14,8 +14,8 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.Table;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.cli.SetupCommand;
@@ -31,7 +31,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code raftkvctl cluster placement}, which shows and changes the zones and spares. */
@@ -76,9 +75,6 @@ final class ClusterPlacementCommand extends SetupCommand {
             description = "Zone to which leadership returns. An empty value removes the preference.")
     private String leaderZone;
 
-    @Mixin
-    private ChangeOptions change;
-
     /** The changes in order, by their descriptions. */
     private final Map<String, Runnable> steps = new LinkedHashMap<>();
     /** The descriptions of the steps that are already in effect. */
@@ -92,7 +88,7 @@ final class ClusterPlacementCommand extends SetupCommand {
     }
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
         if (status.members().isEmpty()) {
             throw new CtlException(ExitCode.UNHEALTHY, "no node reports the members", "raftkvctl status");
@@ -108,20 +104,18 @@ final class ClusterPlacementCommand extends SetupCommand {
                 && status.voterIds().stream().noneMatch(id -> leaderZone.equals(zonesAfter.get(id)))) {
             invocation.warn("no voter is in zone " + leaderZone + ", so the preference has no effect now");
         }
-        if (!steps.isEmpty()) {
-            if (status.hasLeader()) { // another node's view may be out of date
-                steps.keySet().removeAll(done);
-            }
-            Plan plan = new Plan("Change the placement of " + status.name(), List.copyOf(steps.keySet()), consequences);
-            if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan.unless(steps.isEmpty()))) {
-                return ExitCode.OK;
-            }
+        if (steps.isEmpty()) {
+            return Change.readOnly(invocation, report(status));
+        }
+        if (status.hasLeader()) { // another node's view may be out of date
+            steps.keySet().removeAll(done);
+        }
+        Plan plan = new Plan("Change the placement of " + status.name(), List.copyOf(steps.keySet()), consequences);
+        return Change.of(invocation, plan.unless(steps.isEmpty()), Consent.IF_PROTECTED, () -> {
             steps.values().forEach(Runnable::run);
             steps.keySet().forEach(invocation.output()::done);
-            status = invocation.clusterProbe().collect();
-        }
-        invocation.print(report(status));
-        return ExitCode.OK;
+            return report(invocation.clusterProbe().collect());
+        });
     }
 
     private void addStep(boolean inEffect, String description, Runnable step) {

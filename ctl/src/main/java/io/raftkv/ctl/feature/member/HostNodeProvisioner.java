@@ -10,7 +10,6 @@ import io.raftkv.ctl.base.host.RemoteFilePermissions;
 import io.raftkv.ctl.base.host.ShellScript;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.config.EtcdSettings;
 import io.raftkv.ctl.service.credentials.JoiningNodeCertificateIssuer;
@@ -73,7 +72,7 @@ final class HostNodeProvisioner implements NodeProvisioner {
             RemoteFile packaged = new RemoteFile(host, PACKAGED);
             text = packaged.decode(packaged.bytesIfExists().orElse(new byte[0]));
         } else {
-            Host source = invocation.hosts().host(NodeArgument.entry(invocation.context(), installation.source()));
+            Host source = invocation.hosts().host(invocation.node(installation.source()));
             text = new RemoteFile(source, installation.file()).text();
             RemoteFile secrets = new RemoteFile(source, SECRETS);
             secrets.bytesIfExists()
@@ -85,10 +84,7 @@ final class HostNodeProvisioner implements NodeProvisioner {
         if (installation.source() != null) {
             ConfigFile settings = ConfigFile.read(CONFIGURATION, text.getBytes(StandardCharsets.UTF_8));
             JoiningNodeCertificateIssuer.of(
-                            invocation.certificates(),
-                            NodeArgument.entry(invocation.context(), installation.source()),
-                            settings,
-                            entry)
+                            invocation.certificates(), invocation.node(installation.source()), settings, entry)
                     .ifPresent(certificate -> certificate.install(settings, mark));
             settings.value(EtcdSettings.CLIENT_CA).ifPresent(this::copyEtcdClientCa);
         }
@@ -116,8 +112,7 @@ final class HostNodeProvisioner implements NodeProvisioner {
         TlsDirectory target = new TlsDirectory(invocation.hosts(), entry);
         RemoteFile file = target.file(EtcdSettings.CLIENT_CA_FILE);
         if (file.path().equals(path)) {
-            TlsDirectory source = new TlsDirectory(
-                    invocation.hosts(), NodeArgument.entry(invocation.context(), installation.source()));
+            TlsDirectory source = new TlsDirectory(invocation.hosts(), invocation.node(installation.source()));
             target.writePublic(file, source.file(path).text());
         }
     }

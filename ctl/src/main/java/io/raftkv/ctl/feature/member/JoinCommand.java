@@ -16,8 +16,8 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.ProgressBar;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.credentials.ExpiringCertificateRenewer;
@@ -84,21 +84,19 @@ public class JoinCommand extends SetupCommand {
     @Mixin
     private NewHostOptions machine;
 
-    @Mixin
-    private ChangeOptions change;
-
     private record JoinResult(String nodeId, String suffrage, boolean alreadyMember, String clusterId) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         String address = NewHostOptions.raftAddress(host);
         validateOptions();
         ExpiringCertificateRenewer certificates = invocation.expiringCertificates();
-        invocation.setChanged(certificates.isAnyDue());
-        return certificates.renewAfter(() -> join(invocation, address), change.dryRun());
+        certificates.describe().ifPresent(invocation::info);
+        Change join = join(invocation, address);
+        return certificates.isAnyDue() ? join.withSideTask(certificates::renew) : join;
     }
 
-    private ExitCode join(Invocation invocation, String address) throws IOException {
+    private Change join(Invocation invocation, String address) throws IOException {
         ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
         ZoneName.requireSameSpelling(zone, status.placementOrDefault().zones().values());
         spare |= !nonvoter
@@ -106,30 +104,36 @@ public class JoinCommand extends SetupCommand {
                 && new MemberChangePlanner(invocation, status).returnsAsSpare(id);
         nonvoter |= spare;
         if (install) {
-            return install(invocation, status, address);
+            return new MemberChangeOperation(invocation)
+                    .takeOverOr(
+                            MemberChangeRequest.join(machine.named(invocation.context(), id, address, http)),
+                            () -> install(invocation, status, address));
         }
         String url = http == null ? null : Endpoint.parse(http).toString();
         new OldDataCheck(invocation, id).beforeJoin(status, address, url);
         boolean done = placement(address).isInEffect(status)
                 && (url == null || url.equals(status.require(id).http()));
         Plan plan = plan(invocation, status, address).unless(done);
-        if (!new ConfirmationPrompt(invocation, change).confirm(plan)) {
-            return ExitCode.OK;
-        }
-        JoinResponse response = done
-                ? new JoinResponse(
-                        status.clusterId(), status.require(id).epoch(), id, nonvoter ? "Nonvoter" : "Voter", true, null)
-                : add(invocation, address, url);
-        // Wait without holding the lease: catch-up continues automatically and can take hours for a large data set.
-        String suffrage = noWait ? response.suffrage() : awaitCaughtUp(invocation);
-        invocation.print(CommandReport.of(
-                        "NodeJoined", new JoinResult(id, suffrage, response.alreadyMember(), response.clusterId()))
-                .line(
-                        id,
-                        response.alreadyMember() ? " was already a member, " : " joined, ",
-                        spare ? "spare" : suffrage)
-                .name(id));
-        return ExitCode.OK;
+        return Change.of(invocation, plan, Consent.ALWAYS, () -> {
+            JoinResponse response = done
+                    ? new JoinResponse(
+                            status.clusterId(),
+                            status.require(id).epoch(),
+                            id,
+                            nonvoter ? "Nonvoter" : "Voter",
+                            true,
+                            null)
+                    : add(invocation, address, url);
+            // Wait without holding the lease: catch-up continues automatically and can take hours for a large data set.
+            String suffrage = noWait ? response.suffrage() : awaitCaughtUp(invocation);
+            return CommandReport.of(
+                            "NodeJoined", new JoinResult(id, suffrage, response.alreadyMember(), response.clusterId()))
+                    .line(
+                            id,
+                            response.alreadyMember() ? " was already a member, " : " joined, ",
+                            spare ? "spare" : suffrage)
+                    .name(id);
+        });
     }
 
     private JoinResponse add(Invocation invocation, String address, String url) {
@@ -169,12 +173,7 @@ public class JoinCommand extends SetupCommand {
         }
     }
 
-    private ExitCode install(Invocation invocation, ClusterStatus status, String address) throws IOException {
-        if (new MemberChangeOperation(invocation)
-                .finishUnfinished(
-                        MemberChangeRequest.join(machine.named(invocation.context(), id, address, http)), change)) {
-            return ExitCode.OK;
-        }
+    private Change install(Invocation invocation, ClusterStatus status, String address) throws IOException {
         JoiningNode joiningNode = new MemberChangePlanner(invocation, status)
                 .planJoin(
                         machine.entry(invocation.context(), id, address, http),
@@ -185,7 +184,7 @@ public class JoinCommand extends SetupCommand {
         if (placement(address).isInEffect(status)
                 && invocation.context().node(id).isPresent()) {
             CommandReport report = MemberChangeOperation.unchanged(status.name(), List.of(id));
-            return new ConfirmationPrompt(invocation, change).printUnchanged(report.line(id, " is already a member"));
+            return Change.none(invocation, report.line(id, " is already a member"));
         }
         List<String> remarks = new ArrayList<>();
         placement(address).zoneWarning(status, Optional.empty()).ifPresent(remarks::add);
@@ -204,7 +203,7 @@ public class JoinCommand extends SetupCommand {
         MemberChangeParameters requested =
                 new MemberChangeParameters(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);
         return new MemberChangeOperation(invocation)
-                .execute(requested, change, () -> placement(address).save(invocation.client()));
+                .change(requested, false, () -> placement(address).save(invocation.client()));
     }
 
     private String describeResultingVoters(ClusterStatus status) {

@@ -10,8 +10,8 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Groups the {@code raftkvctl leader} subcommands. */
@@ -76,18 +75,15 @@ public final class LeaderCommand extends GroupCommand {
                 description = "The new leader (default: the up-to-date voter with the longest uptime).")
         private String to;
 
-        @Mixin
-        private ChangeOptions change;
-
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             ClusterStatus status = invocation.clusterProbe().collect();
             if (to != null) {
                 checkTarget(status);
                 if (to.equals(status.leader())) {
                     invocation.info(to + " is already the leader");
-                    print(invocation, new TransferResponse(to, status.term() == null ? 0 : status.term(), 0));
-                    return ExitCode.OK;
+                    return Change.none(
+                            invocation, report(new TransferResponse(to, status.term() == null ? 0 : status.term(), 0)));
                 }
             }
             String target = to == null ? "the up-to-date voter with the longest uptime" : to;
@@ -99,13 +95,12 @@ public final class LeaderCommand extends GroupCommand {
                             "transfer leadership",
                             "wait until the new leader has committed an entry"),
                     List.of("writes pause for a moment"));
-            if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)) {
-                return ExitCode.OK;
-            }
-            print(
+            return Change.of(
                     invocation,
-                    invocation.changeMembers("leader transfer", leader -> leader.transfer(Optional.ofNullable(to))));
-            return ExitCode.OK;
+                    plan,
+                    Consent.IF_PROTECTED,
+                    () -> report(invocation.changeMembers(
+                            "leader transfer", leader -> leader.transfer(Optional.ofNullable(to)))));
         }
 
         private void checkTarget(ClusterStatus status) {
@@ -118,13 +113,13 @@ public final class LeaderCommand extends GroupCommand {
             }
         }
 
-        private static void print(Invocation invocation, TransferResponse response) {
-            invocation.print(CommandReport.of("LeaderTransfer", response)
+        private static CommandReport report(TransferResponse response) {
+            return CommandReport.of("LeaderTransfer", response)
                     .line(
                             response.leader(),
                             " is the leader  term " + response.term(),
                             "  " + HumanDuration.format(Duration.ofMillis(response.durationMs())))
-                    .name(response.leader()));
+                    .name(response.leader());
         }
     }
 }

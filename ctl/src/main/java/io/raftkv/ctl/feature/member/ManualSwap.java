@@ -4,34 +4,33 @@ import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.cluster.PromoteResponse;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.ZoneTolerance;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Implements {@code promote SPARE --instead-of VOTER}. The leader performs the swap, even if the command is interrupted. */
 record ManualSwap(Invocation invocation, String spare, String voter) {
-    /** Returns empty after a dry run. */
-    Optional<PromoteResponse> run(ClusterStatus status, ChangeOptions change) throws IOException {
-        if (!isDone(status)) {
-            if (!new ConfirmationPrompt(invocation, change).confirm(plan(status))) {
-                return Optional.empty();
-            }
+    /** @param result the report of the completed swap */
+    Change change(ClusterStatus status, CommandReport result) {
+        if (isDone(status)) {
+            return Change.none(invocation, result);
+        }
+        return Change.of(invocation, plan(status), Consent.ALWAYS, () -> {
             begin();
             awaitEnd();
-        }
-        return Optional.of(new PromoteResponse(spare, "Voter", "up"));
+            return result;
+        });
     }
 
     private boolean isDone(ClusterStatus status) {

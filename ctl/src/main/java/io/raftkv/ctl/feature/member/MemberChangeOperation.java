@@ -15,11 +15,10 @@ import io.raftkv.ctl.base.journal.StepState;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.remedy.Remedy;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationRunner;
-import io.raftkv.ctl.cli.OperationTakeover;
 import io.raftkv.ctl.cli.UpdateInventoryStep;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.credentials.HostCredentials;
@@ -35,20 +34,21 @@ import java.util.stream.Stream;
  * Defines the operation that adds, removes or rebuilds nodes for {@code join --install}, {@code remove --wipe} and
  * {@code replace}.
  */
-public sealed class MemberChangeOperation implements OperationKind permits ClusterLifecycleOperation {
+public sealed class MemberChangeOperation extends OperationKind<MemberChangeParameters>
+        permits ClusterLifecycleOperation {
     final Invocation invocation;
 
     public MemberChangeOperation(Invocation invocation) {
+        this("membership", invocation);
+    }
+
+    MemberChangeOperation(String name, Invocation invocation) {
+        super(name, MemberChangeParameters.class);
         this.invocation = invocation;
     }
 
     private record MemberChangeResult(
             String cluster, List<String> joined, List<String> removed, List<String> setAside) {}
-
-    @Override
-    public String name() {
-        return "membership";
-    }
 
     @Override
     public Optional<Adoption> adoption() {
@@ -64,24 +64,24 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
                                 invocation, MemberChangePlanner.statusAfterElection(invocation))
                         .replanInstallation(host, replaced, checksum),
                 entry -> RebuildPlanner.address(
-                        NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), entry),
+                        NodeStartupConfig.of(invocation.cluster(), entry),
                         entry,
                         invocation.latestStatus().member(entry.id())));
     }
 
-    /** See {@link OperationTakeover#finishUnfinished}. */
-    boolean finishUnfinished(MemberChangeRequest request, ChangeOptions options) throws IOException {
-        return new OperationTakeover(invocation, options).finishUnfinished(this, adoption(Optional.of(request)));
+    /** See {@link Change#takeOverOr}. */
+    Change takeOverOr(MemberChangeRequest request, Change.Action<Change> newChange) throws IOException {
+        return Change.takeOverOr(invocation, this, adoption(Optional.of(request)), newChange);
     }
 
     @Override
     public List<NodeEntry> newHosts(Operation operation) {
-        return operation.parameters(MemberChangeParameters.class).newEntries();
+        return parameters(operation).newEntries();
     }
 
     @Override
     public List<String> formerMembersInUse(Operation operation) {
-        MemberChangeParameters change = operation.parameters(MemberChangeParameters.class);
+        MemberChangeParameters change = parameters(operation);
         return Stream.concat(
                         change.arrivals().stream()
                                 .filter(JoiningNode::comesBack)
@@ -98,27 +98,25 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
                 .names(joined);
     }
 
-    /** Shows the plan, asks for confirmation, and runs the operation. */
-    ExitCode execute(MemberChangeParameters change, ChangeOptions options) throws IOException {
-        return execute(change, options, () -> {});
+    /** Returns the change that runs the operation. */
+    Change change(MemberChangeParameters change) throws IOException {
+        return change(change, false, () -> {});
     }
 
-    /** @param onConfirmed runs before the first step */
-    ExitCode execute(MemberChangeParameters change, ChangeOptions options, Runnable onConfirmed) throws IOException {
+    /**
+     * @param wipes whether the hosts of the leaving nodes should be wiped, so that skipping one makes the result partial
+     * @param onConfirmed runs before the first step
+     */
+    Change change(MemberChangeParameters change, boolean wipes, Runnable onConfirmed) throws IOException {
         String id = OperationRunner.store(invocation.environment()).newId();
         Procedure procedure = procedure(change, id);
-        boolean confirmed = false;
-        try {
-            confirmed = isPermitted(change, new ConfirmationPrompt(invocation, options), plan(change, procedure));
-        } finally {
-            if (!confirmed) {
-                tidy(change); // the binary was already copied to the host for inspection
-            }
-        }
-        if (confirmed) {
-            executeConfirmed(change, procedure, id, onConfirmed);
-        }
-        return ExitCode.OK;
+        boolean skipsHost = wipes && change.departures().stream().anyMatch(node -> node.place() == null);
+        Change.Action<ExitCode> action = () -> {
+            execute(change, procedure, id, onConfirmed);
+            return skipsHost ? ExitCode.PARTIAL : ExitCode.OK;
+        };
+        return Change.printing(invocation, plan(change, procedure), consent(change), action)
+                .unlessConfirmed(() -> tidy(change)); // the binary was already copied to the host for inspection
     }
 
     private Plan plan(MemberChangeParameters change, Procedure procedure) {
@@ -137,26 +135,18 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         return invocation.hosts().service(joiningNode.place().entry()).software();
     }
 
-    boolean isPermitted(MemberChangeParameters change, ConfirmationPrompt confirmation, Plan plan) throws IOException {
-        return confirmation.confirm(plan);
+    Consent consent(MemberChangeParameters change) {
+        return Consent.ALWAYS;
     }
 
-    void executeConfirmed(MemberChangeParameters change, Procedure procedure, String id, Runnable onConfirmed)
+    void execute(MemberChangeParameters change, Procedure procedure, String id, Runnable onConfirmed)
             throws IOException {
         invocation.print(report(new OperationRunner(invocation).execute(this, procedure, id, onConfirmed)));
     }
 
-    /** @return {@link ExitCode#PARTIAL} if a host that should be wiped was skipped */
-    ExitCode executeAndWipe(MemberChangeParameters change, ChangeOptions options, Runnable onConfirmed)
-            throws IOException {
-        ExitCode code = execute(change, options, onConfirmed);
-        boolean left = change.departures().stream().anyMatch(leavingNode -> leavingNode.place() == null);
-        return left && !options.dryRun() ? ExitCode.PARTIAL : code;
-    }
-
     @Override
     public Procedure rebuild(Operation operation) {
-        return procedure(operation.parameters(MemberChangeParameters.class), operation.id());
+        return procedure(parameters(operation), operation.id());
     }
 
     Procedure procedure(MemberChangeParameters change, String operation) {
@@ -245,13 +235,13 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
     @Override
     public Optional<Remedy> remedyWithout(Operation operation, List<String> lost) {
         if (lost.isEmpty() || this instanceof ClusterLifecycleOperation) {
-            return OperationKind.super.remedyWithout(operation, lost);
+            return super.remedyWithout(operation, lost);
         }
         try {
-            MemberChangeParameters change = operation.parameters(MemberChangeParameters.class);
+            MemberChangeParameters change = parameters(operation);
             return new LostNodeRemedy(operation, change, invocation.latestStatus()).without(lost);
         } catch (RuntimeException malformedRecord) {
-            return OperationKind.super.remedyWithout(operation, lost);
+            return super.remedyWithout(operation, lost);
         }
     }
 
@@ -266,7 +256,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
     /** Records the hosts of the new and the removed members, and deletes the copied binaries that are no longer needed. */
     @Override
     public void cleanUp(Operation ended) {
-        MemberChangeParameters change = ended.parameters(MemberChangeParameters.class);
+        MemberChangeParameters change = parameters(ended);
         invocation.hostRecords().record(change.joiningEntries());
         if (!change.departures().isEmpty()
                 && rebuild(ended).steps().stream().anyMatch(MemberRemovalStep.class::isInstance)) {
@@ -285,7 +275,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
 
     @Override
     public CommandReport report(Operation done) {
-        MemberChangeParameters change = done.parameters(MemberChangeParameters.class);
+        MemberChangeParameters change = parameters(done);
         List<String> aside = Stream.concat(
                         change.arrivals().stream()
                                 .filter(JoiningNode::hasOldData)

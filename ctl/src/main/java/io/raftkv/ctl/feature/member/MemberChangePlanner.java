@@ -36,7 +36,6 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.OperationCatalog;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.config.EtcdSettings;
@@ -608,7 +607,7 @@ final class MemberChangePlanner {
             return new LeavingNode(id, null, null, false, false, false);
         }
         status.requireCurrentHost(id);
-        NodeEntry entry = retiredHost(id).orElseGet(() -> NodeArgument.entry(invocation.context(), id));
+        NodeEntry entry = retiredHost(id).orElseGet(() -> invocation.node(id));
         ManagedNode node = invocation.cluster().node(entry);
         if (reports(id, HealthProblem.DISK_STALLED)) {
             return skipWipe(entry, "has a stalled disk", wipeOptional, remarks);

@@ -1,19 +1,17 @@
 package io.raftkv.ctl.feature.member;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.PromoteResponse;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,17 +31,12 @@ public final class PromoteCommand extends SetupCommand {
                     "Swap the spare with this voter now, even if the voter is healthy. The voter becomes a spare.")
     private String insteadOf;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
+        CommandReport voting = report(new PromoteResponse(id, "Voter", "up"));
         if (insteadOf != null) {
-            new ManualSwap(invocation, id, insteadOf)
-                    .run(status, change)
-                    .ifPresent(swapped -> print(invocation, swapped));
-            return ExitCode.OK;
+            return new ManualSwap(invocation, id, insteadOf).change(status, voting);
         }
         Plan plan = new Plan(
                 "Promote " + id + " in " + invocation.context().name(),
@@ -55,19 +48,19 @@ public final class PromoteCommand extends SetupCommand {
         boolean done = status.hasLeader()
                 && status.voterIds().contains(id)
                 && status.require(id).replicates();
-        if (!new ConfirmationPrompt(invocation, change).confirm(plan.unless(done))) {
-            return ExitCode.OK;
+        if (done) {
+            return Change.none(invocation, voting);
         }
-        PromoteResponse response = done
-                ? new PromoteResponse(id, "Voter", "up")
-                : invocation.changeMembers("promote " + id, leader -> leader.promote(id, null));
-        print(invocation, response);
-        return ExitCode.OK;
+        return Change.of(
+                invocation,
+                plan,
+                Consent.ALWAYS,
+                () -> report(invocation.changeMembers("promote " + id, leader -> leader.promote(id, null))));
     }
 
-    private static void print(Invocation invocation, PromoteResponse response) {
-        invocation.print(CommandReport.of("NodePromoted", response)
+    private static CommandReport report(PromoteResponse response) {
+        return CommandReport.of("NodePromoted", response)
                 .line(response.nodeId(), "  ", response.suffrage(), "  ", response.status())
-                .name(response.nodeId()));
+                .name(response.nodeId());
     }
 }

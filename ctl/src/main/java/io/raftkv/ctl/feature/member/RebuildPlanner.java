@@ -15,7 +15,6 @@ import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.config.JoinAddressEditor;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.credentials.HostCredentials;
@@ -30,7 +29,7 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
     /** Plans the rejoin of a node on the same host, with the same ID and an empty data directory. */
     JoiningNode plan(String id) throws IOException {
         status.requireCurrentHost(id);
-        NodeEntry entry = NodeArgument.entry(invocation.context(), id);
+        NodeEntry entry = invocation.node(id);
         Optional<NodeStatus> member = status.member(id);
         member.ifPresent(each -> MemberChangePlanner.requireQuorum(status, each));
         member.ifPresent(each -> MemberChangePlanner.requireQuorumWhileStopped(status, each));
@@ -40,8 +39,7 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
             return planReinstallation(entry);
         }
         boolean ran = service.get().state() == ServiceState.RUNNING;
-        NodeStartupConfig next =
-                NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), entry);
+        NodeStartupConfig next = NodeStartupConfig.of(invocation.cluster(), entry);
         if (isUnconfigured(node, next) || (member.isEmpty() && !hasCurrentCredentials(entry))) {
             return planReinstallation(entry);
         }

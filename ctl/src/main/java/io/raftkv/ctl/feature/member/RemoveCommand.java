@@ -10,15 +10,14 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -61,27 +60,26 @@ public class RemoveCommand extends SetupCommand {
     @Option(names = "--if-exists", description = "Succeed without a change if there is no such node.")
     private boolean ifExists;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         validateOptions();
         ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
         if (wipe) {
-            return wipe(invocation, status);
+            return new MemberChangeOperation(invocation)
+                    .takeOverOr(MemberChangeRequest.wipe(id, deleteData), () -> wipe(invocation, status));
         }
         if (ifExists && status.member(id).isEmpty()) {
             RemoveResponse absent = new RemoveResponse(id, status.voters(), status.tolerates(), null);
-            return printAbsent(invocation, status, CommandReport.of("NodeRemoved", absent));
+            return absent(invocation, status, CommandReport.of("NodeRemoved", absent));
         }
         NodeStatus node = MemberChangePlanner.member(status, id);
         if (acceptDataLoss == null) {
             MemberChangePlanner.requireQuorum(status, node);
         }
-        if (!new ConfirmationPrompt(invocation, change).confirm(plan(invocation, status, node))) {
-            return ExitCode.OK;
-        }
+        return Change.printing(invocation, plan(invocation, status, node), Consent.ALWAYS, () -> remove(invocation));
+    }
+
+    private ExitCode remove(Invocation invocation) {
         RemoveResponse response = invocation.changeMembers(
                 "remove " + id,
                 leader -> invocation
@@ -101,9 +99,9 @@ public class RemoveCommand extends SetupCommand {
         return ExitCode.OK;
     }
 
-    private ExitCode printAbsent(Invocation invocation, ClusterStatus status, CommandReport report) throws IOException {
+    private Change absent(Invocation invocation, ClusterStatus status, CommandReport report) throws IOException {
         status.requireLeader();
-        return new ConfirmationPrompt(invocation, change).printUnchanged(report.line(id, " is not a member"));
+        return Change.none(invocation, report.line(id, " is not a member"));
     }
 
     private void validateOptions() {
@@ -122,14 +120,11 @@ public class RemoveCommand extends SetupCommand {
         }
     }
 
-    private ExitCode wipe(Invocation invocation, ClusterStatus status) throws IOException {
-        if (new MemberChangeOperation(invocation).finishUnfinished(MemberChangeRequest.wipe(id, deleteData), change)) {
-            return ExitCode.OK;
-        }
+    private Change wipe(Invocation invocation, ClusterStatus status) throws IOException {
         MemberChangePlanner planner = new MemberChangePlanner(invocation, status);
         if (invocation.context().node(id).isEmpty() && planner.retiredHost(id).isEmpty()) {
             if (ifExists && status.member(id).isEmpty()) {
-                return printAbsent(invocation, status, MemberChangeOperation.unchanged(status.name(), List.of()));
+                return absent(invocation, status, MemberChangeOperation.unchanged(status.name(), List.of()));
             }
             MemberChangePlanner.member(status, id);
         }
@@ -142,7 +137,7 @@ public class RemoveCommand extends SetupCommand {
         LeavingNode leavingNode = planner.planRemoval(id, true, deleteData, acceptIncomplete, remarks);
         MemberChangeParameters requested =
                 new MemberChangeParameters(status.name(), status.clusterId(), List.of(), List.of(leavingNode), remarks);
-        return new MemberChangeOperation(invocation).executeAndWipe(requested, change, () -> {});
+        return new MemberChangeOperation(invocation).change(requested, true, () -> {});
     }
 
     private Plan plan(Invocation invocation, ClusterStatus status, NodeStatus node) {

@@ -11,8 +11,8 @@ import io.raftkv.ctl.base.cluster.RemovedHost;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
 import io.raftkv.ctl.cli.Invocation;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
             "# Replace node3 with node4 on a new host",
             "raftkvctl replace node3 node4 kv4.example.com"
         })
-public final class ReplaceCommand extends CtlCommand {
+public final class ReplaceCommand extends ChangeCommand {
     @Parameters(index = "0", paramLabel = "ID", description = "ID of the node to rebuild or replace.")
     private String id;
 
@@ -78,11 +78,8 @@ public final class ReplaceCommand extends CtlCommand {
             description = "Also disable the old node's service, set its data aside, and delete its credentials.")
     private boolean wipe;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         validateOptions();
         ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
         MemberChangeOperation kind = new MemberChangeOperation(invocation);
@@ -90,20 +87,21 @@ public final class ReplaceCommand extends CtlCommand {
                 ? MemberChangeRequest.rebuild(id)
                 : MemberChangeRequest.replace(
                         id, machine.named(invocation.context(), newId, NewHostOptions.raftAddress(host), http), wipe);
-        if (kind.finishUnfinished(request, change)) {
-            return ExitCode.OK;
-        }
+        return kind.takeOverOr(request, () -> newChange(invocation, kind, status));
+    }
+
+    private Change newChange(Invocation invocation, MemberChangeOperation kind, ClusterStatus status)
+            throws IOException {
         MemberChangePlanner planner = new MemberChangePlanner(invocation, status);
         List<String> remarks = new ArrayList<>();
         if (newId == null) {
-            return kind.execute(planRebuild(invocation, status, planner, remarks), change);
+            return kind.change(planRebuild(invocation, status, planner, remarks));
         }
         boolean nonvoter = planner.staysNonvoter(MemberChangePlanner.member(status, id));
         NewMemberPlacement placement = new NewMemberPlacement(
                 newId, NewHostOptions.raftAddress(host), nonvoter, status.isSpare(id), newZone(invocation, status));
         MemberChangeParameters requested = planReplacement(invocation.context(), status, planner, placement, remarks);
-        Runnable save = () -> placement.save(invocation.client());
-        return wipe ? kind.executeAndWipe(requested, change, save) : kind.execute(requested, change, save);
+        return kind.change(requested, wipe, () -> placement.save(invocation.client()));
     }
 
     private String newZone(Invocation invocation, ClusterStatus status) {

@@ -13,7 +13,6 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.credentials.JwtSecretProvisioner;
 import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
 import io.raftkv.util.ShellCommand;
@@ -196,7 +195,7 @@ final class SecureBootstrapSteps {
 
         @Override
         public void execute(ProgressListener listener) throws IOException {
-            invocation.login().viaHost(NodeArgument.entry(invocation.context(), node));
+            invocation.login().viaHost(invocation.node(node));
             invocation.reloadContext();
         }
 

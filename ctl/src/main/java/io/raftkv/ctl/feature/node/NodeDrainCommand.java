@@ -14,8 +14,8 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.ProgressBar;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.rolling.NodeDrainer;
@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -48,11 +47,8 @@ final class NodeDrainCommand extends SetupCommand {
     @Option(names = "--accept-outage", description = "Drain the node even if no other node serves clients.")
     private boolean acceptOutage;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         Cluster cluster = invocation.cluster();
         ClusterStatus clusterStatus = cluster.status();
         NodeStatus node = clusterStatus.require(id);
@@ -63,22 +59,18 @@ final class NodeDrainCommand extends SetupCommand {
                     node.hasTimedOut() ? "raftkvctl status" : command("raftkvctl node start %s", id));
         }
         Optional<String> outageReason = outageReason(clusterStatus);
-        if (outageReason.isPresent() && !acceptOutage) {
-            throw Hazard.OUTAGE.refusal(outageReason.get(), "start or undrain another node first: raftkvctl status");
-        }
-        ConfirmationPrompt confirmation = new ConfirmationPrompt(invocation, change);
+
         boolean drained = node.isDraining() && !transfersLeadership(clusterStatus);
         Plan plan = plan(invocation, clusterStatus, outageReason).unless(drained);
-        boolean permitted =
-                outageReason.isPresent() ? confirmation.confirm(plan) : confirmation.confirmIfProtected(plan);
-        if (!permitted) {
-            return ExitCode.OK;
-        }
-        if (node.isDraining()) {
-            invocation.info(id + " is already drained, or is being drained");
-        }
-        invocation.print(report(drain(invocation, cluster, outageReason.isEmpty() && !drained)));
-        return ExitCode.OK;
+        Change change =
+                Change.of(invocation, plan, outageReason.isPresent() ? Consent.ALWAYS : Consent.IF_PROTECTED, () -> {
+                    if (node.isDraining()) {
+                        invocation.info(id + " is already drained, or is being drained");
+                    }
+                    return report(drain(invocation, cluster, outageReason.isEmpty() && !drained));
+                });
+        return change.hazard(
+                Hazard.OUTAGE, acceptOutage, outageReason, "start or undrain another node first: raftkvctl status");
     }
 
     /** @param needsLease false for a drained node, and for an outage, during which there may be no leader to grant a lease */

@@ -4,21 +4,15 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.journal.Plan;
-import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -35,44 +29,29 @@ import picocli.CommandLine.Parameters;
                     + " or two voters, an outage is unavoidable, and you confirm it by typing the context's name."
         },
         footer = {"raftkvctl node restart node2", "raftkvctl node restart --all"})
-final class NodeRestartCommand extends CtlCommand {
+final class NodeRestartCommand extends ChangeCommand {
     @Parameters(paramLabel = "ID", arity = "0..1", description = "Node ID.")
     private String id;
 
     @Option(names = "--all", description = "Restart all nodes: first the followers, then the leader.")
     private boolean all;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         if (all == (id != null)) {
             throw new CtlException(ExitCode.USAGE, "specify a node ID or --all");
         }
         ClusterStatus status = invocation.clusterProbe().collect();
-        List<String> ids = RollingUpdatePlan.selectNodes(
-                invocation.context().name(), invocation.output(), status, all ? List.of() : List.of(id));
-        RollingUpdatePlan rolling = RollingUpdatePlan.plan(
-                invocation.context().name(),
-                invocation.cluster(),
-                invocation.client(),
-                invocation::hasToken,
-                status,
-                ids);
+        List<String> ids = RollingUpdatePlan.selectNodes(invocation.output(), status, all ? List.of() : List.of(id));
+        RollingUpdatePlan rolling = RollingUpdatePlan.plan(invocation.cluster(), status, ids);
         ids.forEach(each -> requireUsableFiles(invocation, status.require(each)));
-        RollingRestartOperation kind = new RollingRestartOperation(invocation);
-        Procedure procedure = kind.procedure(rolling);
-        if (new ConfirmationPrompt(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
-            new OperationRunner(invocation).executeAndPrint(kind, procedure);
-        }
-        return ExitCode.OK;
+        return Change.rolling(invocation, new RollingRestartOperation(invocation), rolling);
     }
 
     /** A running node does not notice that its configuration or TLS files have become unusable, so its host's agent checks them. */
     private static void requireUsableFiles(Invocation invocation, NodeStatus node) {
-        NodeEntry entry = NodeArgument.entry(invocation.context(), node.id());
-        NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), entry)
+        NodeEntry entry = invocation.node(node.id());
+        NodeStartupConfig.of(invocation.cluster(), entry)
                 .requireValid(invocation.hosts(), invocation.cluster().node(entry), !node.replicates());
     }
 }

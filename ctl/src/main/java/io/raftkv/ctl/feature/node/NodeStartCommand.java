@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.node;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
@@ -18,10 +17,11 @@ import io.raftkv.ctl.base.host.ReinstalledMemberException;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.SetupCommand;
@@ -46,11 +46,8 @@ final class NodeStartCommand extends SetupCommand {
     @Mixin
     private NodeArgument node;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         invocation.tolerateOtherCluster();
         NodeEntry entry = node.entry(invocation);
         ManagedNode managed = invocation.cluster().node(entry);
@@ -66,10 +63,11 @@ final class NodeStartCommand extends SetupCommand {
             requireNoEmptyStore(invocation, managed);
             requireNoOtherStore(invocation, entry);
         }
-        if (!new ConfirmationPrompt(invocation, change)
-                .confirmIfProtected(plan(invocation, entry, before).unless(running))) {
-            return ExitCode.OK;
-        }
+        Plan plan = plan(invocation, entry, before).unless(running);
+        return Change.of(invocation, plan, Consent.IF_PROTECTED, () -> start(invocation, managed, running));
+    }
+
+    private CommandReport start(Invocation invocation, ManagedNode managed, boolean running) {
         NodeStateWaiter waiter = new NodeStateWaiter(invocation, TIMEOUT);
         try (InterruptHook ignored = waiter.interruption()) {
             if (!running) {
@@ -83,9 +81,8 @@ final class NodeStartCommand extends SetupCommand {
             if (!hasCaughtUp(after)) {
                 invocation.warn("the cluster has no quorum: " + node.id() + " is reachable but cannot catch up yet");
             }
-            invocation.print(waiter.report(after, node.id(), service.status()));
+            return waiter.report(after, node.id(), managed.service().status());
         }
-        return ExitCode.OK;
     }
 
     /** An empty store is what the first start of a manually configured cluster is meant to create. */

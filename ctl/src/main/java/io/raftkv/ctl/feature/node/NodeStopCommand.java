@@ -12,12 +12,13 @@ import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.InterruptHook;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.SetupCommand;
@@ -43,47 +44,45 @@ import picocli.CommandLine.Option;
         footer = {"raftkvctl node stop node2"})
 final class NodeStopCommand extends SetupCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final String SAFER_REMEDY = "bring the other nodes back first";
     private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     @Mixin
     private NodeArgument node;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Option(names = "--accept-outage", description = "Stop the node even if that causes an outage.")
     private boolean acceptOutage;
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         NodeEntry entry = node.entry(invocation);
         HostService service = invocation.hosts().service(entry);
         ServiceStatus before = service.status();
         ClusterStatus clusterStatus = awaitSettledStatus(invocation);
         Optional<String> refusal = refusal(clusterStatus);
         boolean outage = refusal.isPresent();
-        if (outage && !acceptOutage && !before.isDown()) {
-            throw refused(refusal.get());
-        }
+
         if (before.isDown()) {
             invocation.info("the service of " + node.id() + " is already down");
         }
-        if (!new ConfirmationPrompt(invocation, change)
-                .confirm(plan(invocation, entry, clusterStatus, refusal).unless(before.isDown()))) {
-            return ExitCode.OK;
-        }
+        Plan plan = plan(invocation, entry, clusterStatus, refusal).unless(before.isDown());
+        return Change.of(invocation, plan, Consent.ALWAYS, () -> stop(invocation, service, before, outage))
+                .hazard(Hazard.OUTAGE, acceptOutage || before.isDown(), refusal, SAFER_REMEDY);
+    }
+
+    private CommandReport stop(Invocation invocation, HostService service, ServiceStatus before, boolean outage) {
         NodeStateWaiter waiter = new NodeStateWaiter(invocation, TIMEOUT);
         try (InterruptHook ignored = waiter.interruption()) {
             if (before.isDown()) {
-                return awaitAndPrint(invocation, waiter, service, outage);
+                return awaitDown(invocation, waiter, service, outage);
             }
             if (outage) { // there may be no leader to grant a lease
                 service.stop(waiter.remaining());
             } else {
                 stopWithLease(invocation, service, waiter);
             }
-            return awaitAndPrint(invocation, waiter, service, outage);
+            return awaitDown(invocation, waiter, service, outage);
         }
     }
 
@@ -95,7 +94,7 @@ final class NodeStopCommand extends SetupCommand {
         try (HeldLease held = takeLease(invocation)) {
             Optional<String> refusal = refusal(awaitSettledStatus(invocation));
             if (refusal.isPresent()) {
-                throw refused(refusal.get());
+                throw Hazard.OUTAGE.refusal(refusal.get(), SAFER_REMEDY);
             }
             service.stop(waiter.timeout()); // An unresponsive leader may have used up the deadline.
         }
@@ -148,11 +147,8 @@ final class NodeStopCommand extends SetupCommand {
                 : QuorumSafetyCheck.rejectionReason(clusterStatus, node.id());
     }
 
-    private static CtlException refused(String refusal) {
-        return Hazard.OUTAGE.refusal(refusal, "bring the other nodes back first");
-    }
-
-    private ExitCode awaitAndPrint(Invocation invocation, NodeStateWaiter waiter, HostService service, boolean outage) {
+    private CommandReport awaitDown(
+            Invocation invocation, NodeStateWaiter waiter, HostService service, boolean outage) {
         ServiceStatus after = service.status();
         if (!after.isDown()) {
             throw new HostException(
@@ -166,8 +162,7 @@ final class NodeStopCommand extends SetupCommand {
                         + (outage ? " another process responds at its address" : " no other node is the leader"),
                 now -> isDown(now) && (outage || now.hasLeader()),
                 "raftkvctl status");
-        invocation.print(waiter.report(last, node.id(), after));
-        return ExitCode.OK;
+        return waiter.report(last, node.id(), after);
     }
 
     private boolean isDown(ClusterStatus clusterStatus) {

@@ -12,8 +12,8 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.ProgressBar;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -40,13 +39,10 @@ final class NodeUndrainCommand extends SetupCommand {
     @Parameters(paramLabel = "ID", description = "Node ID.")
     private String id;
 
-    @Mixin
-    private ChangeOptions change;
-
     private record UndrainResult(String nodeId, String status) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         Cluster cluster = invocation.cluster();
         ClusterStatus clusterStatus = cluster.status();
         NodeStatus node = clusterStatus.require(id);
@@ -67,17 +63,15 @@ final class NodeUndrainCommand extends SetupCommand {
                 "Undrain " + id + " of " + invocation.context().name(),
                 List.of(id + ": accept client requests", "wait until it is ready"),
                 List.of());
-        if (!new ConfirmationPrompt(invocation, change).proceedUnlessDryRun(plan.unless(serving))) {
-            return ExitCode.OK;
-        }
-        if (!serving) {
-            cluster.node(id).undrain();
-        }
-        awaitReady(invocation, cluster);
-        invocation.print(CommandReport.of("NodeUndrain", new UndrainResult(id, "serving"))
-                .line(id, "  serving")
-                .name(id));
-        return ExitCode.OK;
+        return Change.of(invocation, plan.unless(serving), Consent.NOT_NEEDED, () -> {
+            if (!serving) {
+                cluster.node(id).undrain();
+            }
+            awaitReady(invocation, cluster);
+            return CommandReport.of("NodeUndrain", new UndrainResult(id, "serving"))
+                    .line(id, "  serving")
+                    .name(id);
+        });
     }
 
     private void awaitReady(Invocation invocation, Cluster cluster) {

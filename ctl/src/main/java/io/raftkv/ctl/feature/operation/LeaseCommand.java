@@ -5,8 +5,9 @@ import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.ctl.base.cluster.LeaseAdminClient;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -15,7 +16,6 @@ import io.raftkv.ctl.feature.operation.LeaseCommand.LeaseShowCommand;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** Groups the {@code raftkvctl lease} subcommands. */
 @Command(
@@ -41,29 +41,30 @@ public final class LeaseCommand extends GroupCommand {
                         + " if another operation has acquired the lease in the meantime."
             },
             footer = {"raftkvctl lease break --dry-run", "raftkvctl lease break"})
-    static final class LeaseBreakCommand extends CtlCommand {
-        @Mixin
-        private ChangeOptions change;
+    static final class LeaseBreakCommand extends ChangeCommand {
 
         private record RevokedLease(long lease, String holder, String operation) {}
 
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             LeaseResponse lease = LeaseAdminClient.read(invocation.client());
             if (!lease.held()) {
                 invocation.info("no operation holds the lease");
-                invocation.print(CommandReport.of("LeaseBroken", new RevokedLease(lease.lease(), null, null)));
-                return ExitCode.OK;
+                return Change.none(
+                        invocation, CommandReport.of("LeaseBroken", new RevokedLease(lease.lease(), null, null)));
             }
-            if (!new ConfirmationPrompt(invocation, change).confirm(plan(invocation, lease), lease.holder())) {
-                return ExitCode.OK;
-            }
-            LeaseAdminClient.revoke(invocation.client(), lease);
-            invocation.print(CommandReport.of(
-                            "LeaseBroken", new RevokedLease(lease.lease(), lease.holder(), lease.operation()))
-                    .line("lease ", lease.lease(), " of ", lease.holder(), " was revoked; the next operation can start")
-                    .name(lease.holder()));
-            return ExitCode.OK;
+            return Change.of(invocation, plan(invocation, lease), Consent.byName(lease.holder()), () -> {
+                LeaseAdminClient.revoke(invocation.client(), lease);
+                return CommandReport.of(
+                                "LeaseBroken", new RevokedLease(lease.lease(), lease.holder(), lease.operation()))
+                        .line(
+                                "lease ",
+                                lease.lease(),
+                                " of ",
+                                lease.holder(),
+                                " was revoked; the next operation can start")
+                        .name(lease.holder());
+            });
         }
 
         private static Plan plan(Invocation invocation, LeaseResponse lease) {

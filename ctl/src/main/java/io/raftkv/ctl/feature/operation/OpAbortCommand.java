@@ -7,15 +7,15 @@ import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.base.journal.OperationState;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationCatalog;
 import io.raftkv.ctl.cli.OperationPlans;
 import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.cli.OperationTakeover;
 import java.io.IOException;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,74 +33,81 @@ import picocli.CommandLine.Option;
             "# Mark the operation as failed without rolling it back",
             "raftkvctl op abort 9f2c41d7 --as-it-stands"
         })
-final class OpAbortCommand extends SingleOperationCommand {
+final class OpAbortCommand extends ChangeCommand {
+    @Mixin
+    private OperationArgument argument;
+
     @Option(
             names = "--as-it-stands",
             description = "Mark the operation as failed without rolling it back. Use this if you repaired"
                     + " the cluster in another way, or if a host that the operation needs is lost.")
     private boolean asItStands;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         invocation.tolerateOtherCluster();
-        Optional<Operation> result = isLocal(invocation) ? abortOwn(invocation) : abortShared(invocation);
-        if (result.isEmpty()) {
-            return ExitCode.OK;
-        }
-        Operation ended = result.get();
+        return argument.isLocal(invocation) ? abortOwn(invocation) : abortShared(invocation);
+    }
+
+    private static ExitCode print(Invocation invocation, Operation ended) {
         CommandReport report = OperationFormatter.of(ListedOperation.ended(ended));
         OperationFormatter.parentAdvice(ended).ifPresent(report::line);
         invocation.print(report);
         return ended.notUndone().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
-    private Optional<Operation> abortOwn(Invocation original) throws IOException {
-        try (LockedOperation open =
-                OperationRunner.store(original.environment()).open(id, original::warn)) {
-            Invocation invocation =
-                    original.withRequiredContext(open.operation().begun().context());
-            OperationRunner runner = new OperationRunner(invocation);
-            new OperationTakeover(invocation, change).reclaim(open, !asItStands);
-            Operation operation = open.operation();
-            if (operation.ended().isEmpty()
-                    && !confirm(invocation, runner.check(operation, () -> plan(invocation, operation)))) {
-                return Optional.empty();
-            }
-            return Optional.of(asItStands ? runner.abandon(open) : runner.abort(invocation.kindOf(operation), open));
+    private Change abortOwn(Invocation original) throws IOException {
+        LockedOperation open =
+                hold(OperationRunner.store(original.environment()).open(argument.id, original::warn));
+        Invocation invocation =
+                original.withRequiredContext(open.operation().begun().context());
+        OperationRunner runner = new OperationRunner(invocation);
+        new OperationTakeover(invocation).reclaim(open, !asItStands);
+        Operation operation = open.operation();
+        if (!hasEndedAsRequested(operation)) {
+            operation.requireOpen();
         }
+        Plan plan =
+                operation.ended().isPresent() ? Plan.NONE : runner.check(operation, () -> plan(invocation, operation));
+        return Change.printing(
+                invocation,
+                plan,
+                Consent.IRREVERSIBLE,
+                () -> print(
+                        invocation,
+                        asItStands ? runner.abandon(open) : runner.abort(invocation.kindOf(operation), open)));
     }
 
-    private Optional<Operation> abortShared(Invocation invocation) throws IOException {
-        OperationTakeover takeover = new OperationTakeover(invocation, change);
+    private boolean hasEndedAsRequested(Operation operation) {
+        return operation.state(false) == (asItStands ? OperationState.FAILED : OperationState.ABORTED);
+    }
+
+    private Change abortShared(Invocation invocation) throws IOException {
+        OperationTakeover takeover = new OperationTakeover(invocation);
         Operation recorded = takeover.awaitIdle(
-                new OperationCatalog(invocation).require(id),
+                new OperationCatalog(invocation).require(argument.id),
                 invocation.context().nodes());
-        if (recorded.state(false) == (asItStands ? OperationState.FAILED : OperationState.ABORTED)) {
-            return Optional.of(recorded);
+        if (hasEndedAsRequested(recorded)) {
+            return Change.printing(invocation, Plan.NONE, Consent.NOT_NEEDED, () -> print(invocation, recorded));
         }
         recorded.requireOpen();
         if (!asItStands) {
-            return takeover.abort(recorded);
+            return takeover.abort(recorded, ended -> print(invocation, ended));
         }
-        return confirm(invocation, OperationPlans.abandonment(recorded))
-                ? Optional.of(takeover.abandon(recorded))
-                : Optional.empty();
+        return Change.printing(
+                invocation,
+                OperationPlans.abandonment(recorded),
+                Consent.IRREVERSIBLE,
+                () -> print(invocation, takeover.abandon(recorded)));
     }
 
     private Plan plan(Invocation invocation, Operation operation) {
         if (asItStands) {
             return OperationPlans.abandonment(operation);
         }
-        OperationKind kind = invocation.kindOf(operation);
+        OperationKind<?> kind = invocation.kindOf(operation);
         return operation.aborting()
                 ? OperationPlans.rollback(kind, operation)
                 : OperationPlans.checkedRollback(kind, operation);
-    }
-
-    private boolean confirm(Invocation invocation, Plan plan) throws IOException {
-        return new ConfirmationPrompt(invocation, change).showConsequences().confirm(plan);
     }
 }

@@ -1,21 +1,20 @@
 package io.raftkv.ctl.feature.operation;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.LockedOperation;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.base.journal.OperationState;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationCatalog;
 import io.raftkv.ctl.cli.OperationPlans;
 import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.cli.OperationTakeover;
 import java.io.IOException;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -31,60 +30,53 @@ import picocli.CommandLine.Mixin;
                     + " running it. Once resumed, the operation uses the exit codes of the command that started it."
         },
         footer = {"raftkvctl op resume 9f2c41d7"})
-final class OpResumeCommand extends SingleOperationCommand {
+final class OpResumeCommand extends ChangeCommand {
     @Mixin
-    private ChangeOptions change;
+    private OperationArgument argument;
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         invocation.tolerateOtherCluster();
-        (isLocal(invocation) ? resumeOwn(invocation) : resumeShared(invocation)).ifPresent(invocation::print);
-        return ExitCode.OK;
+        return argument.isLocal(invocation) ? resumeOwn(invocation) : resumeShared(invocation);
     }
 
-    private Optional<CommandReport> resumeOwn(Invocation original) throws IOException {
-        try (LockedOperation open =
-                OperationRunner.store(original.environment()).open(id, original::warn)) {
-            Invocation invocation =
-                    original.withRequiredContext(open.operation().begun().context());
-            OperationRunner runner = new OperationRunner(invocation);
-            OperationKind kind = invocation.kindOf(open.operation());
-            new OperationTakeover(invocation, change).reclaim(open, true);
-            Operation operation = open.operation();
-            if (operation.ended().isEmpty()) {
-                Plan plan = runner.check(operation, () -> OperationPlans.resume(kind, operation));
-                if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)) {
-                    return Optional.empty();
-                }
-            }
-            if (change.dryRun() && operation.state(false) == OperationState.DONE) {
-                return Optional.of(alreadyDone(invocation, operation));
-            }
-            return Optional.of(report(invocation, runner.resume(kind, open)));
+    private Change resumeOwn(Invocation original) throws IOException {
+        LockedOperation open =
+                hold(OperationRunner.store(original.environment()).open(argument.id, original::warn));
+        Invocation invocation =
+                original.withRequiredContext(open.operation().begun().context());
+        OperationRunner runner = new OperationRunner(invocation);
+        OperationKind<?> kind = invocation.kindOf(open.operation());
+        new OperationTakeover(invocation).reclaim(open, true);
+        Operation operation = open.operation();
+        if (operation.state(false) != OperationState.DONE) {
+            operation.requireOpen();
         }
+        Plan plan = operation.ended().isPresent()
+                ? Plan.NONE
+                : runner.check(operation, () -> OperationPlans.resume(kind, operation));
+        return Change.of(invocation, plan, Consent.IF_PROTECTED, () -> report(invocation, runner.resume(kind, open)));
     }
 
-    private Optional<CommandReport> resumeShared(Invocation invocation) throws IOException {
-        OperationTakeover takeover = new OperationTakeover(invocation, change);
+    private Change resumeShared(Invocation invocation) throws IOException {
+        OperationTakeover takeover = new OperationTakeover(invocation);
         Operation recorded = takeover.awaitIdle(
-                new OperationCatalog(invocation).require(id),
+                new OperationCatalog(invocation).require(argument.id),
                 invocation.context().nodes());
         if (recorded.state(false) == OperationState.DONE) {
-            CommandReport report = alreadyDone(invocation, recorded);
-            takeover.conclude(recorded).forEach(report::line);
-            return Optional.of(report);
+            return Change.of(invocation, Plan.NONE, Consent.NOT_NEEDED, () -> {
+                invocation.success("operation " + argument.id + " is already done");
+                CommandReport report = OperationFormatter.of(ListedOperation.ended(recorded));
+                takeover.conclude(recorded).forEach(report::line);
+                return report;
+            });
         }
         recorded.requireOpen();
-        return takeover.resume(recorded).map(done -> report(invocation, done));
-    }
-
-    private CommandReport alreadyDone(Invocation invocation, Operation done) {
-        invocation.success("operation " + id + " is already done");
-        return OperationFormatter.of(ListedOperation.ended(done));
+        return takeover.resume(recorded, done -> report(invocation, done));
     }
 
     private static CommandReport report(Invocation invocation, Operation done) {
-        OperationKind kind = invocation.kindOf(done);
+        OperationKind<?> kind = invocation.kindOf(done);
         if (done.ended().orElseThrow().elsewhere()) {
             CommandReport report = OperationFormatter.of(ListedOperation.ended(done));
             kind.concludeElsewhere(done).forEach(report::line);

@@ -5,6 +5,7 @@ import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.journal.StoredOperation;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationAdvice;
 import io.raftkv.ctl.cli.OperationCatalog;
@@ -13,22 +14,26 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** Implements {@code raftkvctl op show}, which shows an operation and its steps. */
 @Command(
         name = "show",
         description = "Show who started an operation, the state of each step, and how to continue.",
         footer = {"raftkvctl op show 9f2c41d7"})
-final class OpShowCommand extends SingleOperationCommand {
+final class OpShowCommand extends CtlCommand {
+    @Mixin
+    private OperationArgument argument;
+
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         invocation.tolerateOtherCluster();
-        invocation.print(isLocal(invocation) ? showOwn(invocation) : showShared(invocation));
+        invocation.print(argument.isLocal(invocation) ? showOwn(invocation) : showShared(invocation));
         return ExitCode.OK;
     }
 
     private CommandReport showOwn(Invocation invocation) throws IOException {
-        StoredOperation stored = OperationRunner.store(invocation.environment()).read(id);
+        StoredOperation stored = OperationRunner.store(invocation.environment()).read(argument.id);
         if (stored.operation().isEmpty()) {
             throw new CtlException(ExitCode.DAMAGED, stored.problem().orElseThrow());
         }
@@ -36,7 +41,7 @@ final class OpShowCommand extends SingleOperationCommand {
                 stored.isUnfinished() && stored.pid().isEmpty() && OpListCommand.hasContext(invocation)
                         ? new OperationCatalog(invocation)
                                 .listIncludingHosts().stream()
-                                        .filter(known -> known.id().equals(id))
+                                        .filter(known -> known.id().equals(argument.id))
                                         .toList()
                         : List.of();
         return OperationFormatter.of(
@@ -44,7 +49,7 @@ final class OpShowCommand extends SingleOperationCommand {
     }
 
     private CommandReport showShared(Invocation invocation) {
-        KnownOperation known = new OperationCatalog(invocation).require(id);
+        KnownOperation known = new OperationCatalog(invocation).require(argument.id);
         CommandReport report = OperationFormatter.of(ListedOperation.of(known, Optional.empty()));
         return known.isInterrupted()
                 ? report.line(

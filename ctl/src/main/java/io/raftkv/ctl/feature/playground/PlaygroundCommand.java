@@ -156,7 +156,7 @@ public final class PlaygroundCommand extends GroupCommand {
         private List<String> ids;
 
         @Override
-        protected final ExitCode run(Invocation invocation) throws IOException {
+        protected ExitCode run(Invocation invocation) throws IOException {
             Playground playground = location.require(invocation.environment());
             List<PlaygroundNode> nodes = ids.stream().map(playground::node).toList();
             for (PlaygroundNode node : nodes) {

@@ -10,7 +10,6 @@ import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.StepProgressDisplay;
 import io.raftkv.ctl.service.backup.BackupFetcher;
 import io.raftkv.ctl.service.backup.OfflineBackupFetcher;
@@ -153,9 +152,7 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
 
     private Optional<Survivor> readPosition(RestoreDestination place) {
         try {
-            return new OfflineRecoveryRunner(
-                            invocation, NodeArgument.entry(invocation.context(), place.node()), place.aside())
-                    .readPosition();
+            return new OfflineRecoveryRunner(invocation, invocation.node(place.node()), place.aside()).readPosition();
         } catch (CtlException e) {
             invocation.warn("the final backup cannot use the old data of " + place.node() + ": " + e.getMessage());
             return Optional.empty();
@@ -168,7 +165,7 @@ record FinalBackup(Invocation invocation, RestoreParameters restore, Operation d
         Survivor source = sources.get(0);
         Path directory = directoryOf(source);
         BackupFetcher origin = new OfflineBackupFetcher(
-                invocation.hosts().offlineAgent(NodeArgument.entry(invocation.context(), source.node())),
+                invocation.hosts().offlineAgent(invocation.node(source.node())),
                 directory.toString(),
                 Optional.of(directory.getParent().toString()));
         long stoppedMillis = done.steps()

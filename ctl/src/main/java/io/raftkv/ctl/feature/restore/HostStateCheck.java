@@ -10,7 +10,6 @@ import io.raftkv.ctl.base.host.HostFileSpec;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -135,7 +134,7 @@ record HostStateCheck(Invocation invocation, String operation, List<RestoreDesti
     }
 
     private NodeEntry entry(RestoreDestination place) {
-        return NodeArgument.entry(invocation.context(), place.node());
+        return invocation.node(place.node());
     }
 
     private CtlException mismatch(RestoreDestination place, String difference) {

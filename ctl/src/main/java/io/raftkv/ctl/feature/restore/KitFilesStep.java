@@ -11,7 +11,6 @@ import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.kit.KitNode;
 import io.raftkv.ctl.service.kit.RecoveryKit;
 import java.nio.charset.StandardCharsets;
@@ -152,7 +151,7 @@ record KitFilesStep(Invocation invocation, String operation, KitAssignment assig
     }
 
     private NodeEntry node() {
-        return NodeArgument.entry(invocation.context(), assignment.node());
+        return invocation.node(assignment.node());
     }
 
     private Host host() {

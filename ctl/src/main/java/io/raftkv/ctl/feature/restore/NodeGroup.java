@@ -7,7 +7,6 @@ import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.config.JoinAddressEditor;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.util.Check;
@@ -35,9 +34,7 @@ record NodeGroup(Cluster cluster, List<ManagedNode> all) {
         Cluster cluster = invocation.cluster();
         return new NodeGroup(
                 cluster,
-                ids.stream()
-                        .map(id -> cluster.node(NodeArgument.entry(invocation.context(), id)))
-                        .toList());
+                ids.stream().map(id -> cluster.node(invocation.node(id))).toList());
     }
 
     /**

@@ -7,7 +7,6 @@ import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -66,6 +65,6 @@ record OfflineTokens(Invocation invocation, String node, Path directory) {
     private OfflineAgentRunner agent() {
         return node == null
                 ? invocation.hosts().localOfflineAgent()
-                : invocation.hosts().offlineAgent(NodeArgument.entry(invocation.context(), node));
+                : invocation.hosts().offlineAgent(invocation.node(node));
     }
 }

@@ -28,7 +28,7 @@ import java.util.Optional;
  * A view of all keys at a restore point, served by a private local agent on loopback. Closing the view stops the agent
  * and deletes its data.
  */
-final class PointInTimeView implements AutoCloseable {
+final class PointInTimeView implements Closeable {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
 
     private final TemporaryRestoreDirectory workspace;

@@ -9,9 +9,9 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.InterruptHook;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.OperationConflicts;
 import io.raftkv.ctl.cli.OperationProgressPrinter;
 import io.raftkv.ctl.cli.OperationRunner;
@@ -164,8 +164,7 @@ final class PreparedQuorumRecovery {
                 .orElseThrow();
         for (Survivor other : state.survivors()) {
             if (other.losesDataWhenStopped() && other.hasNewerDataThan(chosen) && !consent.deletedCopies()) {
-                String url =
-                        NodeArgument.entry(invocation.context(), other.node()).http();
+                String url = invocation.node(other.node()).http();
                 throw Hazard.INCOMPLETE.refusal(
                         other.node() + " has newer data than " + chosen.node() + ", up to " + other.describePosition()
                                 + ", but " + other.problem(),
@@ -175,14 +174,14 @@ final class PreparedQuorumRecovery {
         }
     }
 
-    CommandReport run(ConfirmationPrompt confirmation) throws IOException {
+    CommandReport run() throws IOException {
         if (observed.isExact()) {
             return execute(parameters);
         }
         Set<String> stopped = new TreeSet<>(observed.runningWithFiles());
         RecoveryParameters exact;
         try (InterruptHook ignored = InterruptHook.withMessage(invocation.output(), () -> resumeHint(stopped))) {
-            exact = replanFromFiles(stopped, confirmation);
+            exact = replanFromFiles(stopped);
         } catch (IOException | RuntimeException e) {
             restart(stopped, e);
             throw e;
@@ -232,8 +231,7 @@ final class PreparedQuorumRecovery {
      *
      * @param stopped receives any additional nodes that were stopped
      */
-    private RecoveryParameters replanFromFiles(Set<String> stopped, ConfirmationPrompt confirmation)
-            throws IOException {
+    private RecoveryParameters replanFromFiles(Set<String> stopped) throws IOException {
         SurvivorProbeResult read = stopped.isEmpty() ? observed : stopAndProbe(List.copyOf(stopped));
         for (int retries = 0; !read.isExact(); retries++) {
             // A machine that was declared lost has returned, or something restarts stopped agents.
@@ -261,7 +259,8 @@ final class PreparedQuorumRecovery {
                 && exact.parameters.remarks().equals(parameters.remarks());
         if (!asExpected) {
             invocation.info("the files differ from what the agents reported; this is the new plan");
-            confirmation.confirm(exact.plan());
+            Change.printing(invocation, exact.plan(), Consent.IRREVERSIBLE, () -> ExitCode.OK)
+                    .run();
         }
         return exact.parameters;
     }

@@ -315,9 +315,7 @@ record PreparedRestore(
                     .filter(node -> !chosen.contains(node) && !drift.isRemoved(node.id()))
                     .forEach(other -> requireNotLiveMember(other, chosen));
             Map<String, NodeStartupConfig> settings = new LinkedHashMap<>();
-            chosen.forEach(node -> settings.put(
-                    node.id(),
-                    NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), node)));
+            chosen.forEach(node -> settings.put(node.id(), NodeStartupConfig.of(invocation.cluster(), node)));
             List<String> order = BootstrapNodeSelector.order(candidates(List.copyOf(settings.values())));
             NodeGroup.requireCanJoin(
                     invocation,

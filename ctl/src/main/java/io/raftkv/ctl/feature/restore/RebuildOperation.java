@@ -3,7 +3,6 @@ package io.raftkv.ctl.feature.restore;
 import static io.raftkv.ctl.base.remedy.ActionKind.CREATE_CLUSTER;
 import static io.raftkv.util.ShellCommand.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -22,7 +21,6 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.ClusterProvisioner;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.ProvisioningSteps;
 import io.raftkv.ctl.service.credentials.RotatedSecret;
 import io.raftkv.ctl.service.credentials.RotationRecords;
@@ -41,12 +39,13 @@ import java.util.Optional;
  * {@code restore run}. No agent starts before its security settings and the restored data are in place, so clients
  * never reach an empty cluster. There is no automatic rollback.
  */
-public final class RebuildOperation implements OperationKind {
+public final class RebuildOperation extends OperationKind<RebuildParameters> {
     private final Invocation invocation;
     private final ClusterProvisioner provisioner;
     private RecoveryKit openedKit;
 
     public RebuildOperation(Invocation invocation, ClusterProvisioner provisioner) {
+        super("rebuild", RebuildParameters.class);
         this.invocation = invocation;
         this.provisioner = provisioner;
     }
@@ -73,17 +72,12 @@ public final class RebuildOperation implements OperationKind {
     }
 
     @Override
-    public String name() {
-        return "rebuild";
-    }
-
-    @Override
     public boolean startsEpoch() {
         return true;
     }
 
     @Override
-    public boolean replacesCluster(JsonNode parameters) {
+    public boolean replacesCluster(RebuildParameters parameters) {
         return isShared(parameters);
     }
 
@@ -93,15 +87,13 @@ public final class RebuildOperation implements OperationKind {
     }
 
     @Override
-    public List<String> recordingNodes(JsonNode parameters) {
-        return Procedure.readParameters(parameters, RebuildParameters.class)
-                .restore()
-                .nodes();
+    public List<String> recordingNodes(RebuildParameters parameters) {
+        return parameters.restore().nodes();
     }
 
     @Override
     public Procedure rebuild(Operation operation) throws IOException {
-        RebuildParameters parameters = operation.parameters(RebuildParameters.class);
+        RebuildParameters parameters = parameters(operation);
         Procedure procedure = procedure(
                 parameters,
                 operation.id(),
@@ -117,8 +109,7 @@ public final class RebuildOperation implements OperationKind {
 
     @Override
     public Optional<Remedy> remedyWithout(Operation operation, List<String> lost) {
-        RestoreParameters restore =
-                operation.parameters(RebuildParameters.class).restore();
+        RestoreParameters restore = parameters(operation).restore();
         List<String> remaining = invocation.context().nodes().stream()
                 .filter(node -> !lost.contains(node.id()))
                 .flatMap(node -> node.ssh().stream())
@@ -203,20 +194,18 @@ public final class RebuildOperation implements OperationKind {
     }
 
     private RevokeAdminsStep revokeStep(RebuildParameters parameters, String id) {
-        NodeEntry bootstrapNode = NodeArgument.entry(
-                invocation.context(), parameters.restore().nodes().get(0));
+        NodeEntry bootstrapNode = invocation.node(parameters.restore().nodes().get(0));
         return new RevokeAdminsStep(invocation, id, bootstrapNode.http(), parameters.keptAdmins());
     }
 
     @Override
-    public LeasePolicy lease(JsonNode parameters) {
+    public LeasePolicy lease(RebuildParameters parameters) {
         return LeasePolicy.NONE;
     }
 
     @Override
     public List<String> rollbackLosses(Operation operation) {
-        RestoreParameters restore =
-                operation.parameters(RebuildParameters.class).restore();
+        RestoreParameters restore = parameters(operation).restore();
         boolean started = operation.steps().stream()
                 .anyMatch(step -> step.name().equals(bootstrapStepName(restore)) && step.isBegun());
         return started
@@ -231,7 +220,7 @@ public final class RebuildOperation implements OperationKind {
 
     @Override
     public void cleanUp(Operation done) throws IOException {
-        RebuildParameters parameters = done.parameters(RebuildParameters.class);
+        RebuildParameters parameters = parameters(done);
         recordFormerHosts(parameters.formerHosts(), done.id());
         if (parameters.securing()) { // marks any earlier kit as outdated
             new RotationRecords(invocation.client()).record(RotatedSecret.JWT_SECRET, invocation.output());
@@ -243,15 +232,14 @@ public final class RebuildOperation implements OperationKind {
 
     @Override
     public List<String> concludeElsewhere(Operation done) {
-        new SuccessionRecorder(invocation, done)
-                .afterRestore(done.parameters(RebuildParameters.class).restore());
+        new SuccessionRecorder(invocation, done).afterRestore(parameters(done).restore());
         return List.of();
     }
 
     @Override
     public void afterRollback(Operation aborted) {
         new SuccessionRecorder(invocation, aborted)
-                .afterRollback(aborted.parameters(RebuildParameters.class).restore());
+                .afterRollback(parameters(aborted).restore());
     }
 
     /** Only warns on failure, because the recovery itself has succeeded. */
@@ -271,7 +259,7 @@ public final class RebuildOperation implements OperationKind {
 
     @Override
     public CommandReport report(Operation done) {
-        RebuildParameters parameters = done.parameters(RebuildParameters.class);
+        RebuildParameters parameters = parameters(done);
         RestoreParameters restore = parameters.restore();
         RestorePointSummary point = restore.point();
         List<RestoredToken> tokens = revokeStep(parameters, done.id()).tokens();
@@ -328,7 +316,7 @@ public final class RebuildOperation implements OperationKind {
     /** Fails after the report if retired secrets may be in use, which only the restored cluster's records can show. */
     @Override
     public CommandReport conclude(Operation done) {
-        List<CtlException> gaps = retiredSecrets(done.parameters(RebuildParameters.class)).stream()
+        List<CtlException> gaps = retiredSecrets(parameters(done)).stream()
                 .map(problem -> new CtlException(ExitCode.PARTIAL, problem, "raftkvctl runbook show total-loss"))
                 .toList();
         return RestoreOperation.requireNoGaps(invocation, report(done), gaps);

@@ -18,12 +18,13 @@ import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.BackupIdCompletions;
-import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
 import io.raftkv.ctl.cli.ClusterProvisioner;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.InitialAccessCompletions;
 import io.raftkv.ctl.cli.Invocation;
@@ -42,7 +43,6 @@ import io.raftkv.ctl.service.kit.RecoveryKit;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.snapshot.SnapshotMember;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +77,7 @@ import picocli.CommandLine.Parameters;
             "# Without a kit",
             "raftkvctl recover cluster kv1 kv2 kv3 --name prod --package agent.deb --repo /backup"
         })
-final class RecoverClusterCommand extends CtlCommand {
+final class RecoverClusterCommand extends ChangeCommand {
     @Parameters(
             arity = "0..9",
             paramLabel = "HOST",
@@ -134,11 +134,8 @@ final class RecoverClusterCommand extends CtlCommand {
     @Mixin
     private PassphraseOption passphrase;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation original) throws IOException {
+    protected Change prepare(Invocation original) throws IOException {
         original.tolerateOtherCluster();
         if (original.globalOptions()
                 .token(Context.LOCAL, original.environment())
@@ -163,7 +160,7 @@ final class RecoverClusterCommand extends CtlCommand {
                 target.context(lostCluster, original.certificates(target.name()).caFile())));
         RebuildOperation kind = invocation.kind(RebuildOperation.class);
         target.kit().ifPresent(kind::useKit);
-        Optional<Operation> unfinished = new OperationTakeover(invocation, change).findUnfinished(kind, target.nodes());
+        Optional<Operation> unfinished = new OperationTakeover(invocation).findUnfinished(kind, target.nodes());
         target.previous()
                 .ifPresent(previous ->
                         requireLost(invocation, previous, unfinished.isPresent() ? target.nodes() : List.of()));
@@ -171,14 +168,10 @@ final class RecoverClusterCommand extends CtlCommand {
                 invocation,
                 point.withBackups(backups.isEmpty() ? List.of(Repository.LATEST) : backups),
                 Optional.empty());
-        try (Closeable repositoryLock = PreparedRestore.lock(invocation, selection)) {
-            if (unfinished.isPresent()) {
-                takeOver(invocation, kind, target, selection, agent, unfinished.get());
-            } else {
-                recover(invocation, kind, target, selection, agent);
-            }
-        }
-        return ExitCode.OK;
+        hold(PreparedRestore.lock(invocation, selection));
+        return unfinished.isPresent()
+                ? takeOver(invocation, kind, target, selection, agent, unfinished.get())
+                : recover(invocation, kind, target, selection, agent);
     }
 
     private RebuildTarget target(Invocation invocation, ClusterProvisioner provisioner) throws IOException {
@@ -274,7 +267,7 @@ final class RecoverClusterCommand extends CtlCommand {
                         kit, target.securing(), target.nodes().size() == 1, tlsNames));
     }
 
-    private void recover(
+    private Change recover(
             Invocation invocation,
             RebuildOperation kind,
             RebuildTarget target,
@@ -286,22 +279,19 @@ final class RecoverClusterCommand extends CtlCommand {
         RestorePreview preview = PreparedRestore.subject(invocation, selection, true);
         JsonNode provisioning = kind.provisioner().prepare(provisioningRequest(target, agent, id));
         RebuildParameters parameters;
-        boolean confirmed = false;
+        Plan plan;
+        Runnable cleanUp = () -> kind.provisioner().cleanUp(provisioning, id);
         try {
             parameters =
                     parameters(invocation, target, selection, preview, destinations(invocation, target), provisioning);
             RestoreSpaceCheck.requireOnAll(invocation, parameters.restore(), id, preview.cost());
-            Procedure procedure = kind.procedure(
-                    parameters, id, preview.verified(), notes(invocation, target, selection, preview, parameters));
-            confirmed = new ConfirmationPrompt(invocation, change)
-                    .showConsequences()
-                    .confirm(Plan.of(procedure));
-        } finally {
-            if (!confirmed) {
-                kind.provisioner().cleanUp(provisioning, id);
-            }
+            plan = Plan.of(kind.procedure(
+                    parameters, id, preview.verified(), notes(invocation, target, selection, preview, parameters)));
+        } catch (IOException | RuntimeException e) {
+            cleanUp.run();
+            throw e;
         }
-        if (confirmed) {
+        Change.Action<CommandReport> recover = () -> {
             selection.fetch();
             // A remote backup's members are known only after the download.
             Procedure procedure = kind.procedure(
@@ -310,11 +300,12 @@ final class RecoverClusterCommand extends CtlCommand {
                     preview.verified(),
                     List.of());
             saveContext(invocation, target, preview.point().clusterId());
-            invocation.print(kind.conclude(runner.execute(kind, procedure, id)));
-        }
+            return kind.conclude(runner.execute(kind, procedure, id));
+        };
+        return Change.of(invocation, plan, Consent.IRREVERSIBLE, recover).unlessConfirmed(cleanUp);
     }
 
-    private void takeOver(
+    private Change takeOver(
             Invocation invocation,
             RebuildOperation kind,
             RebuildTarget target,
@@ -332,7 +323,7 @@ final class RecoverClusterCommand extends CtlCommand {
                 places,
                 kind.provisioner().adopt(request, provisioning, check));
         boolean pointNamed = !backups.isEmpty() || point.target().isPresent();
-        new OperationTakeover(invocation, change)
+        return new OperationTakeover(invocation)
                 .finish(
                         kind,
                         recorded,

@@ -1,9 +1,8 @@
 package io.raftkv.ctl.feature.restore;
 
-import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
@@ -44,7 +43,7 @@ public final class RecoverCommand extends GroupCommand {
                 "raftkvctl recover quorum --dry-run",
                 "raftkvctl recover quorum --lost node2,node3 --accept-data-loss=7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11"
             })
-    static final class RecoverQuorumCommand extends CtlCommand {
+    static final class RecoverQuorumCommand extends ChangeCommand {
         @Option(
                 names = "--lost",
                 paramLabel = "ID",
@@ -80,26 +79,22 @@ public final class RecoverCommand extends GroupCommand {
         @Mixin
         private RepositoryOption repository;
 
-        @Mixin
-        private ChangeOptions change;
-
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             invocation.tolerateOtherCluster();
             PreparedQuorumRecovery recovery = PreparedQuorumRecovery.prepare(
                     invocation,
                     new DataLossConsent(lost, accepted, Optional.ofNullable(keptEpoch), acceptIncomplete),
                     Optional.ofNullable(use),
                     repository);
-            if (!change.dryRun()) {
+            if (!isDryRun()) {
                 recovery.requireConsent();
             }
-            ConfirmationPrompt confirmation = new ConfirmationPrompt(invocation, change).showConsequences();
-            if (!confirmation.confirm(change.dryRun() ? recovery.dryRunPlan() : recovery.plan())) {
-                return ExitCode.OK;
-            }
-            invocation.print(recovery.run(confirmation));
-            return ExitCode.OK;
+            return Change.of(
+                    invocation,
+                    isDryRun() ? recovery.dryRunPlan() : recovery.plan(),
+                    Consent.IRREVERSIBLE,
+                    recovery::run);
         }
     }
 }

@@ -11,9 +11,9 @@ import io.raftkv.ctl.base.context.SshDestination;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.service.diagnosis.FormerHost;
@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -48,7 +47,7 @@ import picocli.CommandLine.Parameters;
             "raftkvctl recover fence kv1 kv2 --confirm prod",
             "raftkvctl recover fence --forget"
         })
-final class RecoverFenceCommand extends CtlCommand {
+final class RecoverFenceCommand extends ChangeCommand {
     @Parameters(arity = "0..*", paramLabel = "HOST", description = "Former hosts (default: all recorded hosts).")
     private List<String> names = List.of();
 
@@ -58,16 +57,13 @@ final class RecoverFenceCommand extends CtlCommand {
     @Option(names = "--ssh-user", paramLabel = "USER", description = "SSH user (default: as for the current nodes).")
     private String sshUser;
 
-    @Mixin
-    private ChangeOptions change;
-
     /** @param failed the hosts that may still run the old cluster */
     private record HostsFenced(List<String> fenced, List<String> setAside, List<String> failed) {}
 
     private record HostsForgotten(List<String> forgotten) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         invocation.tolerateOtherCluster();
         ClusterStatus status = invocation.clusterProbe().collectWithRetry();
         if (!status.hasLeader() || status.clusterId() == null || status.epoch() == null) {
@@ -101,23 +97,22 @@ final class RecoverFenceCommand extends CtlCommand {
                 .toList();
     }
 
-    private ExitCode forget(Invocation invocation, List<FormerHost> hosts) throws IOException {
+    private Change forget(Invocation invocation, List<FormerHost> hosts) throws IOException {
         String listed = FormerHost.names(hosts, ", ");
         Plan plan = new Plan(
                 "Forget former hosts of " + invocation.context().name(),
                 List.of("delete the records of " + listed),
                 List.of("the hosts are NOT FENCED, and doctor no longer reports them if they run the old cluster"));
-        if (new ConfirmationPrompt(invocation, change).showConsequences().confirm(plan)) {
+        return Change.of(invocation, plan, Consent.IRREVERSIBLE, () -> {
             hosts.forEach(new FormerHostClient(invocation.client())::delete);
             List<String> forgotten = hosts.stream().map(FormerHost::name).toList();
-            invocation.print(CommandReport.of("HostsForgotten", new HostsForgotten(forgotten))
+            return CommandReport.of("HostsForgotten", new HostsForgotten(forgotten))
                     .names(forgotten)
-                    .line("doctor no longer checks " + listed));
-        }
-        return ExitCode.OK;
+                    .line("doctor no longer checks " + listed);
+        });
     }
 
-    private ExitCode fence(Invocation invocation, ClusterStatus status, List<FormerHost> hosts) throws IOException {
+    private Change fence(Invocation invocation, ClusterStatus status, List<FormerHost> hosts) throws IOException {
         List<FenceTarget> targets = new ArrayList<>();
         List<FormerHost> failed = new ArrayList<>();
         for (FormerHost host : hosts) {
@@ -133,12 +128,20 @@ final class RecoverFenceCommand extends CtlCommand {
                 invocation.warn(host.name() + " could not be checked: " + ErrorMessages.of(e));
             }
         }
-        if (!targets.isEmpty()
-                && !new ConfirmationPrompt(invocation, change)
-                        .showConsequences()
-                        .confirm(plan(status.name(), targets), status.name())) {
-            return failed.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
-        }
+        Plan plan = targets.isEmpty() ? Plan.NONE : plan(status.name(), targets);
+        return Change.printing(
+                        invocation,
+                        plan,
+                        Consent.byName(status.name()).showingConsequences(),
+                        () -> fence(invocation, status, targets, failed))
+                .preview(() -> {
+                    invocation.print(plan.report());
+                    return failed.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+                });
+    }
+
+    private ExitCode fence(
+            Invocation invocation, ClusterStatus status, List<FenceTarget> targets, List<FormerHost> failed) {
         List<FenceTarget> fenced = new ArrayList<>();
         for (FenceTarget target : targets) {
             try {

@@ -4,7 +4,6 @@ import static io.raftkv.ctl.base.remedy.ActionKind.RECOVER_QUORUM;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
 import static io.raftkv.util.ShellCommand.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -21,7 +20,6 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.UpdateInventoryStep;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,13 +29,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Defines the {@code recover quorum} operation, which rebuilds a cluster from one member. */
-public final class RecoverOperation implements OperationKind {
+public final class RecoverOperation extends OperationKind<RecoveryParameters> {
     private static final String SPLIT_BRAIN_RISK = "SPLIT BRAIN RISK: if a quorum of the old voters returns and cannot"
             + " reach a survivor, it accepts writes and grants locks. Keep the lost hosts off or isolated from clients";
 
     private final Invocation invocation;
 
     public RecoverOperation(Invocation invocation) {
+        super("recover", RecoveryParameters.class);
         this.invocation = invocation;
     }
 
@@ -51,11 +50,6 @@ public final class RecoverOperation implements OperationKind {
             List<RestoredLock> locks) {}
 
     @Override
-    public String name() {
-        return "recover";
-    }
-
-    @Override
     public boolean startsEpoch() {
         return true;
     }
@@ -66,13 +60,13 @@ public final class RecoverOperation implements OperationKind {
     }
 
     @Override
-    public List<String> recordingNodes(JsonNode parameters) {
-        return Procedure.readParameters(parameters, RecoveryParameters.class).nodes();
+    public List<String> recordingNodes(RecoveryParameters parameters) {
+        return parameters.nodes();
     }
 
     @Override
     public Procedure rebuild(Operation operation) throws IOException {
-        RecoveryParameters parameters = operation.parameters(RecoveryParameters.class);
+        RecoveryParameters parameters = parameters(operation);
         boolean pastRollback = operation.steps().stream()
                 .skip(RecoverySteps.START_SURVIVOR_STEP - 1)
                 .anyMatch(StepState::isBegun);
@@ -94,10 +88,7 @@ public final class RecoverOperation implements OperationKind {
         boolean setAside = operation.steps().stream()
                 .skip(RecoverySteps.START_SURVIVOR_STEP)
                 .anyMatch(StepState::isBegun);
-        return new LostNodeRemedy(
-                        operation,
-                        operation.parameters(RecoveryParameters.class).nodes(),
-                        lost)
+        return new LostNodeRemedy(operation, parameters(operation).nodes(), lost)
                 .advise(
                         setAside
                                 ? REPAIR_HOST
@@ -116,8 +107,7 @@ public final class RecoverOperation implements OperationKind {
 
     private Procedure procedure(RecoveryParameters parameters, String id, RestoreSteps.Precondition beforeStart) {
         NodeGroup nodes = NodeGroup.of(invocation, parameters.places());
-        NodeEntry survivor =
-                NodeArgument.entry(invocation.context(), parameters.chosen().node());
+        NodeEntry survivor = invocation.node(parameters.chosen().node());
         OfflineRecoveryRunner chosen = new OfflineRecoveryRunner(invocation, survivor);
         List<Step> steps = new ArrayList<>(RecoverySteps.of(parameters, id, nodes, chosen, beforeStart, index -> {
             if (index == NewEpochStarter.BOOTSTRAP_INDEX) {
@@ -160,7 +150,7 @@ public final class RecoverOperation implements OperationKind {
 
     /** Requires the lease only once the selected member is serving, because no node can grant one earlier. */
     @Override
-    public LeasePolicy lease(JsonNode parameters) {
+    public LeasePolicy lease(RecoveryParameters parameters) {
         return new LeasePolicy(step -> step > RecoverySteps.START_SURVIVOR_STEP, true, false);
     }
 
@@ -184,7 +174,7 @@ public final class RecoverOperation implements OperationKind {
     @Override
     public void requireRollbackPossible(Operation operation) {
         if (operation.steps().get(RecoverySteps.START_SURVIVOR_STEP - 1).mayHaveActed()) {
-            RecoveryParameters parameters = operation.parameters(RecoveryParameters.class);
+            RecoveryParameters parameters = parameters(operation);
             throw new CtlException(
                     ExitCode.REFUSED,
                     parameters.chosen().node() + " was started in the new epoch: a rollback would lose what clients"
@@ -227,8 +217,7 @@ public final class RecoverOperation implements OperationKind {
 
     @Override
     public CommandReport conclude(Operation done) {
-        NodeGroup nodes = NodeGroup.of(
-                invocation, done.parameters(RecoveryParameters.class).places());
+        NodeGroup nodes = NodeGroup.of(invocation, parameters(done).places());
         return RestoreOperation.requireNoGaps(
                 invocation,
                 report(done),
@@ -237,7 +226,7 @@ public final class RecoverOperation implements OperationKind {
 
     @Override
     public CommandReport report(Operation done) {
-        RecoveryParameters parameters = done.parameters(RecoveryParameters.class);
+        RecoveryParameters parameters = parameters(done);
         List<String> aside = parameters.joiners().stream()
                 .map(restoreDestination -> restoreDestination.node() + ":" + restoreDestination.aside())
                 .toList();
@@ -289,15 +278,13 @@ public final class RecoverOperation implements OperationKind {
     @Override
     public void cleanUp(Operation done) {
         // This must precede the reload of the context, which drops the lost nodes' addresses.
-        invocation
-                .hostRecords()
-                .recordLost(done.parameters(RecoveryParameters.class).lost());
-        new SuccessionRecorder(invocation, done).afterRecovery(done.parameters(RecoveryParameters.class));
+        invocation.hostRecords().recordLost(parameters(done).lost());
+        new SuccessionRecorder(invocation, done).afterRecovery(parameters(done));
     }
 
     @Override
     public List<String> concludeElsewhere(Operation done) {
-        new SuccessionRecorder(invocation, done).afterRecovery(done.parameters(RecoveryParameters.class));
+        new SuccessionRecorder(invocation, done).afterRecovery(parameters(done));
         return List.of();
     }
 }

@@ -122,8 +122,7 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                 invocation,
                 entry(chosen.node()),
                 joiners.stream()
-                        .map(node -> NodeStartupConfig.of(
-                                invocation.client(), invocation.hosts(), invocation.output(), entry(node)))
+                        .map(node -> NodeStartupConfig.of(invocation.cluster(), entry(node)))
                         .toList());
         return joiners;
     }

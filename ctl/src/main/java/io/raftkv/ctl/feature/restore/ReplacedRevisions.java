@@ -9,7 +9,6 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.datadir.DataLocation;
 import io.raftkv.datadir.RevisionFloor;
 import io.raftkv.disk.AtomicFile;
@@ -134,6 +133,6 @@ record ReplacedRevisions(Invocation invocation, NodeGroup nodes) {
     }
 
     private NodeEntry entry(String node) {
-        return NodeArgument.entry(invocation.context(), node);
+        return invocation.node(node);
     }
 }

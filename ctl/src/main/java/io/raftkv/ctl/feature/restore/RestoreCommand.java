@@ -4,8 +4,9 @@ import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -73,35 +74,29 @@ public final class RestoreCommand extends GroupCommand {
                 "# Restore the data directory of a stopped node",
                 "raftkvctl restore run before-upgrade.tar.gz --data-dir /var/lib/raftkv"
             })
-    static final class RestoreRunCommand extends CtlCommand {
+    static final class RestoreRunCommand extends ChangeCommand {
         @Mixin
         private RestoreOptions options;
 
-        @Mixin
-        private ChangeOptions change;
-
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
-            try (PreparedRestore restore = PreparedRestore.prepare(invocation, options, change.dryRun())) {
-                if (!isPermitted(invocation, restore)) {
-                    return ExitCode.OK;
-                }
-                invocation.print(restore.run());
-            }
-            return ExitCode.OK;
+        protected Change prepare(Invocation invocation) throws IOException {
+            PreparedRestore restore = hold(PreparedRestore.prepare(invocation, options, isDryRun()));
+            Consent consent = consent(invocation, restore);
+            return Change.of(invocation, restore.plan(), consent, restore::run);
         }
 
         /**
          * Asks for confirmation. Overwriting a different cluster requires its ID, which cannot be typed out of habit.
          */
-        private boolean isPermitted(Invocation invocation, PreparedRestore restore) throws IOException {
-            ConfirmationPrompt confirmation = new ConfirmationPrompt(invocation, change).showConsequences();
+        private Consent consent(Invocation invocation, PreparedRestore restore) {
             Optional<String> other = restore.otherCluster();
             if (other.isEmpty()) {
-                return confirmation.confirm(restore.plan());
+                return Consent.IRREVERSIBLE;
             }
-            boolean interactive = change.confirm().isEmpty() && invocation.canPrompt();
-            if (!change.dryRun() && !interactive && !change.confirm().equals(other)) {
+            boolean interactive = invocation.changeOptions().confirm().isEmpty() && invocation.canPrompt();
+            if (!isDryRun()
+                    && !interactive
+                    && !invocation.changeOptions().confirm().equals(other)) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "the backup is from another cluster, and would replace this one, " + other.get()
@@ -109,7 +104,7 @@ public final class RestoreCommand extends GroupCommand {
                         "raftkvctl restore plan shows both clusters;"
                                 + command(" to replace this cluster anyway: --confirm %s", other.get()));
             }
-            return confirmation.confirm(restore.plan(), other.get());
+            return Consent.byName(other.get()).showingConsequences();
         }
     }
 }

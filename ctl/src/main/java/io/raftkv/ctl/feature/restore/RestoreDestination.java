@@ -3,7 +3,6 @@ package io.raftkv.ctl.feature.restore;
 import io.raftkv.ctl.base.cluster.RecordCheck;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.datadir.DataLocation;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,11 +24,7 @@ record RestoreDestination(String node, String data, String aside, boolean ran, H
     /** Returns a copy that records the current state of the node's host. */
     RestoreDestination withHostState(Invocation invocation) {
         return new RestoreDestination(
-                node,
-                data,
-                aside,
-                ran,
-                HostState.read(invocation.hosts(), NodeArgument.entry(invocation.context(), node)));
+                node, data, aside, ran, HostState.read(invocation.hosts(), invocation.node(node)));
     }
 
     /** Checks the destinations in another administrator's record against this user's inventory. */

@@ -7,9 +7,9 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.BackupIdCompletions;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefixResolver;
 import io.raftkv.ctl.cli.RecentBackupOptions;
@@ -61,7 +61,7 @@ import picocli.CommandLine.Parameters;
             "raftkvctl restore keys --prefix orders/ --to-time '20m ago' --dry-run",
             "raftkvctl restore keys config/app --backup b-20261217T020001Z --overwrite"
         })
-final class RestoreKeysCommand extends CtlCommand {
+final class RestoreKeysCommand extends ChangeCommand {
     private static final int LISTED_KEYS_MAX = 20;
 
     @Parameters(arity = "0..*", paramLabel = "KEY", description = "Keys to restore.")
@@ -96,9 +96,6 @@ final class RestoreKeysCommand extends CtlCommand {
     @Mixin
     private WorkDirectoryOption workDirectory;
 
-    @Mixin
-    private ChangeOptions change;
-
     /**
      * The command's structured output.
      *
@@ -119,7 +116,7 @@ final class RestoreKeysCommand extends CtlCommand {
             List<AbsentKey> absent) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         if (prefixes.isEmpty() && keys.isEmpty()) {
             throw new CtlException(
                     ExitCode.USAGE,
@@ -131,28 +128,29 @@ final class RestoreKeysCommand extends CtlCommand {
         point.withBackups(backups);
         Path directory = workDirectory.choose(invocation);
         Optional<String> liveClusterId = liveClusterId(invocation);
-        try (PointInTimeView restored =
-                PointInTimeView.open(invocation, selection(invocation, liveClusterId), directory)) {
-            KeyRestoreDiff changes = KeyRestoreDiff.compare(
-                    restored.keys(),
-                    new AgentKeyState(invocation.client()),
-                    prefixes,
-                    keys,
-                    restored.createFile("changes"));
-            changes.writes().requireStorableFlags(invocation.client(), this::isSelected);
-            Plan plan = plan(invocation.context().name(), liveClusterId, restored.point(), changes);
-            if (changes.writes().count(this::isSelected) == 0) {
+
+        PointInTimeView restored =
+                hold(PointInTimeView.open(invocation, selection(invocation, liveClusterId), directory));
+        KeyRestoreDiff changes = KeyRestoreDiff.compare(
+                restored.keys(),
+                new AgentKeyState(invocation.client()),
+                prefixes,
+                keys,
+                restored.createFile("changes"));
+        changes.writes().requireStorableFlags(invocation.client(), this::isSelected);
+        Plan plan = plan(invocation.context().name(), liveClusterId, restored.point(), changes);
+        if (changes.writes().count(this::isSelected) == 0) {
+            return Change.readOnly(invocation, () -> {
                 invocation.print(report(invocation, restored.point(), changes, KeyWriteResult.NONE));
                 return changes.absent().isEmpty() ? ExitCode.OK : ExitCode.NOT_FOUND;
-            }
-            if (!new ConfirmationPrompt(invocation, change).showConsequences().confirm(plan)) {
-                return ExitCode.OK;
-            }
+            });
+        }
+        return Change.printing(invocation, plan, Consent.IRREVERSIBLE, () -> {
             KeyWriteResult result = changes.writes()
                     .write(invocation.client(), this::isSelected, written -> restored.requireUninterrupted());
             invocation.print(report(invocation, restored.point(), changes, result));
             return result.leftAlone().count() == 0 && changes.absent().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
-        }
+        });
     }
 
     /** Fails if no agent responds within the command's timeout, before any backup is selected or unpacked. */

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.restore;
 
 import static io.raftkv.ctl.base.remedy.ActionKind.RESTORE;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.cluster.HistoryPoint;
@@ -27,7 +26,6 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.repository.Repository;
@@ -46,10 +44,11 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Defines the {@code restore} operation, for one data directory or a whole cluster. */
-public final class RestoreOperation implements OperationKind {
+public final class RestoreOperation extends OperationKind<RestoreParameters> {
     private final Invocation invocation;
 
     public RestoreOperation(Invocation invocation) {
+        super("restore", RestoreParameters.class);
         this.invocation = invocation;
     }
 
@@ -63,17 +62,12 @@ public final class RestoreOperation implements OperationKind {
             RestoreUndo undo) {}
 
     @Override
-    public String name() {
-        return "restore";
-    }
-
-    @Override
     public boolean startsEpoch() {
         return true;
     }
 
     @Override
-    public boolean replacesCluster(JsonNode parameters) {
+    public boolean replacesCluster(RestoreParameters parameters) {
         return isShared(parameters);
     }
 
@@ -82,26 +76,23 @@ public final class RestoreOperation implements OperationKind {
         return Optional.of(new RestoreAdoption(
                 invocation.context(),
                 invocation.cluster(),
-                node -> NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), node)
-                        .file()));
+                node -> NodeStartupConfig.of(invocation.cluster(), node).file()));
     }
 
     @Override
-    public boolean isShared(JsonNode parameters) {
-        return Procedure.readParameters(parameters, RestoreParameters.class).cluster() != null;
+    public boolean isShared(RestoreParameters parameters) {
+        return parameters.cluster() != null;
     }
 
     @Override
-    public List<String> recordingNodes(JsonNode parameters) {
-        return isShared(parameters)
-                ? Procedure.readParameters(parameters, RestoreParameters.class).nodes()
-                : List.of();
+    public List<String> recordingNodes(RestoreParameters parameters) {
+        return isShared(parameters) ? parameters.nodes() : List.of();
     }
 
     @Override
     public Procedure rebuild(Operation operation) throws IOException {
         invocation.allowAnyCluster();
-        RestoreParameters parameters = operation.parameters(RestoreParameters.class);
+        RestoreParameters parameters = parameters(operation);
         Procedure procedure =
                 procedure(parameters, operation.id(), Optional.empty(), List.of(describeLost(parameters)));
         if (parameters.cluster() != null && operation.ended().isEmpty()) {
@@ -116,8 +107,7 @@ public final class RestoreOperation implements OperationKind {
 
     @Override
     public Optional<Remedy> remedyWithout(Operation operation, List<String> lost) {
-        return new LostNodeRemedy(
-                        operation, operation.parameters(RestoreParameters.class).nodes(), lost)
+        return new LostNodeRemedy(operation, parameters(operation).nodes(), lost)
                 .advise(RESTORE.on("BACKUP", RestoreAdvice.without(lost)).labeled("repeat the restore"));
     }
 
@@ -177,8 +167,7 @@ public final class RestoreOperation implements OperationKind {
 
     private List<Step> ofCluster(RestoreSteps restore, RestoreParameters parameters) {
         NodeGroup nodes = NodeGroup.of(invocation, parameters.places());
-        NodeEntry first =
-                NodeArgument.entry(invocation.context(), nodes.bootstrapNode().id());
+        NodeEntry first = invocation.node(nodes.bootstrapNode().id());
         Optional<Step> configure = Optional.ofNullable(parameters.bootstrapConfig())
                 .map(file -> new EnableBootstrapStep(
                         new RemoteFile(invocation.hosts().host(first), file)));
@@ -222,7 +211,7 @@ public final class RestoreOperation implements OperationKind {
         if (!place.isInEpoch(0)) {
             return;
         }
-        NodeEntry node = NodeArgument.entry(invocation.context(), place.node());
+        NodeEntry node = invocation.node(place.node());
         RemoteFile config = new RemoteFile(
                 invocation.hosts().host(node),
                 invocation
@@ -260,7 +249,7 @@ public final class RestoreOperation implements OperationKind {
     /** Returns the node whose host unpacks the archive, or empty if it is unpacked locally as the current user. */
     private Optional<NodeEntry> unpackingHost(RestoreParameters parameters) {
         return Optional.ofNullable(parameters.places().get(0).node())
-                .map(id -> NodeArgument.entry(invocation.context(), id))
+                .map(id -> invocation.node(id))
                 .filter(node -> !invocation.hosts().isPlayground(node));
     }
 
@@ -305,52 +294,51 @@ public final class RestoreOperation implements OperationKind {
      * node is serving.
      */
     @Override
-    public LeasePolicy lease(JsonNode parameters) {
-        RestoreParameters restoreParameters = Procedure.readParameters(parameters, RestoreParameters.class);
-        if (restoreParameters.cluster() == null) {
+    public LeasePolicy lease(RestoreParameters parameters) {
+
+        if (parameters.cluster() == null) {
             return LeasePolicy.NONE;
         }
         return new LeasePolicy(
-                step -> step <= RestoreParameters.STOP_STEP || step > restoreParameters.bootstrapStep(), true, false);
+                step -> step <= RestoreParameters.STOP_STEP || step > parameters.bootstrapStep(), true, false);
     }
 
     /** Allows automatic rollback until the bootstrap node can serve, because no writes can be lost before then. */
     @Override
     public boolean rollsBackOnFailure(Operation operation, int step, boolean acted) {
-        RestoreParameters restoreParameters = operation.parameters(RestoreParameters.class);
-        return restoreParameters.cluster() == null
-                || step <= restoreParameters.bootstrapStep()
-                        && !installStep(restoreParameters, operation).isBegun();
+        RestoreParameters parameters = parameters(operation);
+        return parameters.cluster() == null
+                || step <= parameters.bootstrapStep()
+                        && !installStep(parameters, operation).isBegun();
     }
 
     @Override
     public boolean hasStoppedNodes(Operation now) {
-        RestoreParameters restoreParameters = now.parameters(RestoreParameters.class);
-        return restoreParameters.cluster() != null
+        RestoreParameters parameters = parameters(now);
+        return parameters.cluster() != null
                 && now.steps().get(RestoreParameters.STOP_STEP - 1).mayHaveActed();
     }
 
     /**
      * Returns the step that moves the restored data into place. After it, the node may have been started.
      */
-    private static StepState installStep(RestoreParameters restoreParameters, Operation operation) {
-        return operation.steps().get(restoreParameters.bootstrapStep() - 2);
+    private static StepState installStep(RestoreParameters parameters, Operation operation) {
+        return operation.steps().get(parameters.bootstrapStep() - 2);
     }
 
     @Override
     public List<String> rollbackLosses(Operation operation) {
-        RestoreParameters restoreParameters = operation.parameters(RestoreParameters.class);
-        if (restoreParameters.cluster() == null
-                || !installStep(restoreParameters, operation).isBegun()) {
+        RestoreParameters parameters = parameters(operation);
+        if (parameters.cluster() == null || !installStep(parameters, operation).isBegun()) {
             return List.of();
         }
-        String since = installStep(restoreParameters, operation)
+        String since = installStep(parameters, operation)
                 .beganMillis()
                 .map(millis -> " since " + Instant.ofEpochMilli(millis))
                 .orElse("");
         return List.of("NO LONGER VISIBLE: everything that clients have written" + since + "; that data is kept in "
-                + restoreParameters.places().get(0).forOperation(operation.id()).aborted() + " on "
-                + restoreParameters.nodes().get(0));
+                + parameters.places().get(0).forOperation(operation.id()).aborted() + " on "
+                + parameters.nodes().get(0));
     }
 
     private List<String> consequences(RestoreParameters parameters, List<String> notes) {
@@ -427,12 +415,12 @@ public final class RestoreOperation implements OperationKind {
 
     @Override
     public void cleanUp(Operation ended) throws IOException {
-        cleanUp(ended.parameters(RestoreParameters.class), ended);
+        cleanUp(parameters(ended), ended);
     }
 
     @Override
     public void afterRollback(Operation aborted) {
-        RestoreParameters parameters = aborted.parameters(RestoreParameters.class);
+        RestoreParameters parameters = parameters(aborted);
         new SuccessionRecorder(invocation, aborted).afterRollback(parameters);
         if (parameters.cluster() != null) {
             new AbortedRevocations(invocation, aborted.id())
@@ -455,7 +443,7 @@ public final class RestoreOperation implements OperationKind {
             invocation
                     .hostRecords()
                     .record(parameters.nodes().stream()
-                            .map(node -> NodeArgument.entry(invocation.context(), node))
+                            .map(node -> invocation.node(node))
                             .toList());
         }
     }
@@ -464,7 +452,7 @@ public final class RestoreOperation implements OperationKind {
     public CommandReport conclude(Operation done) {
         List<CtlException> gaps = new ArrayList<>();
         CommandReport report = report(done, finalBackup(done, gaps::add));
-        RestoreParameters parameters = done.parameters(RestoreParameters.class);
+        RestoreParameters parameters = parameters(done);
         if (parameters.cluster() != null) {
             new ReplacedRevisions(invocation, NodeGroup.of(invocation, parameters.places()))
                     .findReuse()
@@ -488,7 +476,7 @@ public final class RestoreOperation implements OperationKind {
     @Override
     public List<String> concludeElsewhere(Operation done) {
         invocation.allowAnyCluster();
-        new SuccessionRecorder(invocation, done).afterRestore(done.parameters(RestoreParameters.class));
+        new SuccessionRecorder(invocation, done).afterRestore(parameters(done));
         return finalBackup(done, gap -> {
                     throw gap;
                 })
@@ -498,7 +486,7 @@ public final class RestoreOperation implements OperationKind {
     }
 
     private Optional<RestoreUndo> finalBackup(Operation done, Consumer<CtlException> gaps) {
-        RestoreParameters parameters = done.parameters(RestoreParameters.class);
+        RestoreParameters parameters = parameters(done);
         Duration limit = Collections.max(List.of(FinalBackup.TIME_LIMIT, invocation.timeout()));
         return parameters.cluster() == null
                 ? Optional.empty()
@@ -511,17 +499,14 @@ public final class RestoreOperation implements OperationKind {
     }
 
     private CommandReport report(Operation done, Optional<RestoreUndo> undo) {
-        RestoreParameters parameters = done.parameters(RestoreParameters.class);
+        RestoreParameters parameters = parameters(done);
         RestorePointSummary point = parameters.point();
         List<String> restored = parameters.places().stream()
-                .map(restoreDestination ->
-                        restoreDestination.node() == null ? restoreDestination.data() : restoreDestination.node())
+                .map(place -> place.node() == null ? place.data() : place.node())
                 .toList();
         List<String> aside = parameters.places().stream()
-                .filter(restoreDestination -> restoreDestination.aside() != null)
-                .map(restoreDestination -> restoreDestination.node() == null
-                        ? restoreDestination.aside()
-                        : restoreDestination.node() + ":" + restoreDestination.aside())
+                .filter(place -> place.aside() != null)
+                .map(place -> place.node() == null ? place.aside() : place.node() + ":" + place.aside())
                 .toList();
         RestoredLocks locks =
                 parameters.cluster() == null ? RestoredLocks.NONE : RestoredLocks.find(invocation::client);

@@ -6,7 +6,6 @@ import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.datadir.FileView;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +39,7 @@ final class RestoreSpaceCheck {
             } else {
                 FileView files = invocation
                         .cluster()
-                        .node(NodeArgument.entry(invocation.context(), place.node()))
+                        .node(invocation.node(place.node()))
                         .files()
                         .view();
                 long bytes = place.equals(restore.places().get(0)) ? cost.bootstrapBytes() : cost.contentBytes();

@@ -10,7 +10,6 @@ import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LiveHistory;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.BranchTree;
 import io.raftkv.ctl.service.repository.CatalogEntry;
@@ -72,7 +71,7 @@ record SuccessionRecorder(Invocation invocation, Operation done) {
         try {
             long epoch = HostState.read(
                             invocation.hosts(),
-                            NodeArgument.entry(invocation.context(), first.node()),
+                            invocation.node(first.node()),
                             first.forOperation(done.id()).aborted())
                     .epoch();
             if (epoch != 0) {

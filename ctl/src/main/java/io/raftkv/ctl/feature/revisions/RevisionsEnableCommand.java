@@ -8,8 +8,8 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.cli.SetupCommand;
@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code raftkvctl revisions enable}. */
@@ -51,11 +50,8 @@ final class RevisionsEnableCommand extends SetupCommand {
             description = "Make all later revisions exceed this number, such as etcd's last revision in a migration.")
     private Long revisionAbove;
 
-    @Mixin
-    private ChangeOptions change;
-
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         RevisionSettings settings = settings();
         RevisionsClient client = new RevisionsClient(invocation.client());
         RevisionHistoryEnabler enabler = new RevisionHistoryEnabler(client, settings);
@@ -63,13 +59,12 @@ final class RevisionsEnableCommand extends SetupCommand {
                 invocation.context().name(), invocation.clusterProbe().collect(), invocation::agentOf);
         if (plan.isEmpty()) {
             invocation.info("nothing to change");
-        } else if (new ConfirmationPrompt(invocation, change).showConsequences().confirm(plan.get())) {
-            enabler.enable();
-        } else {
-            return ExitCode.OK;
+            return Change.none(invocation, RevisionsStatusCommand.report(client));
         }
-        invocation.print(RevisionsStatusCommand.report(client));
-        return ExitCode.OK;
+        return Change.of(invocation, plan.get(), Consent.IRREVERSIBLE, () -> {
+            enabler.enable();
+            return RevisionsStatusCommand.report(client);
+        });
     }
 
     private RevisionSettings settings() {

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.tls;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Operation;
@@ -29,31 +28,27 @@ import java.util.List;
  * and then stop trusting the old CA. If clients must be updated in between, the operation ends at that point and a
  * second operation finishes the rotation, so that the lease is not held for days.
  */
-public final class CaRotationOperation implements OperationKind {
+public final class CaRotationOperation extends OperationKind<CaRotationParameters> {
     static final String CONTINUE_COMMAND = CertificateAuthority.ROTATE_COMMAND + " --clients-ready";
 
     private final Invocation invocation;
 
     public CaRotationOperation(Invocation invocation) {
+        super("change-ca", CaRotationParameters.class);
         this.invocation = invocation;
     }
 
     private record RotationResult(String cluster, List<String> nodes, Path ca, boolean crossSigned) {}
 
     @Override
-    public String name() {
-        return "change-ca";
-    }
-
-    @Override
     public Procedure rebuild(Operation operation) {
-        return procedure(operation.parameters(CaRotationParameters.class));
+        return procedure(parameters(operation));
     }
 
     /** Plans and runs a rotation that the operator has already confirmed. */
     public void execute(boolean clientsReady) throws IOException {
         Procedure procedure = procedure(new CaRotationPlanner(invocation).plan(clientsReady));
-        new OperationRunner(invocation).executeAndPrint(this, procedure);
+        invocation.print(report(new OperationRunner(invocation).execute(this, procedure)));
     }
 
     Procedure procedure(CaRotationParameters change) {
@@ -110,15 +105,13 @@ public final class CaRotationOperation implements OperationKind {
     }
 
     @Override
-    public LeasePolicy lease(JsonNode parameters) {
-        CaRotationParameters change = Procedure.readParameters(parameters, CaRotationParameters.class);
-        return change.reach() == CaRotationStage.END ? change.rolling().lease() : OperationKind.super.lease(parameters);
+    public LeasePolicy lease(CaRotationParameters change) {
+        return change.reach() == CaRotationStage.END ? change.rolling().lease() : super.lease(change);
     }
 
     @Override
     public void requireRollbackPossible(Operation operation) {
-        boolean completesRotation =
-                operation.parameters(CaRotationParameters.class).reach() == CaRotationStage.END;
+        boolean completesRotation = parameters(operation).reach() == CaRotationStage.END;
         if (completesRotation
                 && operation.steps().get(operation.steps().size() - 1).mayHaveActed()) {
             throw new CtlException(
@@ -138,7 +131,7 @@ public final class CaRotationOperation implements OperationKind {
         if (ended.ended().filter(end -> end.as() == OperationOutcome.DONE).isPresent()) {
             new RotationRecords(invocation.client()).record(RotatedSecret.CA, invocation.output());
         }
-        CaRotationParameters change = ended.parameters(CaRotationParameters.class);
+        CaRotationParameters change = parameters(ended);
         CaRotationSteps rotationSteps = new CaRotationSteps(invocation, change);
         change.rolling().ids().forEach(rotationSteps::deleteRollbackCopy);
     }
@@ -150,7 +143,7 @@ public final class CaRotationOperation implements OperationKind {
      */
     @Override
     public CommandReport report(Operation done) {
-        CaRotationParameters change = done.parameters(CaRotationParameters.class);
+        CaRotationParameters change = parameters(done);
         RollingUpdatePlan rolling = change.rolling();
         if (change.reach() != CaRotationStage.END) {
             throw new CtlException(

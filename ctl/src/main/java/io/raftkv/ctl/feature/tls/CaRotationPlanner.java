@@ -10,7 +10,6 @@ import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.credentials.LocalCaRotator;
 import io.raftkv.ctl.service.credentials.TlsDirectory;
@@ -53,15 +52,8 @@ final class CaRotationPlanner {
     CaRotationParameters plan(boolean clientsReady) throws IOException {
         ClusterStatus status =
                 invocation.clusterProbe().withTimeout(REQUEST_TIMEOUT).collect();
-        List<String> ids =
-                RollingUpdatePlan.selectNodes(invocation.context().name(), invocation.output(), status, List.of());
-        RollingUpdatePlan rolling = RollingUpdatePlan.plan(
-                invocation.context().name(),
-                invocation.cluster(),
-                invocation.client(),
-                invocation::hasToken,
-                status,
-                ids);
+        List<String> ids = RollingUpdatePlan.selectNodes(invocation.output(), status, List.of());
+        RollingUpdatePlan rolling = RollingUpdatePlan.plan(invocation.cluster(), status, ids);
         List<X509Certificate> former = createsCa ? ReplacedCas.of(invocation, authority, rolling.ids()) : begun;
         boolean clientCertificates = Parallel.map(rolling.ids(), id -> checkNode(status.require(id), former))
                 .contains(true);
@@ -92,8 +84,7 @@ final class CaRotationPlanner {
      * @return whether the node requests client certificates from a CA in its {@code ca.pem}
      */
     private boolean checkNode(NodeStatus node, List<X509Certificate> former) {
-        TlsDirectory tlsDirectory =
-                new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), node.id()));
+        TlsDirectory tlsDirectory = new TlsDirectory(invocation.hosts(), invocation.node(node.id()));
         if (tlsDirectory.nodeCertificate().isEmpty()) {
             throw tlsDirectory.missingCertificateError();
         }

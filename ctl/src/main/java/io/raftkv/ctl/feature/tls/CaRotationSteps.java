@@ -10,7 +10,6 @@ import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.credentials.LocalCaRotator;
 import io.raftkv.ctl.service.credentials.TlsDirectory;
@@ -75,7 +74,7 @@ final class CaRotationSteps {
     }
 
     private TlsDirectory directoryOf(String id) {
-        return new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), id));
+        return new TlsDirectory(invocation.hosts(), invocation.node(id));
     }
 
     private CertificateAuthority authority() {

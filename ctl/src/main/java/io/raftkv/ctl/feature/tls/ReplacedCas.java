@@ -1,7 +1,6 @@
 package io.raftkv.ctl.feature.tls;
 
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.credentials.TlsDirectory;
 import java.security.cert.X509Certificate;
@@ -21,7 +20,7 @@ final class ReplacedCas {
         X509Certificate own = authority.own().certificate();
         Set<X509Certificate> replaced = new LinkedHashSet<>(List.of(own));
         for (String id : nodes) {
-            TlsDirectory directory = new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), id));
+            TlsDirectory directory = new TlsDirectory(invocation.hosts(), invocation.node(id));
             List<X509Certificate> signers = directory.signers();
             if (signers.contains(own)) {
                 replaced.addAll(signers);

@@ -7,11 +7,10 @@ import io.raftkv.ctl.base.context.StagedSecretFile;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.credentials.SubjectAltNames;
 import io.raftkv.ctl.service.credentials.TlsDirectory;
@@ -24,7 +23,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -41,7 +39,7 @@ import picocli.CommandLine.Parameters;
             "raftkvctl tls add node1 --name kv.example.com",
             "raftkvctl tls add --client billing --out billing.pem"
         })
-final class TlsAddCommand extends CtlCommand {
+final class TlsAddCommand extends ChangeCommand {
     @Parameters(paramLabel = "NODE", arity = "0..1", description = "Node ID.")
     private String node;
 
@@ -64,9 +62,6 @@ final class TlsAddCommand extends CtlCommand {
             description = "Write the certificate and key to this new file instead of copying them to the node's"
                     + " host. The file is readable only by you.")
     private Path out;
-
-    @Mixin
-    private ChangeOptions change;
 
     /**
      * Describes the issued certificate.
@@ -100,7 +95,7 @@ final class TlsAddCommand extends CtlCommand {
     }
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         checkUsage();
         CertificateAuthority authority = ContextCaLoader.load(invocation);
         if (out != null) {
@@ -140,33 +135,27 @@ final class TlsAddCommand extends CtlCommand {
         }
     }
 
-    private ExitCode writeToFile(Invocation invocation, CertificateAuthority authority) throws IOException {
+    private Change writeToFile(Invocation invocation, CertificateAuthority authority) throws IOException {
         String name = node == null ? client : node;
-        List<String> hosts = List.of();
-        if (node != null) {
-            SubjectAltNames names = new SubjectAltNames(node);
-            invocation.context().node(node).ifPresent(names::add);
-            hosts = withExtraNames(names);
-        }
-        if (!confirm(invocation, name, hosts, List.of("write certificate and key to " + out))) {
+        List<String> hosts = node == null ? List.of() : nodeNames(invocation);
+        Plan plan = plan(invocation, name, hosts, List.of("write certificate and key to " + out));
+        return Change.printing(invocation, plan, Consent.IF_PROTECTED, () -> {
+            IssuedCertificate issued =
+                    node == null ? authority.issueForClient(client) : authority.issueForNode(node, hosts);
+            StagedSecretFile.write(out, authority.pem(issued));
+            invocation.print(IssueResult.of(
+                            name, out.toString(), authority.certificateFile().toString(), issued, hosts)
+                    .report());
+            if (node == null) {
+                invocation.info("this certificate also grants access to any Raft port that trusts this CA, unless the"
+                        + " node sets raft.tls.peer_name: " + CertificateAuthority.MEMBER_NAME);
+            }
             return ExitCode.OK;
-        }
-        IssuedCertificate issued =
-                node == null ? authority.issueForClient(client) : authority.issueForNode(node, hosts);
-        StagedSecretFile.write(out, authority.pem(issued));
-        invocation.print(
-                IssueResult.of(name, out.toString(), authority.certificateFile().toString(), issued, hosts)
-                        .report());
-        if (node == null) {
-            invocation.info("this certificate also grants access to any Raft port that trusts this CA, unless the"
-                    + " node sets raft.tls.peer_name: " + CertificateAuthority.MEMBER_NAME);
-        }
-        return ExitCode.OK;
+        });
     }
 
-    private ExitCode installOnHost(Invocation invocation, CertificateAuthority authority) throws IOException {
-        TlsDirectory tlsDirectory =
-                new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), node));
+    private Change installOnHost(Invocation invocation, CertificateAuthority authority) throws IOException {
+        TlsDirectory tlsDirectory = new TlsDirectory(invocation.hosts(), invocation.node(node));
         Optional<TlsDirectory> rejecting = invocation
                 .certificates()
                 .findRejectingMember(tlsDirectory, authority, () -> runningMembers(invocation));
@@ -181,23 +170,22 @@ final class TlsAddCommand extends CtlCommand {
                         ? node + ": set the stale certificate aside, and copy a member's CAs to " + ca
                         : node + ": add the CA to " + ca + " if it is missing",
                 node + ": write certificate and key to " + file);
-        if (!confirm(invocation, node, hosts, steps)) {
-            return ExitCode.OK;
-        }
-        IssuedCertificate issued = authority.issueForNode(node, hosts);
-        rejecting.ifPresent(member -> invocation.certificates().resetTrust(tlsDirectory, member));
-        tlsDirectory.install(authority, issued);
-        invocation.print(IssueResult.of(node, file, ca, issued, hosts).report());
-        if (!certificateReloadCheck.usesCertificateFile()) {
-            invocation.info(
-                    rejecting.isPresent()
-                            ? node + " uses the new certificate when it starts"
-                            : node + " does not report using this file. To enable TLS: raftkvctl access enable");
-            return ExitCode.OK;
-        }
-        Optional<String> problem = certificateReloadCheck.await(issued.certificate());
-        problem.ifPresentOrElse(invocation::warn, () -> invocation.success(node + " uses the new certificate"));
-        return problem.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+        return Change.printing(invocation, plan(invocation, node, hosts, steps), Consent.IF_PROTECTED, () -> {
+            IssuedCertificate issued = authority.issueForNode(node, hosts);
+            rejecting.ifPresent(member -> invocation.certificates().resetTrust(tlsDirectory, member));
+            tlsDirectory.install(authority, issued);
+            invocation.print(IssueResult.of(node, file, ca, issued, hosts).report());
+            if (!certificateReloadCheck.usesCertificateFile()) {
+                invocation.info(
+                        rejecting.isPresent()
+                                ? node + " uses the new certificate when it starts"
+                                : node + " does not report using this file. To enable TLS: raftkvctl access enable");
+                return ExitCode.OK;
+            }
+            Optional<String> problem = certificateReloadCheck.await(issued.certificate());
+            problem.ifPresentOrElse(invocation::warn, () -> invocation.success(node + " uses the new certificate"));
+            return problem.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+        });
     }
 
     private static List<NodeEntry> runningMembers(Invocation invocation) {
@@ -212,13 +200,17 @@ final class TlsAddCommand extends CtlCommand {
         return names.all();
     }
 
-    private boolean confirm(Invocation invocation, String name, List<String> hosts, List<String> steps)
-            throws IOException {
-        Plan plan = new Plan(
+    private List<String> nodeNames(Invocation invocation) {
+        SubjectAltNames names = new SubjectAltNames(node);
+        invocation.context().node(node).ifPresent(names::add);
+        return withExtraNames(names);
+    }
+
+    private static Plan plan(Invocation invocation, String name, List<String> hosts, List<String> steps) {
+        return new Plan(
                 "Issue a certificate for " + name + " in "
                         + invocation.context().name(),
                 steps,
                 hosts.isEmpty() ? List.of() : List.of("the certificate is valid for " + String.join(", ", hosts)));
-        return new ConfirmationPrompt(invocation, change).confirmIfProtected(plan);
     }
 }

@@ -5,8 +5,8 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code raftkvctl tls init}. */
@@ -43,13 +42,10 @@ final class TlsInitCommand extends SetupCommand {
                     + " run 'raftkvctl tls renew --new-ca'.")
     private boolean replace;
 
-    @Mixin
-    private ChangeOptions change;
-
     private record InitResult(Path certificate, Path key, String sha256, long notAfterMs, boolean created) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         String context = invocation.context().name();
         if (invocation.contextStore().contexts().stream()
                 .noneMatch(stored -> stored.name().equals(context))) {
@@ -60,20 +56,20 @@ final class TlsInitCommand extends SetupCommand {
         }
         Path directory = ContextCaLoader.directory(invocation);
         if (replace) {
-            replace(invocation, new LocalCaRotator(directory));
-            return ExitCode.OK;
+            return replace(invocation, new LocalCaRotator(directory));
         }
-        boolean creates = !Files.exists(directory);
+        if (Files.exists(directory)) {
+            return Change.none(invocation, report(context, ContextCaLoader.load(invocation), false));
+        }
         Plan plan = new Plan("Create a CA for " + context, List.of("write it to " + directory), List.of());
-        if (!creates || new ConfirmationPrompt(invocation, change).proceedUnlessDryRun(plan)) {
-            CertificateAuthority authority =
-                    creates ? CertificateAuthority.create(directory, context) : ContextCaLoader.load(invocation);
-            invocation.print(report(context, authority, creates));
-        }
-        return ExitCode.OK;
+        return Change.of(
+                invocation,
+                plan,
+                Consent.NOT_NEEDED,
+                () -> report(context, CertificateAuthority.create(directory, context), true));
     }
 
-    private void replace(Invocation invocation, LocalCaRotator caRotation) throws IOException {
+    private Change replace(Invocation invocation, LocalCaRotator caRotation) throws IOException {
         String context = invocation.context().name();
         List<X509Certificate> known = caRotation.known();
         Set<X509Certificate> former = new LinkedHashSet<>(known);
@@ -93,16 +89,15 @@ final class TlsInitCommand extends SetupCommand {
                     "the CA key of " + context + " is not lost, so you can rotate the CA without affecting clients",
                     CertificateAuthority.ROTATE_COMMAND);
         }
-        if (creates) {
-            List<X509Certificate> replaced = List.copyOf(former);
-            if (!new ConfirmationPrompt(invocation, change).confirm(plan(context, caRotation, replaced))) {
-                return;
+        List<X509Certificate> replaced = List.copyOf(former);
+        return Change.of(invocation, creates ? plan(context, caRotation, replaced) : Plan.NONE, Consent.ALWAYS, () -> {
+            if (creates) {
+                CertificateAuthority.makeDirectory(caRotation.directory());
+                caRotation.begin(CertificateAuthority.createSuccessor(context, replaced), replaced, Optional.empty());
             }
-            CertificateAuthority.makeDirectory(caRotation.directory());
-            caRotation.begin(CertificateAuthority.createSuccessor(context, replaced), replaced, Optional.empty());
-        }
-        invocation.print(report(context, ContextCaLoader.load(invocation), creates)
-                .line("the nodes still use the old CA; continue with: ", CertificateAuthority.ROTATE_COMMAND));
+            return report(context, ContextCaLoader.load(invocation), creates)
+                    .line("the nodes still use the old CA; continue with: ", CertificateAuthority.ROTATE_COMMAND);
+        });
     }
 
     /**

@@ -4,16 +4,14 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Plan;
-import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Table;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.credentials.TlsDirectory;
 import io.raftkv.tls.IssuedCertificate;
@@ -25,7 +23,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -42,7 +39,7 @@ import picocli.CommandLine.Parameters;
                     + " certificate."
         },
         footer = {"raftkvctl tls renew", "raftkvctl tls renew node2", "raftkvctl tls renew --new-ca"})
-final class TlsRenewCommand extends CtlCommand {
+final class TlsRenewCommand extends ChangeCommand {
     @Parameters(
             paramLabel = "NODE",
             arity = "0..*",
@@ -63,9 +60,6 @@ final class TlsRenewCommand extends CtlCommand {
             names = "--clients-ready",
             description = "With --new-ca, confirm that all clients are updated, and finish the rotation.")
     private boolean clientsReady;
-
-    @Mixin
-    private ChangeOptions change;
 
     private record PendingRenewal(TlsDirectory there, List<String> hosts, CertificateReloadCheck uptake) {
         String id() {
@@ -89,7 +83,7 @@ final class TlsRenewCommand extends CtlCommand {
     private record Renewal(List<Outcome> nodes) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         if (newCa ? !ids.isEmpty() : clientsReady) {
             throw new CtlException(
                     ExitCode.USAGE,
@@ -101,30 +95,21 @@ final class TlsRenewCommand extends CtlCommand {
         return newCa ? rotateCa(invocation) : renew(invocation);
     }
 
-    private ExitCode rotateCa(Invocation invocation) throws IOException {
+    private Change rotateCa(Invocation invocation) throws IOException {
         CaRotationParameters parameters = new CaRotationPlanner(invocation).plan(clientsReady);
         CaRotationOperation kind = new CaRotationOperation(invocation);
-        Procedure procedure = kind.procedure(parameters);
-        ConfirmationPrompt confirmation = new ConfirmationPrompt(invocation, change);
-        Plan plan = Plan.of(procedure);
-        if (parameters.reach() == CaRotationStage.END
-                ? confirmation.permitsRolling(plan, parameters.rolling())
-                : confirmation.confirm(plan)) {
-            new OperationRunner(invocation).executeAndPrint(kind, procedure);
-        }
-        return ExitCode.OK;
+        Consent consent =
+                parameters.reach() == CaRotationStage.END ? Consent.toRestart(parameters.rolling()) : Consent.ALWAYS;
+        return Change.operation(invocation, kind, kind.procedure(parameters), consent);
     }
 
-    private ExitCode renew(Invocation invocation) throws IOException {
+    private Change renew(Invocation invocation) throws IOException {
         CertificateAuthority authority = ContextCaLoader.load(invocation);
         List<PendingRenewal> due = new ArrayList<>();
         List<Outcome> outcomes = new ArrayList<>();
         List<NodeEntry> nodes = ids.isEmpty()
                 ? NodeArgument.members(invocation)
-                : ids.stream()
-                        .distinct()
-                        .map(id -> NodeArgument.entry(invocation.context(), id))
-                        .toList();
+                : ids.stream().distinct().map(id -> invocation.node(id)).toList();
         for (NodeEntry node : nodes) {
             try {
                 due.add(prepareRenewal(invocation, authority, node));
@@ -136,12 +121,11 @@ final class TlsRenewCommand extends CtlCommand {
                 outcomes.add(Outcome.failed(node.id(), e));
             }
         }
-        if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan(invocation, due, outcomes))) {
-            return ExitCode.OK;
-        }
-        outcomes.addAll(Parallel.map(due, node -> renew(authority, node)));
-        outcomes.sort(Comparator.comparing(Outcome::node));
-        return printOutcomes(invocation, outcomes);
+        return Change.printing(invocation, plan(invocation, due, outcomes), Consent.IF_PROTECTED, () -> {
+            outcomes.addAll(Parallel.map(due, node -> renew(authority, node)));
+            outcomes.sort(Comparator.comparing(Outcome::node));
+            return printOutcomes(invocation, outcomes);
+        });
     }
 
     private static PendingRenewal prepareRenewal(

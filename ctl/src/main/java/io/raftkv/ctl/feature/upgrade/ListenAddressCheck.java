@@ -9,7 +9,6 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,10 +36,9 @@ final class ListenAddressCheck {
         if (toOlder == AgentVersions.isOlder(node.version(), LoopbackPorts.FIRST_VERSION)) {
             return true;
         }
-        NodeEntry entry = NodeArgument.entry(invocation.context(), node.id());
+        NodeEntry entry = invocation.node(node.id());
         Function<String, Optional<String>> settings =
-                NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), entry)
-                        .next()::value;
+                NodeStartupConfig.of(invocation.cluster(), entry).next()::value;
         List<String> options = new ArrayList<>();
         LoopbackPorts.of(settings)
                 .on(toOlder ? LoopbackPorts.LOOPBACK : LoopbackPorts.ALL_INTERFACES)

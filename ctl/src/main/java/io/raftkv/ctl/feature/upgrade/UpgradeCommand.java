@@ -15,8 +15,9 @@ import io.raftkv.ctl.base.output.Column;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Table;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -84,12 +85,11 @@ public final class UpgradeCommand extends GroupCommand {
             AgentPackage agent = subject.agent();
             ClusterStatus status = invocation.clusterProbe().collect();
             RollingUpdatePlan rolling = planRestarts(invocation, status, subject.nodes);
-            UpgradePreflightResult upgradePreflightResult =
+            UpgradePreflightResult checked =
                     new UpgradePreflight(invocation, status).checkPackage(rolling.ids(), agent);
             Table table =
                     Table.of(Column.left("NODE"), Column.left("RUNS"), Column.left("WOULD RUN"), Column.left("CHANGE"));
-            upgradePreflightResult
-                    .exchanges()
+            checked.exchanges()
                     .forEach(each -> table.row(
                             each.node(),
                             each.running(),
@@ -97,9 +97,8 @@ public final class UpgradeCommand extends GroupCommand {
                             each.isNeeded() ? "yes" : "no, already installed"));
             Plan steps = invocation
                     .expiringCertificates()
-                    .addedTo(Plan.of(new UpgradeOperation(invocation).procedure(rolling, upgradePreflightResult)));
-            CommandReport report = CommandReport.of(
-                            "UpgradePlan", new NodePlan(upgradePreflightResult.exchanges(), steps))
+                    .addedTo(Plan.of(new UpgradeOperation(invocation).procedure(rolling, checked)));
+            CommandReport report = CommandReport.of("UpgradePlan", new NodePlan(checked.exchanges(), steps))
                     .table(table)
                     .line(steps.title());
             invocation.print(steps.addTo(report).names(rolling.ids()));
@@ -125,40 +124,32 @@ public final class UpgradeCommand extends GroupCommand {
                 "# Upgrade only one node",
                 "raftkvctl upgrade run --package raftkv-agent.deb node3"
             })
-    static final class UpgradeRunCommand extends CtlCommand {
+    static final class UpgradeRunCommand extends ChangeCommand {
         @Mixin
         private UpgradeOptions subject;
 
         @Mixin
         private RecentBackupOptions backup;
 
-        @Mixin
-        private ChangeOptions change;
-
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             AgentPackage agent = subject.agent();
             ClusterStatus status = invocation.clusterProbe().collect();
             Adoption adoption =
                     new UpgradeAdoption(invocation.context(), invocation.cluster(), Optional.of(agent), subject.nodes);
-            if (new OperationTakeover(invocation, change)
-                    .finishUnfinished(new UpgradeOperation(invocation), adoption)) {
-                return ExitCode.OK;
-            }
+            return Change.takeOverOr(
+                    invocation, new UpgradeOperation(invocation), adoption, () -> upgrade(invocation, status, agent));
+        }
+
+        private Change upgrade(Invocation invocation, ClusterStatus status, AgentPackage agent) throws IOException {
             RollingUpdatePlan rolling = planRestarts(invocation, status, subject.nodes);
             Optional<RequiredBackup> need = backup.requiredBackup(invocation, status);
-            UpgradePreflightResult upgradePreflightResult =
+            UpgradePreflightResult checked =
                     new UpgradePreflight(invocation, status).checkPackage(rolling.ids(), agent);
-            if (upgradePreflightResult.exchanges().stream().noneMatch(BinaryReplacement::isNeeded)) {
+            if (checked.exchanges().stream().noneMatch(BinaryReplacement::isNeeded)) {
                 invocation.info("this build is already installed on every node; the nodes are restarted anyway");
             }
-            return runUpgrade(
-                    invocation,
-                    change,
-                    rolling,
-                    upgradePreflightResult,
-                    need,
-                    Optional.of(invocation.expiringCertificates()));
+            return runUpgrade(invocation, rolling, checked, need, Optional.of(invocation.expiringCertificates()));
         }
     }
 
@@ -174,25 +165,22 @@ public final class UpgradeCommand extends GroupCommand {
                         + " cannot read the data once a TTL or a session has been used, or the Consul API is enabled."
             },
             footer = {"raftkvctl upgrade rollback --dry-run", "raftkvctl upgrade rollback"})
-    static final class UpgradeRollbackCommand extends CtlCommand {
+    static final class UpgradeRollbackCommand extends ChangeCommand {
         @Parameters(
                 arity = "0..*",
                 paramLabel = "NODE",
                 description = "Nodes to roll back (default: all upgraded members).")
         private List<String> nodes = List.of();
 
-        @Mixin
-        private ChangeOptions change;
-
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             OperationRunner operationRunner = new OperationRunner(invocation);
             Optional<String> unfinished = unfinished(invocation);
             if (unfinished.isPresent()) {
                 return abort(invocation, operationRunner, unfinished.get());
             }
             ClusterStatus status = invocation.clusterProbe().collect();
-            OperationTakeover takeover = new OperationTakeover(invocation, change);
+            OperationTakeover takeover = new OperationTakeover(invocation);
             Optional<Operation> shared = takeover.findUnfinished(
                     new UpgradeOperation(invocation), invocation.context().nodes());
             if (shared.isPresent()) {
@@ -205,8 +193,8 @@ public final class UpgradeCommand extends GroupCommand {
                 invocation.info("nodes that already run the previous version are skipped");
                 rolling = planRestarts(invocation, status, upgraded);
             }
-            UpgradePreflightResult upgradePreflightResult = preflight.checkPrevious(rolling.ids());
-            return runUpgrade(invocation, change, rolling, upgradePreflightResult, Optional.empty(), Optional.empty());
+            UpgradePreflightResult checked = preflight.checkPrevious(rolling.ids());
+            return runUpgrade(invocation, rolling, checked, Optional.empty(), Optional.empty());
         }
 
         /** Returns the ID of this user's unfinished upgrade. */
@@ -221,18 +209,13 @@ public final class UpgradeCommand extends GroupCommand {
         }
 
         /** Rolls back another administrator's upgrade, or finishes that administrator's rollback. */
-        private ExitCode takeOver(Invocation invocation, OperationTakeover takeover, Operation recorded)
+        private Change takeOver(Invocation invocation, OperationTakeover takeover, Operation recorded)
                 throws IOException {
             requireAllNodes(recorded.id());
             if (UpgradeAdoption.isRollback(recorded)) {
-                takeover.resume(recorded)
-                        .map(new UpgradeOperation(invocation)::report)
-                        .ifPresent(invocation::print);
-            } else {
-                takeover.abort(recorded)
-                        .ifPresent(ended -> invocation.success("operation " + ended.id() + " was rolled back"));
+                return takeover.resume(recorded, new UpgradeOperation(invocation)::report);
             }
-            return ExitCode.OK;
+            return takeover.abort(recorded, ended -> rolledBack(invocation, ended));
         }
 
         private void requireAllNodes(String id) {
@@ -244,59 +227,49 @@ public final class UpgradeCommand extends GroupCommand {
             }
         }
 
-        private ExitCode abort(Invocation invocation, OperationRunner operationRunner, String id) throws IOException {
+        private Change abort(Invocation invocation, OperationRunner operationRunner, String id) throws IOException {
             requireAllNodes(id);
             UpgradeOperation kind = new UpgradeOperation(invocation);
-            try (LockedOperation open = operationRunner.store().open(id, invocation::warn)) {
-                new OperationTakeover(invocation, change).reclaim(open, true);
-                kind.requireRollbackPossible(open.operation());
-                Plan plan = new Plan(
-                        "Roll back " + id + ": " + open.operation().begun().title(),
-                        List.of("reinstall the previous version on each upgraded node, in reverse order"),
-                        List.of());
-                if (!new ConfirmationPrompt(invocation, change).confirm(plan)) {
-                    return ExitCode.OK;
-                }
-                Operation ended = operationRunner.abort(kind, open);
-                invocation.success("operation " + id + " was rolled back");
-                return ended.notUndone().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
-            }
+            LockedOperation open = hold(operationRunner.store().open(id, invocation::warn));
+            new OperationTakeover(invocation).reclaim(open, true);
+            kind.requireRollbackPossible(open.operation());
+            Plan plan = new Plan(
+                    "Roll back " + id + ": " + open.operation().begun().title(),
+                    List.of("reinstall the previous version on each upgraded node, in reverse order"),
+                    List.of());
+            return Change.printing(
+                    invocation, plan, Consent.ALWAYS, () -> rolledBack(invocation, operationRunner.abort(kind, open)));
+        }
+
+        private static ExitCode rolledBack(Invocation invocation, Operation ended) {
+            invocation.success("operation " + ended.id() + " was rolled back");
+            return ended.notUndone().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
         }
     }
 
-    private static ExitCode runUpgrade(
+    private static Change runUpgrade(
             Invocation invocation,
-            ChangeOptions change,
             RollingUpdatePlan rolling,
-            UpgradePreflightResult upgradePreflightResult,
+            UpgradePreflightResult checked,
             Optional<RequiredBackup> backup,
             Optional<ExpiringCertificateRenewer> certificates)
             throws IOException {
         UpgradeOperation kind = new UpgradeOperation(invocation);
-        Procedure procedure = kind.procedure(rolling, upgradePreflightResult);
+        Procedure procedure = kind.procedure(rolling, checked);
         Plan basePlan = backup.map(requiredBackup -> requiredBackup.prependTo(Plan.of(procedure)))
                 .orElseGet(() -> Plan.of(procedure));
         Plan plan = certificates.map(due -> due.addedTo(basePlan)).orElse(basePlan);
-        if (!new ConfirmationPrompt(invocation, change).permitsRolling(plan, rolling)) {
-            return ExitCode.OK;
-        }
-        if (backup.isPresent()) {
-            backup.get().create(invocation);
-        }
-        certificates.ifPresent(ExpiringCertificateRenewer::renew);
-        new OperationRunner(invocation).executeAndPrint(kind, procedure);
-        return ExitCode.OK;
+        return Change.of(invocation, plan, Consent.toRestart(rolling), () -> {
+            if (backup.isPresent()) {
+                backup.get().create(invocation);
+            }
+            certificates.ifPresent(ExpiringCertificateRenewer::renew);
+            return kind.report(new OperationRunner(invocation).execute(kind, procedure));
+        });
     }
 
     private static RollingUpdatePlan planRestarts(Invocation invocation, ClusterStatus status, List<String> only) {
-        List<String> ids =
-                RollingUpdatePlan.selectNodes(invocation.context().name(), invocation.output(), status, only);
-        return RollingUpdatePlan.plan(
-                invocation.context().name(),
-                invocation.cluster(),
-                invocation.client(),
-                invocation::hasToken,
-                status,
-                ids);
+        List<String> ids = RollingUpdatePlan.selectNodes(invocation.output(), status, only);
+        return RollingUpdatePlan.plan(invocation.cluster(), status, ids);
     }
 }

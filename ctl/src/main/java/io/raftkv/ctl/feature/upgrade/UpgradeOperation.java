@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.upgrade;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.node.AgentBinaryInfo;
@@ -20,7 +19,6 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.rolling.NodeUpdate;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
@@ -34,7 +32,7 @@ import java.util.Optional;
  * The operation behind {@code upgrade run} and {@code upgrade rollback}, which replaces the agent binary on one node at
  * a time.
  */
-public final class UpgradeOperation implements OperationKind {
+public final class UpgradeOperation extends OperationKind<UpgradeParameters> {
     static final String NAME = "upgrade";
     private static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(10);
     /** The time to wait for the package manager. An unattended update of the whole host can take minutes. */
@@ -43,12 +41,8 @@ public final class UpgradeOperation implements OperationKind {
     private final Invocation invocation;
 
     public UpgradeOperation(Invocation invocation) {
+        super(NAME, UpgradeParameters.class);
         this.invocation = invocation;
-    }
-
-    @Override
-    public String name() {
-        return NAME;
     }
 
     /**
@@ -59,14 +53,14 @@ public final class UpgradeOperation implements OperationKind {
     private record UpgradeResult(
             String cluster, List<String> nodes, String version, String revision, long durationMs, String wayBack) {}
 
-    Procedure procedure(RollingUpdatePlan rolling, UpgradePreflightResult upgradePreflightResult) {
+    Procedure procedure(RollingUpdatePlan rolling, UpgradePreflightResult checked) {
         UpgradeParameters parameters = new UpgradeParameters(
                 rolling.toJson(),
-                upgradePreflightResult.exchanges(),
-                upgradePreflightResult.oneWay().orElse(null),
-                upgradePreflightResult.onRequest(),
-                upgradePreflightResult.rollback() ? Boolean.TRUE : null);
-        return procedure(parameters, upgradePreflightResult.exceptions());
+                checked.exchanges(),
+                checked.oneWay().orElse(null),
+                checked.onRequest(),
+                checked.rollback() ? Boolean.TRUE : null);
+        return procedure(parameters, checked.exceptions());
     }
 
     /**
@@ -102,7 +96,7 @@ public final class UpgradeOperation implements OperationKind {
 
     @Override
     public Procedure rebuild(Operation operation) {
-        return procedure(UpgradeParameters.of(operation.begun().parameters()), List.of());
+        return procedure(parameters(operation), List.of());
     }
 
     @Override
@@ -112,13 +106,13 @@ public final class UpgradeOperation implements OperationKind {
     }
 
     @Override
-    public List<String> recordingNodes(JsonNode parameters) {
-        return UpgradeParameters.of(parameters).rolling().recordingNodes();
+    public List<String> recordingNodes(UpgradeParameters parameters) {
+        return parameters.rolling().recordingNodes();
     }
 
     @Override
-    public LeasePolicy lease(JsonNode parameters) {
-        return UpgradeParameters.of(parameters).rolling().lease();
+    public LeasePolicy lease(UpgradeParameters parameters) {
+        return parameters.rolling().lease();
     }
 
     /**
@@ -127,7 +121,7 @@ public final class UpgradeOperation implements OperationKind {
      */
     @Override
     public void requireRollbackPossible(Operation operation) {
-        UpgradeParameters parameters = UpgradeParameters.of(operation.begun().parameters());
+        UpgradeParameters parameters = parameters(operation);
         if (parameters.onRequest().isEmpty()) {
             return;
         }
@@ -144,14 +138,12 @@ public final class UpgradeOperation implements OperationKind {
 
     @Override
     public void cleanUp(Operation ended) {
-        UpgradeParameters.of(ended.begun().parameters())
-                .exchanges()
-                .forEach(each -> software(each.node()).prune());
+        parameters(ended).exchanges().forEach(each -> software(each.node()).prune());
     }
 
     @Override
     public CommandReport report(Operation done) {
-        UpgradeParameters parameters = UpgradeParameters.of(done.begun().parameters());
+        UpgradeParameters parameters = parameters(done);
         RollingUpdatePlan rolling = parameters.rolling();
         BinaryReplacement first = parameters.exchanges().get(0);
         long millis = Math.max(0, done.lastMillis() - done.begun().atMillis());
@@ -180,7 +172,7 @@ public final class UpgradeOperation implements OperationKind {
     }
 
     private static NodeEntry entry(Invocation invocation, String node) {
-        return NodeArgument.entry(invocation.context(), node);
+        return invocation.node(node);
     }
 
     /** Replaces each node's binary with the planned version. */

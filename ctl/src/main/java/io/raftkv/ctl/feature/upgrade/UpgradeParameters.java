@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.upgrade;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.ctl.base.cluster.AgentVersions;
-import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import java.util.List;
 import java.util.Map;
@@ -26,10 +25,6 @@ record UpgradeParameters(
     UpgradeParameters {
         onRequest = onRequest == null ? Map.of() : Map.copyOf(onRequest); // absent in journals from version 1.1
         exchanges = List.copyOf(exchanges);
-    }
-
-    static UpgradeParameters of(JsonNode json) {
-        return Procedure.readParameters(json, UpgradeParameters.class);
     }
 
     Optional<String> rollbackWarning() {

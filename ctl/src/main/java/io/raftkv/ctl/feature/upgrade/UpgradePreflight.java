@@ -19,7 +19,6 @@ import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -167,10 +166,7 @@ final class UpgradePreflight {
     }
 
     private AgentInstaller software(String node) {
-        return invocation
-                .hosts()
-                .service(NodeArgument.entry(invocation.context(), node))
-                .software();
+        return invocation.hosts().service(invocation.node(node)).software();
     }
 
     private BinaryReplacement check(

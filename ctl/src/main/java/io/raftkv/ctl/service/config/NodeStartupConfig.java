@@ -8,13 +8,13 @@ import io.raftkv.config.ConfigFile;
 import io.raftkv.config.EffectiveSetting;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.cluster.ConnectedCluster;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.service.config.NodeStartupConfig.NextStartSettings;
 import java.time.Duration;
 import java.util.HashMap;
@@ -34,11 +34,11 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
     private static final String PACKAGED_FILE = "/etc/raftkv/config.yaml";
     private static final String JOIN_PATH = "/cluster/join";
 
-    public static NodeStartupConfig of(AgentClient client, HostConnector hosts, Output output, NodeEntry node) {
-        Optional<ConfigResponse> running = running(client, node);
-        String file = running.map(ConfigResponse::file).orElseGet(() -> defaultFile(hosts, node));
+    public static NodeStartupConfig of(ConnectedCluster cluster, NodeEntry node) {
+        Optional<ConfigResponse> running = running(cluster.client(), node);
+        String file = running.map(ConfigResponse::file).orElseGet(() -> defaultFile(cluster.hosts(), node));
         NextStartSettings next =
-                new NextStartSettings(running, file == null ? Optional.empty() : hostConfig(hosts, output, node, file));
+                new NextStartSettings(running, file == null ? Optional.empty() : hostConfig(cluster, node, file));
         return new NodeStartupConfig(node, file == null ? "its configuration" : file, next);
     }
 
@@ -62,11 +62,12 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
      *
      * @return empty if it is unreadable; the node then reports missing settings itself
      */
-    private static Optional<ConfigFile> hostConfig(HostConnector hosts, Output output, NodeEntry node, String file) {
+    private static Optional<ConfigFile> hostConfig(ConnectedCluster cluster, NodeEntry node, String file) {
         try {
-            return Optional.of(new RemoteFile(hosts.host(node), file).settings());
+            return Optional.of(new RemoteFile(cluster.hosts().host(node), file).settings());
         } catch (CtlException notReadable) {
-            output.warn("the configuration of " + node.id() + " was not checked: " + notReadable.getMessage());
+            cluster.output()
+                    .warn("the configuration of " + node.id() + " was not checked: " + notReadable.getMessage());
             return Optional.empty();
         }
     }

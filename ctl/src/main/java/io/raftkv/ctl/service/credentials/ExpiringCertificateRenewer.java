@@ -2,7 +2,6 @@ package io.raftkv.ctl.service.credentials;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextStore;
@@ -11,10 +10,8 @@ import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -68,27 +65,11 @@ public final class ExpiringCertificateRenewer {
         }
     }
 
-    /** A command that shows its own plan and asks for confirmation. */
-    @FunctionalInterface
-    public interface Change {
-        ExitCode run() throws IOException;
-    }
-
-    /** Announces the due renewals before the change's plan, and performs them after the change. */
-    public ExitCode renewAfter(Change change, boolean dryRun) throws IOException {
-        describe().ifPresent(output::info);
-        ExitCode code = change.run();
-        if (!dryRun) {
-            renew();
-        }
-        return code;
-    }
-
     public boolean isAnyDue() {
         return !nodes.isEmpty();
     }
 
-    private Optional<String> describe() {
+    public Optional<String> describe() {
         List<String> ids = nodes.stream().map(NodeEntry::id).toList();
         return ids.isEmpty()
                 ? Optional.empty()
@@ -97,9 +78,7 @@ public final class ExpiringCertificateRenewer {
     }
 
     public Plan addedTo(Plan plan) {
-        List<String> consequences = new ArrayList<>(plan.consequences());
-        describe().ifPresent(consequences::add);
-        return plan.withConsequences(consequences);
+        return plan.withConsequencesAdded(describe().stream().toList());
     }
 
     public void renew() {

@@ -1,14 +1,13 @@
 package io.raftkv.ctl.service.kit;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.cluster.ConnectedCluster;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.ServiceEnvFile;
 import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.service.config.EtcdSettings;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.credentials.SecurityMode;
@@ -33,14 +32,15 @@ import java.util.stream.Stream;
  *
  * @param authorities the CAs whose keys are in the kit
  */
-record KitNodeCollector(AgentClient client, HostConnector hosts, Output output, List<X509Certificate> authorities) {
+record KitNodeCollector(ConnectedCluster cluster, List<X509Certificate> authorities) {
     private static final String LIST_DROP_INS =
             "for file in /etc/systemd/system/raftkv.service.d/*.conf; do [ ! -f \"$file\" ] || echo \"$file\"; done";
 
     KitNode collect(NodeEntry node) throws IOException {
+        HostConnector hosts = cluster.hosts();
         TlsDirectory directory = new TlsDirectory(hosts, node);
         byte[] configuration = directory.file("config.yaml").bytes();
-        NodeStartupConfig settings = NodeStartupConfig.of(client, hosts, output, node);
+        NodeStartupConfig settings = NodeStartupConfig.of(cluster, node);
         Set<String> paths = new TreeSet<>();
         for (String section : List.of("tls.", "raft.tls.")) {
             if (settings.isTrue(section + "enabled").orElse(false)) {

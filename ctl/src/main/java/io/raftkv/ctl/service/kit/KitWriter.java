@@ -3,9 +3,9 @@ package io.raftkv.ctl.service.kit;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
-import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.RecordClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ConnectedCluster;
 import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
@@ -13,9 +13,7 @@ import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.context.PrometheusEndpoint;
-import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.credentials.LocalCaRotator;
 import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
@@ -37,7 +35,7 @@ import java.util.stream.Stream;
  *
  * @param context the stored context, without command-line overrides
  */
-public record KitWriter(ContextStore store, Context context, AgentClient client, HostConnector hosts, Output output) {
+public record KitWriter(ContextStore store, Context context, ConnectedCluster cluster) {
     /**
      * @throws CtlException if the kit would lack a member, the CA or the current backup key; nothing is written then
      */
@@ -46,10 +44,10 @@ public record KitWriter(ContextStore store, Context context, AgentClient client,
         RecoveryKit kit = collect(status, repositories);
         new KitFile(file).write(kit, passphrase);
         try {
-            new RecordClient(client)
+            new RecordClient(cluster.client())
                     .put(KitRecord.NAME, new KitRecord(kit.clusterId(), kit.nodeIds(), kit.rotations()));
         } catch (CtlException e) {
-            output.warn("the kit is complete, but raftkvctl report will not show it: " + e.getMessage());
+            cluster.output().warn("the kit is complete, but raftkvctl report will not show it: " + e.getMessage());
         }
         return kit;
     }
@@ -66,11 +64,11 @@ public record KitWriter(ContextStore store, Context context, AgentClient client,
         }
         // Read the rotations before the files, so that a concurrent rotation marks this kit as outdated.
         Map<String, Long> rotationTimes = new TreeMap<>();
-        new RotationRecords(client)
+        new RotationRecords(cluster.client())
                 .lastRotations()
                 .forEach((secret, time) -> rotationTimes.put(secret.name(), time.toEpochMilli()));
         List<KitRepository> keys = repositories(repositories);
-        new RecordClient(client)
+        new RecordClient(cluster.client())
                 .list("rotation/", JsonNode.class)
                 .map(records -> records.get("backup-key"))
                 .map(record -> record.value().path("key_id").textValue())
@@ -78,8 +76,7 @@ public record KitWriter(ContextStore store, Context context, AgentClient client,
 
         Path caDirectory = CertificateAuthority.directory(store, context.name());
         Map<String, byte[]> ca = caFiles(caDirectory);
-        KitNodeCollector collector =
-                new KitNodeCollector(client, hosts, output, new LocalCaRotator(caDirectory).known());
+        KitNodeCollector collector = new KitNodeCollector(cluster, new LocalCaRotator(caDirectory).known());
         List<KitNode> nodes = new ArrayList<>();
         for (NodeEntry member : members) {
             nodes.add(collector.collect(member));
@@ -112,7 +109,7 @@ public record KitWriter(ContextStore store, Context context, AgentClient client,
     }
 
     private NodeCertificateProvisioner certificates() {
-        return new NodeCertificateProvisioner(() -> store, hosts, output, context.name());
+        return new NodeCertificateProvisioner(() -> store, cluster.hosts(), cluster.output(), context.name());
     }
 
     private Map<String, byte[]> caFiles(Path directory) throws IOException {

@@ -7,6 +7,7 @@ import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.util.DaemonThreads;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +35,7 @@ import java.util.function.Consumer;
  * known to be dead. Holders call {@link #requireHeld} before publishing or deleting, to detect a pause long enough for
  * a takeover.
  */
-public final class RepositoryLock implements AutoCloseable {
+public final class RepositoryLock implements Closeable {
     /** The operation that locks the repository briefly and often, so other processes wait for it instead of failing. */
     public static final String FOLLOW_OPERATION = "backup follow";
 

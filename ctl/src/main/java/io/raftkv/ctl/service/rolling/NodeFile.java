@@ -1,12 +1,10 @@
 package io.raftkv.ctl.service.rolling;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.HostConnector;
+import io.raftkv.ctl.base.cluster.ConnectedCluster;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.Sha256;
-import java.util.function.Function;
 
 /**
  * A node's file, as recorded in the operation journal.
@@ -23,14 +21,13 @@ public record NodeFile(String node, String path, String sha256) {
      *
      * @param path the path that the node reports, or {@code null} if it has no file
      */
-    public static NodeFile ofConfiguration(
-            HostConnector hosts, Function<String, NodeEntry> inventory, String node, String path) {
+    public static NodeFile ofConfiguration(ConnectedCluster cluster, String node, String path) {
         if (path == null) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     node + " was started without a configuration file",
                     "its settings are on its command line, or in its environment");
         }
-        return of(node, new RemoteFile(hosts.host(inventory.apply(node)), path));
+        return of(node, new RemoteFile(cluster.hosts().host(cluster.entry(node)), path));
     }
 }

@@ -3,27 +3,23 @@ package io.raftkv.ctl.service.rolling;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.ConnectedCluster;
 import io.raftkv.ctl.base.cluster.Parallel;
-import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentInstaller;
-import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.Sha256;
 import java.util.List;
-import java.util.function.Function;
 
 /** Rewrites one file on each node while the node is stopped. The original is saved next to the file for rollback. */
 public abstract class NodeFileEdit implements NodeUpdate {
     public static final String ORIGINAL_SUFFIX = ".before";
 
-    private final HostConnector hosts;
-    private final Function<String, NodeEntry> inventory;
+    private final ConnectedCluster cluster;
     private final List<NodeFile> files;
 
-    protected NodeFileEdit(HostConnector hosts, Function<String, NodeEntry> inventory, List<NodeFile> files) {
-        this.hosts = hosts;
-        this.inventory = inventory;
+    protected NodeFileEdit(ConnectedCluster cluster, List<NodeFile> files) {
+        this.cluster = cluster;
         this.files = files;
     }
 
@@ -46,14 +42,10 @@ public abstract class NodeFileEdit implements NodeUpdate {
 
     private List<String> problems(String node) {
         RemoteFile file = file(node);
-        AgentInstaller agent = hosts.service(entry(node)).software();
+        AgentInstaller agent = cluster.hosts().service(cluster.entry(node)).software();
         return file.validate(rewrite(originalFile(node), file.text()), file.permissions(), agent).stream()
                 .map(problem -> node + " would not start with this change: " + problem)
                 .toList();
-    }
-
-    private NodeEntry entry(String node) {
-        return inventory.apply(node);
     }
 
     private NodeFile originalFile(String node) {
@@ -64,7 +56,8 @@ public abstract class NodeFileEdit implements NodeUpdate {
     }
 
     private RemoteFile file(String node) {
-        return new RemoteFile(hosts.host(entry(node)), originalFile(node).path());
+        return new RemoteFile(
+                cluster.hosts().host(cluster.entry(node)), originalFile(node).path());
     }
 
     private boolean isOriginal(String node, byte[] saved) {

@@ -7,8 +7,8 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.ctl.base.client.AgentClient;
-import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ConnectedCluster;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.output.CtlException;
@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /**
  * Checks that a restart would not fail on a stalled or full disk, lose data that only the running process still holds,
@@ -36,17 +35,17 @@ final class RestartSafetyCheck {
     private RestartSafetyCheck() {}
 
     /** @throws CtlException if any of the nodes must not be restarted */
-    static void require(
-            Cluster cluster, AgentClient client, BooleanSupplier hasToken, ClusterStatus status, List<String> ids) {
+    static void require(ConnectedCluster cluster, ClusterStatus status, List<String> ids) {
         List<NodeStatus> up = status.nodes().stream().filter(NodeStatus::isUp).toList();
         List<NodeStatus> selected =
                 up.stream().filter(node -> ids.contains(node.id())).toList();
         selected.forEach(RestartSafetyCheck::requireFiles);
         selected.forEach(NodeStatus::requireResponsiveDisk);
         selected.forEach(RestartSafetyCheck::requireSpaceToStart);
-        if (!hasToken.getAsBoolean()) {
+        if (!cluster.hasToken()) {
             return;
         }
+        AgentClient client = cluster.client();
         List<ConfigResponse> running = Parallel.map(up, node -> settingsOf(client, node)).stream()
                 .flatMap(Optional::stream)
                 .toList();

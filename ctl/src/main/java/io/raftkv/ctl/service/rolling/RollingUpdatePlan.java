@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.Quorum;
-import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.cluster.ConnectedCluster;
 import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.RecordCheck;
@@ -23,7 +23,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /**
  * The journaled parameters of a rolling restart, upgrade or configuration change, which updates one node at a time
@@ -36,9 +35,15 @@ import java.util.function.BooleanSupplier;
  * @param nodes the nodes, in update order
  */
 public record RollingUpdatePlan(
-        String cluster, String clusterId, long epoch, boolean outageAccepted, List<RollingUpdateTarget> nodes) {
+        String cluster, String clusterId, long epoch, boolean outageAccepted, List<RollingUpdateTarget> nodes)
+        implements RolloutParameters {
     public RollingUpdatePlan {
         nodes = List.copyOf(nodes);
+    }
+
+    @Override
+    public RollingUpdatePlan rolling() {
+        return this;
     }
 
     /**
@@ -46,19 +51,13 @@ public record RollingUpdatePlan(
      *
      * @throws CtlException if a node cannot be stopped safely
      */
-    public static RollingUpdatePlan plan(
-            String context,
-            Cluster cluster,
-            AgentClient client,
-            BooleanSupplier hasToken,
-            ClusterStatus status,
-            List<String> ids) {
+    public static RollingUpdatePlan plan(ConnectedCluster cluster, ClusterStatus status, List<String> ids) {
         if (status.clusterId() == null || !status.hasLeader()) {
-            throw noLeaderError(context, status);
+            throw noLeaderError(status);
         }
         ids.forEach(id -> cluster.node(id).service()); // fail early if any node is missing from the inventory
         ids.forEach(status::requireCurrentHost);
-        RestartSafetyCheck.require(cluster, client, hasToken, status, ids);
+        RestartSafetyCheck.require(cluster, status, ids);
         List<RollingUpdateTarget> nodes = order(status, ids).stream()
                 .map(node -> RestartTracker.withServiceState(cluster, node))
                 .toList();
@@ -66,7 +65,7 @@ public record RollingUpdatePlan(
         if (!outage) {
             requireQuorumThroughout(status, nodes);
         }
-        return new RollingUpdatePlan(context, status.clusterId(), status.epoch(), outage, nodes);
+        return new RollingUpdatePlan(status.name(), status.clusterId(), status.epoch(), outage, nodes);
     }
 
     /**
@@ -87,7 +86,8 @@ public record RollingUpdatePlan(
         }
     }
 
-    private static CtlException noLeaderError(String context, ClusterStatus status) {
+    private static CtlException noLeaderError(ClusterStatus status) {
+        String context = status.name();
         List<String> unreachable = status.nodes().stream()
                 .filter(node -> !node.isUp())
                 .map(node -> node.id() + ": " + String.join(", ", node.reasons()))
@@ -122,8 +122,7 @@ public record RollingUpdatePlan(
             throw new CtlException(
                     ExitCode.REFUSED,
                     node.id() + " does not report its boot ID, which is needed to detect a restart",
-                    "use a token that may read /stats: --token-file FILE; or restart an agent of an older version with"
-                            + " node stop and node start");
+                    "use a token that may read /stats: --token-file FILE");
         }
         return new RollingUpdateTarget(
                 node.id(), node.bootId(), node.isVoter(), node.id().equals(status.leader()), node.isHung());
@@ -133,20 +132,20 @@ public record RollingUpdatePlan(
      * Returns the requested node IDs, or all member IDs if none were requested. In the latter case, nonmembers are
      * skipped with a warning.
      */
-    public static List<String> selectNodes(String context, Output output, ClusterStatus status, List<String> only) {
+    public static List<String> selectNodes(Output output, ClusterStatus status, List<String> only) {
         only.forEach(status::require);
         if (status.verdict() == ClusterVerdict.UNREACHABLE) {
-            throw noLeaderError(context, status);
+            throw noLeaderError(status);
         }
         only.stream().filter(status.drift()::isRemoved).findFirst().ifPresent(id -> {
             throw new CtlException(
-                    ExitCode.REFUSED, id + " was removed from the cluster", ContextDrift.remedy(context));
+                    ExitCode.REFUSED, id + " was removed from the cluster", ContextDrift.remedy(status.name()));
         });
         List<String> ids = new ArrayList<>();
         for (NodeStatus node : status.nodes()) {
             if (only.isEmpty() && node.suffrage() == null) {
                 if (!status.hasLeader()) { // only a leader knows that the node is not a member
-                    throw noLeaderError(context, status);
+                    throw noLeaderError(status);
                 }
                 output.warn(node.id() + " is not a member of the cluster and is skipped");
             } else if (only.isEmpty() || only.contains(node.id())) {

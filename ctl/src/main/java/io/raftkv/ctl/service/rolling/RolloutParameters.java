@@ -1,6 +1,6 @@
 package io.raftkv.ctl.service.rolling;
 
-/** The journaled parameters of a {@link FileRolloutOperation}. Each operation kind defines its own JSON format. */
+/** The journaled parameters of a {@link RollingOperation}. Each operation kind defines its own JSON format. */
 public interface RolloutParameters {
     RollingUpdatePlan rolling();
 }

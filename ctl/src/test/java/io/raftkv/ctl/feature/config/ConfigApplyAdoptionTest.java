@@ -3,7 +3,6 @@ package io.raftkv.ctl.feature.config;
 import static io.raftkv.ctl.testing.TwoAdministrators.SECOND;
 import static io.raftkv.ctl.testing.TwoAdministrators.forEachLoss;
 import static io.raftkv.ctl.testing.TwoAdministrators.recorded;
-import static io.raftkv.ctl.testing.TwoAdministrators.takeover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -103,7 +102,7 @@ final class ConfigApplyAdoptionTest {
     @Test
     void shouldRollBackWithoutRepeatingTheCommand() throws IOException {
         try (TwoAdministrators team = interrupted(new Loss(2, true))) {
-            team.as(SECOND, invocation -> takeover(invocation).abort(recorded(invocation)));
+            team.as(SECOND, invocation -> TwoAdministrators.abort(invocation, recorded(invocation)));
 
             assertThat(cluster.nodes())
                     .allMatch(node -> node.isUp() && node.program().equals("1"));

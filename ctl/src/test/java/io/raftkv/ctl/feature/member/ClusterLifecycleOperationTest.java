@@ -52,8 +52,7 @@ final class ClusterLifecycleOperationTest {
                     new MemberChangeParameters("prod", null, List.of(node), List.of(), List.of());
             ClusterLifecycleOperation creation = new ClusterLifecycleOperation(invocation);
 
-            assertThatThrownBy(() ->
-                            creation.executeConfirmed(change, creation.procedure(change, "9f2c"), "9f2c", () -> {}))
+            assertThatThrownBy(() -> creation.execute(change, creation.procedure(change, "9f2c"), "9f2c", () -> {}))
                     .isInstanceOf(CtlException.class);
 
             assertThat(OperationRunner.store(environment).list())

@@ -145,7 +145,7 @@ final class MemberChangeAdoptionTest {
     private static void abortAsSecond(TwoAdministrators team) {
         team.as(
                 TwoAdministrators.SECOND,
-                invocation -> TwoAdministrators.takeover(invocation).abort(TwoAdministrators.recorded(invocation)));
+                invocation -> TwoAdministrators.abort(invocation, TwoAdministrators.recorded(invocation)));
     }
 
     @Test

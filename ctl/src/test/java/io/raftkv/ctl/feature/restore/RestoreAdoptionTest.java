@@ -111,15 +111,15 @@ final class RestoreAdoptionTest {
                 PosixFilePermissions.fromString("rwx------"));
     }
 
-    private TwoAdministrators teamWithRunningNodes(Function<Invocation, OperationKind> kind) throws IOException {
+    private TwoAdministrators teamWithRunningNodes(Function<Invocation, OperationKind<?>> kind) throws IOException {
         return team(kind, true);
     }
 
-    private TwoAdministrators teamWithEmptyHosts(Function<Invocation, OperationKind> kind) throws IOException {
+    private TwoAdministrators teamWithEmptyHosts(Function<Invocation, OperationKind<?>> kind) throws IOException {
         return team(kind, false);
     }
 
-    private TwoAdministrators team(Function<Invocation, OperationKind> kind, boolean oldData) throws IOException {
+    private TwoAdministrators team(Function<Invocation, OperationKind<?>> kind, boolean oldData) throws IOException {
         TwoAdministrators team = new TwoAdministrators(directory, kind);
         team.environment.put("RAFTKV_AGENT", directory.resolve("agent").toString());
         team.manageServices(node -> services.get(node.id()));
@@ -216,7 +216,7 @@ final class RestoreAdoptionTest {
                 if (loss.step() == UNPACK_BACKUP) {
                     // Unpacking is not recorded as done, and a record is not trusted to name the backup file.
                     assertThatThrownBy(team::resumeAsSecond).hasMessageContaining("name its inputs");
-                    team.as(SECOND, invocation -> takeover(invocation).abort(recorded(invocation)));
+                    team.as(SECOND, invocation -> TwoAdministrators.abort(invocation, recorded(invocation)));
                     team.run(SECOND, restore(SECOND), "aaaa");
                 } else {
                     team.resumeAsSecond();
@@ -238,7 +238,7 @@ final class RestoreAdoptionTest {
             DirectoryService reinstalled = services.get("node2");
             reinstalled.reinstall();
 
-            team.as(SECOND, invocation -> takeover(invocation).abort(recorded(invocation)));
+            team.as(SECOND, invocation -> TwoAdministrators.abort(invocation, recorded(invocation)));
 
             assertThat(services.values())
                     .filteredOn(service -> service.status().isDown())

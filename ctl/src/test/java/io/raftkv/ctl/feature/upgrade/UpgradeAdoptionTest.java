@@ -3,7 +3,6 @@ package io.raftkv.ctl.feature.upgrade;
 import static io.raftkv.ctl.testing.TwoAdministrators.SECOND;
 import static io.raftkv.ctl.testing.TwoAdministrators.forEachLoss;
 import static io.raftkv.ctl.testing.TwoAdministrators.recorded;
-import static io.raftkv.ctl.testing.TwoAdministrators.takeover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -94,7 +93,7 @@ final class UpgradeAdoptionTest {
     @Test
     void shouldRollBackWithoutThePackage() throws IOException {
         try (TwoAdministrators team = interruptUpgrade(new Loss(2, true))) {
-            team.as(SECOND, invocation -> takeover(invocation).abort(recorded(invocation)));
+            team.as(SECOND, invocation -> TwoAdministrators.abort(invocation, recorded(invocation)));
 
             assertThat(cluster.nodes())
                     .allMatch(node -> node.isUp() && node.program().equals("1"));

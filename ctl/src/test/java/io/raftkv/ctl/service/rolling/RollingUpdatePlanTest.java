@@ -10,14 +10,12 @@ import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.feature.node.RollingRestartOperation.LegacyRestartStep;
 import io.raftkv.ctl.feature.node.RollingRestartOperation.Restart;
 import io.raftkv.ctl.testing.OperationSimulation;
 import io.raftkv.ctl.testing.SimulatedCluster;
 import io.raftkv.ctl.testing.SimulatedNode;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -149,32 +147,6 @@ final class RollingUpdatePlanTest {
 
     /** No step has this type, because every step of a rolling update can be rolled back. */
     private interface NoIrreversibleStep extends Step {}
-
-    /**
-     * Returns the steps as versions 1.0 and 1.1 journaled them, with separate steps to drain, stop and start a node.
-     */
-    private static List<Step> legacySteps(RollingUpdatePlan plan, SimulatedCluster cluster) {
-        List<String> names = new ArrayList<>();
-        for (RollingUpdateTarget node : plan.nodes()) {
-            if (node.bootId() != null) {
-                names.add(node.id() + (node.led() ? ": hand leadership over, then drain it" : ": drain it"));
-                names.add(node.id() + ": stop service raftkv on here");
-            }
-            names.add(node.id() + ": start it, let it catch up");
-        }
-        List<Step> steps = LegacyRestartStep.of(names, plan.steps(cluster, RESTART));
-        assertThat(steps).extracting(Step::name).isEqualTo(names);
-        return steps;
-    }
-
-    @Test
-    void shouldResumeOperationStartedByEarlierVersion() {
-        Campaign.of("restarts of earlier versions", 200, 20_000).forEachSeed(seed -> {
-            OperationSimulation simulation = newSimulation(seed, RollingUpdatePlanTest::legacySteps);
-            simulation.completeDespiteInterruptions();
-            assertAllRestartedOnce(simulation);
-        });
-    }
 
     @Test
     void shouldUpgradeEveryNodeWhenResumed() {

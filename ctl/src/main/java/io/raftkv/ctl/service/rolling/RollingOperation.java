@@ -1,40 +1,30 @@
 package io.raftkv.ctl.service.rolling;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.journal.Step;
-import io.raftkv.ctl.base.output.CommandReport;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An operation that edits one file on each node and restarts the nodes one at a time. New and resumed operations build
- * their procedure from the same journaled parameters, so their steps always match.
- *
- * @param <P> the record that is stored in the journal as JSON
+ * An operation that restarts nodes one at a time, and may change each node while it is stopped. New and resumed operations
+ * build their procedure from the same journaled parameters, so their steps always match.
  */
-public abstract class FileRolloutOperation<P extends RolloutParameters> implements OperationKind {
-    private final String name;
-    private final Class<P> parametersType;
+public abstract class RollingOperation<P extends RolloutParameters> extends OperationKind<P> {
     private final Cluster cluster;
 
-    protected FileRolloutOperation(String name, Class<P> parametersType, Cluster cluster) {
-        this.name = name;
-        this.parametersType = parametersType;
+    protected RollingOperation(String name, Class<P> parametersType, Cluster cluster) {
+        super(name, parametersType);
         this.cluster = cluster;
     }
 
     protected abstract String title(P parameters);
 
-    /** Returns the edit that is applied to each node's file while the node is stopped. */
+    /** Returns the change that is applied to each node while the node is stopped. */
     protected abstract NodeUpdate edit(P parameters);
-
-    /** Returns the report for a completed rollout. */
-    protected abstract CommandReport result(P parameters);
 
     /** Returns the steps that run before the first node is restarted. */
     protected List<Step> preparation(P parameters) {
@@ -46,13 +36,13 @@ public abstract class FileRolloutOperation<P extends RolloutParameters> implemen
         return restartConsequences;
     }
 
-    protected final Procedure procedure(P parameters) {
+    public final Procedure procedure(P parameters) {
         RollingUpdatePlan rolling = parameters.rolling();
         NodeUpdate edit = edit(parameters);
         List<Step> steps = new ArrayList<>(preparation(parameters));
         steps.addAll(rolling.steps(cluster, edit));
         return Procedure.ofContext(
-                name,
+                name(),
                 title(parameters),
                 rolling.cluster(),
                 rolling.clusterId(),
@@ -62,22 +52,12 @@ public abstract class FileRolloutOperation<P extends RolloutParameters> implemen
     }
 
     @Override
-    public final String name() {
-        return name;
-    }
-
-    @Override
     public final Procedure rebuild(Operation operation) {
-        return procedure(operation.parameters(parametersType));
+        return procedure(parameters(operation));
     }
 
     @Override
-    public final LeasePolicy lease(JsonNode parameters) {
-        return Procedure.readParameters(parameters, parametersType).rolling().lease();
-    }
-
-    @Override
-    public final CommandReport report(Operation done) {
-        return result(done.parameters(parametersType));
+    public final LeasePolicy lease(P parameters) {
+        return parameters.rolling().lease();
     }
 }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.operation;
 
-import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationRunner;
 import java.io.IOException;
@@ -8,8 +7,8 @@ import java.util.Iterator;
 import java.util.List;
 import picocli.CommandLine.Parameters;
 
-/** The base class for commands that take an operation ID. */
-abstract class SingleOperationCommand extends CtlCommand {
+/** The argument that selects an operation. */
+final class OperationArgument {
     @Parameters(
             paramLabel = "ID",
             completionCandidates = OperationIds.class,
