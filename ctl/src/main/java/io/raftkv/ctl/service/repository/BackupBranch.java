@@ -19,20 +19,20 @@ import java.util.stream.Stream;
  */
 public final class BackupBranch {
     /** Agrees with the order of every log. Without lineages, the timestamp also keeps each side of a fork together. */
-    static final Comparator<CatalogEntry> ORDER = Comparator.comparingLong(CatalogEntry::epoch)
+    public static final Comparator<CatalogEntry> ORDER = Comparator.comparingLong(CatalogEntry::epoch)
             .thenComparingLong(CatalogEntry::lastStampMillis)
             .thenComparing(CatalogEntry.BY_LOG_POSITION);
 
     private final List<CatalogEntry> entries;
     private final Set<String> ids;
 
-    BackupBranch(List<CatalogEntry> newestFirst) {
+    public BackupBranch(List<CatalogEntry> newestFirst) {
         entries = List.copyOf(newestFirst);
         ids = entries.stream().map(CatalogEntry::id).collect(Collectors.toSet());
     }
 
     /** Returns the branches, newest first. A backup whose unconfirmed tail was overwritten belongs to no branch. */
-    static List<BackupBranch> split(List<CatalogEntry> entries) {
+    public static List<BackupBranch> split(List<CatalogEntry> entries) {
         List<BackupBranch> paths = paths(entries);
         Set<String> overwritten = paths.stream()
                 .filter(path -> paths.stream().anyMatch(other -> path.isOverwrittenBy(other.tip())))
@@ -57,7 +57,7 @@ public final class BackupBranch {
     }
 
     /** Returns whether this branch leads to the point, except for unconfirmed tails at its end. */
-    boolean isOverwrittenAt(HistoryPoint point) {
+    public boolean isOverwrittenAt(HistoryPoint point) {
         return tip().isOverwrittenAt(point)
                 && entries.stream()
                         .takeWhile(entry -> !entry.end().leadsTo(point))
@@ -104,7 +104,7 @@ public final class BackupBranch {
     }
 
     /** Returns the part of this branch that leads to the point. */
-    Optional<BackupBranch> upTo(HistoryPoint point) {
+    public Optional<BackupBranch> upTo(HistoryPoint point) {
         List<CatalogEntry> part =
                 entries.stream().dropWhile(entry -> !entry.end().leadsTo(point)).toList();
         return part.isEmpty()
@@ -112,12 +112,12 @@ public final class BackupBranch {
                 : Optional.of(part.size() == entries.size() ? this : new BackupBranch(part));
     }
 
-    long lastCreatedMillis() {
+    public long lastCreatedMillis() {
         return entries.stream().mapToLong(CatalogEntry::createdMillis).max().orElseThrow();
     }
 
     /** Returns whether the other branch has a later epoch, and got its first backup after this branch's last. */
-    boolean endsBefore(BackupBranch other) {
+    public boolean endsBefore(BackupBranch other) {
         long last = lastCreatedMillis();
         return epoch() < other.epoch() && other.entries.stream().allMatch(entry -> entry.createdMillis() >= last);
     }

@@ -120,7 +120,7 @@ public record BackupChain(List<CatalogEntry> archives) {
     }
 
     /** Returns the first archive that has never been verified successfully. It may still be intact. */
-    Optional<CatalogEntry> firstUnverified() {
+    public Optional<CatalogEntry> firstUnverified() {
         return archives.stream().filter(entry -> !entry.isVerified()).findFirst();
     }
 

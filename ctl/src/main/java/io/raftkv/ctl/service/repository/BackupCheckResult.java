@@ -26,7 +26,7 @@ public record BackupCheckResult(long atMillis, boolean good, VerificationLevel p
     }
 
     /** Returns whether the check failed with a read error, so that the next check may succeed. */
-    boolean failedTransiently() {
+    public boolean failedTransiently() {
         return !good && proof == VerificationLevel.UNREAD;
     }
 

@@ -24,7 +24,7 @@ public record BackupId(String value) implements Comparable<BackupId> {
             DateTimeFormatter.ofPattern("'b-'yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
     private static final int TIME_LENGTH = "b-20261122T020001Z".length();
     /** The maximum number of backups that can start in one second. */
-    static final int NUMBER_MAX = 99;
+    public static final int NUMBER_MAX = 99;
 
     public BackupId {
         Check.argument(VALUE.matcher(value).matches(), "'%s' is not a backup ID", value);
@@ -59,7 +59,7 @@ public record BackupId(String value) implements Comparable<BackupId> {
     }
 
     /** Parses the ID from an archive's file name. Returns empty if the repository did not generate the name. */
-    static Optional<BackupId> ofArchive(String fileName) {
+    public static Optional<BackupId> ofArchive(String fileName) {
         Matcher matcher = ARCHIVE.matcher(fileName);
         return matcher.matches() ? Optional.of(new BackupId(matcher.group(1))) : Optional.empty();
     }
@@ -68,7 +68,7 @@ public record BackupId(String value) implements Comparable<BackupId> {
         return archive.endsWith(".enc");
     }
 
-    String archive(boolean encrypted) {
+    public String archive(boolean encrypted) {
         return value + ".tar.gz" + (encrypted ? ".enc" : "");
     }
 

@@ -11,8 +11,6 @@ import java.util.Optional;
  * @param damaged the errors for corrupt entries
  */
 public record Catalog(List<CatalogEntry> entries, List<CatalogEntry> leaving, List<CorruptCatalogException> damaged) {
-    static final String DIRECTORY = "catalogue";
-
     public Catalog {
         entries = List.copyOf(entries);
         leaving = List.copyOf(leaving);

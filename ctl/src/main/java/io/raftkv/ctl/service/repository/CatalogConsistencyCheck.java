@@ -18,14 +18,14 @@ import java.util.function.BinaryOperator;
 /** Compares the catalog with the archives, using only file names, sizes and catalog entries. */
 public final class CatalogConsistencyCheck {
     private static final Set<String> REPOSITORY_FILES = Set.of(
-            RepositoryMarker.FILE_NAME,
-            Catalog.DIRECTORY,
-            CatalogMirror.DIRECTORY,
+            RepositoryStorage.MARKER,
+            RepositoryStorage.CATALOG,
+            RepositoryStorage.MIRROR,
             Repository.LAST_RUN,
             Repository.LAST_DRILLS,
             SuccessionFile.NAME,
             RepositorySpaceReserve.FILE,
-            RepositoryLock.DIRECTORY,
+            RepositoryStorage.LOCKS,
             DirectoryStorage.INCOMING,
             "lost+found");
 
@@ -128,12 +128,12 @@ public final class CatalogConsistencyCheck {
     private boolean hasEntry(String id) throws IOException {
         return repository
                 .storage()
-                .read(Catalog.DIRECTORY + "/" + id + Repository.SUFFIX)
+                .read(RepositoryStorage.CATALOG + "/" + id + Repository.SUFFIX)
                 .isPresent();
     }
 
     private static String idOf(CorruptCatalogException damaged) {
-        String name = damaged.getMessage().substring(Catalog.DIRECTORY.length() + 1);
+        String name = damaged.getMessage().substring(RepositoryStorage.CATALOG.length() + 1);
         return name.substring(0, name.indexOf(Repository.SUFFIX));
     }
 
@@ -151,9 +151,10 @@ public final class CatalogConsistencyCheck {
     }
 
     private void checkForeignCatalogFiles(List<RepositoryIssue> issues) throws IOException {
-        for (StorageItem item : repository.storage().list(Catalog.DIRECTORY)) {
+        for (StorageItem item : repository.storage().list(RepositoryStorage.CATALOG)) {
             if (Repository.entryId(item.name()).isEmpty() && !DirectoryStorage.isTemporary(item.name())) {
-                issues.add(new RepositoryIssue(RepositoryIssueKind.FOREIGN, Catalog.DIRECTORY + "/" + item.name()));
+                issues.add(new RepositoryIssue(
+                        RepositoryIssueKind.FOREIGN, RepositoryStorage.CATALOG + "/" + item.name()));
             }
         }
     }

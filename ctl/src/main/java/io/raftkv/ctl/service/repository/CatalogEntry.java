@@ -107,7 +107,7 @@ public record CatalogEntry(
             .thenComparingLong(CatalogEntry::createdMillis)
             .thenComparing(CatalogEntry::backupId);
 
-    static final Comparator<CatalogEntry> BY_CREATION_TIME =
+    public static final Comparator<CatalogEntry> BY_CREATION_TIME =
             Comparator.comparingLong(CatalogEntry::createdMillis).thenComparing(CatalogEntry::backupId);
 
     /**
@@ -119,7 +119,7 @@ public record CatalogEntry(
     }
 
     /** Creates the entry for an archive that has just been verified. */
-    static CatalogEntry of(BackupId id, StoredArchive stored, VerifiedBackup read, long verifiedMillis) {
+    public static CatalogEntry of(BackupId id, StoredArchive stored, VerifiedBackup read, long verifiedMillis) {
         ArchivedStateSummary state = read.knownState();
         return new CatalogEntry(
                 id.value(),
@@ -275,7 +275,7 @@ public record CatalogEntry(
         return with(verification, backupCheckResult, deletingSinceMillis, mergeLevel, fullReason);
     }
 
-    CatalogEntry deletingSince(long millis) {
+    public CatalogEntry deletingSince(long millis) {
         return with(verification, drill, millis, mergeLevel, fullReason);
     }
 
@@ -347,7 +347,7 @@ public record CatalogEntry(
     }
 
     /** Returns whether both backups are from the same log, so that their indexes are comparable. */
-    boolean sharesLogWith(CatalogEntry other) {
+    public boolean sharesLogWith(CatalogEntry other) {
         return end().sharesLogWith(other.end());
     }
 

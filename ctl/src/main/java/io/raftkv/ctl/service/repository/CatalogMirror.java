@@ -12,8 +12,6 @@ import java.util.Optional;
  */
 record CatalogMirror(RepositoryStorage storage) {
 
-    static final String DIRECTORY = "metadata";
-
     void put(CatalogEntry entry) throws IOException {
         storage.put(name(entry.id()), CatalogCodec.encode(entry));
     }
@@ -33,7 +31,7 @@ record CatalogMirror(RepositoryStorage storage) {
      */
     void synchronize(List<CatalogEntry> entries) throws IOException {
         Map<String, Long> sizes = new HashMap<>();
-        for (StorageItem item : storage.list(DIRECTORY)) {
+        for (StorageItem item : storage.list(RepositoryStorage.MIRROR)) {
             Repository.entryId(item.name()).ifPresent(id -> sizes.put(id.value(), item.sizeBytes()));
         }
         for (CatalogEntry entry : entries) {
@@ -48,6 +46,6 @@ record CatalogMirror(RepositoryStorage storage) {
     }
 
     private static String name(String id) {
-        return DIRECTORY + "/" + id + Repository.SUFFIX;
+        return RepositoryStorage.MIRROR + "/" + id + Repository.SUFFIX;
     }
 }

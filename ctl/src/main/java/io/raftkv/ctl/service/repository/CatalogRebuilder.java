@@ -119,7 +119,7 @@ public final class CatalogRebuilder {
 
     private CatalogRepairResult removeEntry(RepositoryIssue repositoryIssue, BackupId id) throws IOException {
         lock.requireHeld();
-        repository.storage().delete(Catalog.DIRECTORY + "/" + id + Repository.SUFFIX);
+        repository.storage().delete(RepositoryStorage.CATALOG + "/" + id + Repository.SUFFIX);
         repository.mirror().delete(id.value());
         return new CatalogRepairResult(repositoryIssue, true, "its archive is missing: removed from the catalog");
     }

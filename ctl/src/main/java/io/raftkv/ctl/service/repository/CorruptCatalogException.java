@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class CorruptCatalogException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    CorruptCatalogException(String name, String reason) {
+    public CorruptCatalogException(String name, String reason) {
         super(name + ": " + reason);
     }
 }

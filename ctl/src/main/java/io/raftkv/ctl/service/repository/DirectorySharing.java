@@ -26,7 +26,7 @@ record DirectorySharing(Path directory) {
     boolean isShared() throws IOException {
         try {
             return (ArchivePermissionCheck.mode(directory) & (SETGID | OTHERS)) == SETGID
-                    && (ArchivePermissionCheck.mode(directory.resolve(RepositoryMarker.FILE_NAME)) & GROUP_READ_WRITE)
+                    && (ArchivePermissionCheck.mode(directory.resolve(RepositoryStorage.MARKER)) & GROUP_READ_WRITE)
                             == GROUP_READ_WRITE;
         } catch (NoSuchFileException notInitialized) {
             return false;

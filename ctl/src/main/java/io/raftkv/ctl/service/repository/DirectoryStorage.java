@@ -195,7 +195,7 @@ public final class DirectoryStorage implements RepositoryStorage {
     }
 
     /** Returns whether the name is that of a temporary file from {@link #create} or {@link #put}. */
-    static boolean isTemporary(String name) {
+    public static boolean isTemporary(String name) {
         return name.startsWith(".") && name.endsWith(".new");
     }
 
@@ -350,8 +350,7 @@ public final class DirectoryStorage implements RepositoryStorage {
                 chownToDirectoryOwner(path);
             }
         }
-        for (String subdirectory :
-                List.of(Catalog.DIRECTORY, CatalogMirror.DIRECTORY, INCOMING, RepositoryLock.DIRECTORY)) {
+        for (String subdirectory : List.of(CATALOG, MIRROR, INCOMING, LOCKS)) {
             Path path = directory.resolve(subdirectory);
             if (IS_ROOT && disk.isDirectory(path)) {
                 chownToDirectoryOwner(path);

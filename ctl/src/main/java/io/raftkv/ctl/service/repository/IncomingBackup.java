@@ -98,7 +98,7 @@ public final class IncomingBackup implements AutoCloseable {
         return publishedArchive(repository, id).isPresent()
                 || repository
                         .storage()
-                        .read(Catalog.DIRECTORY + "/" + id + Repository.SUFFIX)
+                        .read(RepositoryStorage.CATALOG + "/" + id + Repository.SUFFIX)
                         .isPresent();
     }
 
@@ -175,10 +175,10 @@ public final class IncomingBackup implements AutoCloseable {
     private static void deleteTemporaryFiles(Repository repository, Instant now) throws IOException {
         for (String directory : List.of(
                 "",
-                Catalog.DIRECTORY + "/",
-                CatalogMirror.DIRECTORY + "/",
+                RepositoryStorage.CATALOG + "/",
+                RepositoryStorage.MIRROR + "/",
                 DirectoryStorage.INCOMING + "/",
-                RepositoryLock.DIRECTORY + "/")) {
+                RepositoryStorage.LOCKS + "/")) {
             for (StorageItem item : repository.storage().list(directory)) {
                 boolean old = item.modified().plus(repository.times().expiry()).isBefore(now);
                 if (old && DirectoryStorage.isTemporary(item.name())) {
@@ -191,7 +191,8 @@ public final class IncomingBackup implements AutoCloseable {
     /** Returns the pending catalog entry of an archive that already has its final name, or empty if there is none. */
     static Optional<CatalogEntry> pendingEntry(Repository repository, BackupId id) throws IOException {
         RepositoryStorage storage = repository.storage();
-        if (storage.read(Catalog.DIRECTORY + "/" + id + Repository.SUFFIX).isPresent()) {
+        if (storage.read(RepositoryStorage.CATALOG + "/" + id + Repository.SUFFIX)
+                .isPresent()) {
             return Optional.empty();
         }
         Optional<String> archive = publishedArchive(repository, id);

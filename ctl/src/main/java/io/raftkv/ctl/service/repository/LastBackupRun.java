@@ -11,11 +11,11 @@ import java.util.Optional;
  * @param problem the error, or {@code null} on success
  */
 public record LastBackupRun(long endedMillis, int exitCode, String backup, String problem) {
-    byte[] encode() {
+    public byte[] encode() {
         return Json.bytes(this);
     }
 
-    static Optional<LastBackupRun> decode(byte[] bytes) {
+    public static Optional<LastBackupRun> decode(byte[] bytes) {
         try {
             return Optional.of(Json.mapper().readValue(bytes, LastBackupRun.class));
         } catch (IOException damaged) {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * @param clusters the drills by cluster ID
  */
 public record LastDrills(Map<String, LastClusterDrills> clusters) {
-    static final LastDrills NONE = new LastDrills(Map.of());
+    public static final LastDrills NONE = new LastDrills(Map.of());
 
     public LastDrills {
         clusters = clusters == null ? Map.of() : Map.copyOf(clusters);
@@ -29,7 +29,7 @@ public record LastDrills(Map<String, LastClusterDrills> clusters) {
                 .orElseGet(() -> clusters.values().stream().reduce(LastClusterDrills.NONE, LastClusterDrills::with));
     }
 
-    LastDrills with(String cluster, RecordedDrill drill) {
+    public LastDrills with(String cluster, RecordedDrill drill) {
         Map<String, LastClusterDrills> changed = new TreeMap<>(clusters);
         LastClusterDrills last =
                 drill.outcome().good() ? new LastClusterDrills(drill, null) : new LastClusterDrills(null, drill);
@@ -37,12 +37,12 @@ public record LastDrills(Map<String, LastClusterDrills> clusters) {
         return new LastDrills(changed);
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         return Json.bytes(this);
     }
 
     /** Decodes the file. A corrupt file counts as empty, and the next drill rewrites it. */
-    static LastDrills decode(byte[] bytes) {
+    public static LastDrills decode(byte[] bytes) {
         try {
             return Json.mapper().readValue(bytes, LastDrills.class);
         } catch (IOException damaged) {

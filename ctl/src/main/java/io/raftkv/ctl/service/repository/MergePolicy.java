@@ -93,7 +93,7 @@ public final class MergePolicy {
      *
      * @param present one cluster's entries whose archives exist
      */
-    static Set<String> superseded(List<CatalogEntry> present, Duration gracePeriod) {
+    public static Set<String> superseded(List<CatalogEntry> present, Duration gracePeriod) {
         long cutoffMillis =
                 CatalogEntry.newest(present).map(CatalogEntry::createdMillis).orElse(0L) - gracePeriod.toMillis();
         List<CatalogEntry> settled = present.stream()

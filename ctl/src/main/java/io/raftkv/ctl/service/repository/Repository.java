@@ -66,7 +66,7 @@ public final class Repository {
                 now.toEpochMilli(),
                 lockFor.map(Duration::toMillis).orElse(null));
         Repository repository = new Repository(storage, RepositoryLockTiming.DEFAULT, marker);
-        storage.put(RepositoryMarker.FILE_NAME, marker.encode());
+        storage.put(RepositoryStorage.MARKER, marker.encode());
         if (lockFor.isPresent()) {
             repository.verifyObjectLockSupport();
         }
@@ -77,7 +77,7 @@ public final class Repository {
     /** Checks what {@link #init} requires, and changes nothing. */
     public static void requireCreatable(RepositoryStorage storage, Optional<Duration> lockFor) throws IOException {
         List<StorageItem> items = storage.list("");
-        if (items.stream().anyMatch(item -> item.name().equals(RepositoryMarker.FILE_NAME))) {
+        if (items.stream().anyMatch(item -> item.name().equals(RepositoryStorage.MARKER))) {
             throw new CtlException(ExitCode.REFUSED, storage.location() + " is already a repository");
         }
         if (RepositoryMarker.containsBackups(items)) {
@@ -101,9 +101,9 @@ public final class Repository {
     /** Tests object lock by locking the marker. Many stores do not support it, or only in some buckets. */
     private void verifyObjectLockSupport() throws IOException {
         try {
-            lock(List.of(RepositoryMarker.FILE_NAME));
+            lock(List.of(RepositoryStorage.MARKER));
         } catch (IOException | RuntimeException e) {
-            storage.delete(RepositoryMarker.FILE_NAME);
+            storage.delete(RepositoryStorage.MARKER);
             throw e;
         }
     }
@@ -138,7 +138,7 @@ public final class Repository {
                 newest.startedAt().toEpochMilli(),
                 until.map(end -> Duration.between(newest.startedAt(), end).toMillis())
                         .orElse(null));
-        storage.put(RepositoryMarker.FILE_NAME, marker.encode());
+        storage.put(RepositoryStorage.MARKER, marker.encode());
         storage.release(archive);
         repaired.accept("the repository marker file in " + storage.location()
                 + " was missing and has been recreated: "
@@ -147,7 +147,7 @@ public final class Repository {
     }
 
     public static boolean existsIn(RepositoryStorage storage) throws IOException {
-        return storage.read(RepositoryMarker.FILE_NAME).isPresent();
+        return storage.read(RepositoryStorage.MARKER).isPresent();
     }
 
     /**
@@ -184,7 +184,7 @@ public final class Repository {
         List<CatalogEntry> leaving = new ArrayList<>();
         List<CorruptCatalogException> damaged = new ArrayList<>();
         Map<String, byte[]> files =
-                storage.readAll(Catalog.DIRECTORY, name -> entryId(name).isPresent());
+                storage.readAll(RepositoryStorage.CATALOG, name -> entryId(name).isPresent());
         for (Map.Entry<String, byte[]> file : files.entrySet()) {
             try {
                 CatalogEntry entry = decode(entryId(file.getKey()).orElseThrow(), file.getValue());
@@ -199,7 +199,7 @@ public final class Repository {
     }
 
     static CatalogEntry decode(BackupId id, byte[] bytes) throws CorruptCatalogException {
-        String name = Catalog.DIRECTORY + "/" + id + SUFFIX;
+        String name = RepositoryStorage.CATALOG + "/" + id + SUFFIX;
         CatalogEntry entry = CatalogCodec.decode(name, bytes);
         if (!entry.id().equals(id.value())) {
             throw new CorruptCatalogException(name, "it is the entry for " + entry.id());
@@ -217,7 +217,7 @@ public final class Repository {
 
     /** Reads one backup's catalog entry. Returns empty if it is missing or corrupt. */
     Optional<CatalogEntry> intactEntry(BackupId id) throws IOException {
-        return decodeIfIntact(id, storage.read(Catalog.DIRECTORY + "/" + id + SUFFIX));
+        return decodeIfIntact(id, storage.read(RepositoryStorage.CATALOG + "/" + id + SUFFIX));
     }
 
     CatalogMirror mirror() {
@@ -380,9 +380,8 @@ public final class Repository {
      */
     public void renewMarker(Consumer<String> repaired) throws IOException {
         Optional<ObjectRetention> retention = storage.retention();
-        for (byte[] bytes : retention.isEmpty()
-                ? List.<byte[]>of()
-                : retention.get().previousVersions(RepositoryMarker.FILE_NAME)) {
+        for (byte[] bytes :
+                retention.isEmpty() ? List.<byte[]>of() : retention.get().previousVersions(RepositoryStorage.MARKER)) {
             RepositoryMarker kept;
             try {
                 kept = RepositoryMarker.decode(storage, bytes);
@@ -390,20 +389,20 @@ public final class Repository {
                 continue;
             }
             if (kept.lockFor().orElse(Duration.ZERO).compareTo(marker.lockFor().orElse(Duration.ZERO)) > 0) {
-                storage.put(RepositoryMarker.FILE_NAME, bytes);
+                storage.put(RepositoryStorage.MARKER, bytes);
                 marker = kept;
-                repaired.accept(RepositoryMarker.FILE_NAME + " in " + location()
+                repaired.accept(RepositoryStorage.MARKER + " in " + location()
                         + " was modified to shorten the backup lock period; the original has been restored. Check"
                         + " who has access to the credentials");
             }
         }
         Instant old = Instant.now().minus(MARKER_AGE_MAX);
         if (storage.list("").stream()
-                .anyMatch(item -> item.name().equals(RepositoryMarker.FILE_NAME)
+                .anyMatch(item -> item.name().equals(RepositoryStorage.MARKER)
                         && item.modified().isBefore(old))) {
             storage.put(
-                    RepositoryMarker.FILE_NAME,
-                    storage.read(RepositoryMarker.FILE_NAME).orElseGet(marker::encode));
+                    RepositoryStorage.MARKER,
+                    storage.read(RepositoryStorage.MARKER).orElseGet(marker::encode));
         }
     }
 
@@ -483,10 +482,10 @@ public final class Repository {
         if (lockFor().isEmpty()) {
             return;
         }
-        List<String> needed = new ArrayList<>(List.of(RepositoryMarker.FILE_NAME));
+        List<String> needed = new ArrayList<>(List.of(RepositoryStorage.MARKER));
         for (CatalogEntry entry : chain) {
             needed.add(entry.archive());
-            needed.add(Catalog.DIRECTORY + "/" + entry.id() + SUFFIX);
+            needed.add(RepositoryStorage.CATALOG + "/" + entry.id() + SUFFIX);
         }
         lock(needed);
     }
@@ -535,10 +534,10 @@ public final class Repository {
         RepositoryMarker changed = new RepositoryMarker(
                 marker.formatVersion(), marker.repositoryId(), keyId, marker.createdMillis(), marker.lockForMillis());
         lock.requireHeld();
-        storage.put(RepositoryMarker.FILE_NAME, changed.encode());
+        storage.put(RepositoryStorage.MARKER, changed.encode());
         marker = changed;
         if (lockFor().isPresent()) {
-            lock(List.of(RepositoryMarker.FILE_NAME));
+            lock(List.of(RepositoryStorage.MARKER));
         }
     }
 
@@ -575,7 +574,7 @@ public final class Repository {
         } else {
             mirror().put(entry);
         }
-        storage.put(Catalog.DIRECTORY + "/" + entry.id() + SUFFIX, CatalogCodec.encode(entry));
+        storage.put(RepositoryStorage.CATALOG + "/" + entry.id() + SUFFIX, CatalogCodec.encode(entry));
     }
 
     /**
@@ -589,7 +588,7 @@ public final class Repository {
         }
         lock.requireHeld();
         storage.delete(entry.archive());
-        storage.delete(Catalog.DIRECTORY + "/" + entry.id() + SUFFIX);
+        storage.delete(RepositoryStorage.CATALOG + "/" + entry.id() + SUFFIX);
     }
 
     /** Returns the result of the last backup run. */

@@ -39,7 +39,6 @@ public final class RepositoryLock implements Closeable {
     /** The operation that locks the repository briefly and often, so other processes wait for it instead of failing. */
     public static final String FOLLOW_OPERATION = "backup follow";
 
-    static final String DIRECTORY = "locks";
     private static final String SUFFIX = ".json";
     private static final int ATTEMPTS_MAX = 3;
     private static final Duration FOLLOW_WAIT = Duration.ofMinutes(1);
@@ -87,7 +86,7 @@ public final class RepositoryLock implements Closeable {
             throws IOException {
         Deadline followDeadline = Deadline.in(FOLLOW_WAIT);
         for (int attempt = 1; ; attempt++) {
-            String name = DIRECTORY + "/" + UUID.randomUUID() + SUFFIX;
+            String name = RepositoryStorage.LOCKS + "/" + UUID.randomUUID() + SUFFIX;
             storage.create(name, holder.encode());
             Optional<RepositoryLockFile> conflictingLock;
             try {
@@ -120,7 +119,7 @@ public final class RepositoryLock implements Closeable {
             String ownName,
             Consumer<String> onTakeover)
             throws IOException {
-        List<StorageItem> items = storage.list(DIRECTORY);
+        List<StorageItem> items = storage.list(RepositoryStorage.LOCKS);
         Instant now = modified(storage, items, ownName);
         Optional<RepositoryLockFile> conflict = Optional.empty();
         for (RepositoryLockFile other : holders(storage, items, times, now)) {
@@ -140,7 +139,7 @@ public final class RepositoryLock implements Closeable {
     /** Returns the modification time of a file that was just written, which serves as the storage's clock. */
     private static Instant modified(RepositoryStorage storage, List<StorageItem> items, String name) {
         return items.stream()
-                .filter(item -> name.equals(DIRECTORY + "/" + item.name()))
+                .filter(item -> name.equals(RepositoryStorage.LOCKS + "/" + item.name()))
                 .map(StorageItem::modified)
                 .findFirst()
                 .orElseThrow(() -> new CtlException(
@@ -150,7 +149,7 @@ public final class RepositoryLock implements Closeable {
     /** Lists all lock files, including stale ones. */
     static List<RepositoryLockFile> holders(RepositoryStorage storage, RepositoryLockTiming times, Instant now)
             throws IOException {
-        return holders(storage, storage.list(DIRECTORY), times, now);
+        return holders(storage, storage.list(RepositoryStorage.LOCKS), times, now);
     }
 
     private static List<RepositoryLockFile> holders(
@@ -161,14 +160,14 @@ public final class RepositoryLock implements Closeable {
             if (item.directory() || !item.name().endsWith(SUFFIX) || item.name().startsWith(".")) {
                 continue;
             }
-            Optional<byte[]> content = storage.read(DIRECTORY + "/" + item.name());
+            Optional<byte[]> content = storage.read(RepositoryStorage.LOCKS + "/" + item.name());
             if (content.isEmpty()) {
                 continue;
             }
             Optional<RepositoryLockHolder> holder = RepositoryLockHolder.decode(content.get());
             RepositoryLockHolder known = holder.orElseGet(() -> unknown(item.modified()));
             holders.add(new RepositoryLockFile(
-                    DIRECTORY + "/" + item.name(),
+                    RepositoryStorage.LOCKS + "/" + item.name(),
                     known,
                     item.modified(),
                     isStale(known, item.modified(), now, times)));
@@ -286,7 +285,7 @@ public final class RepositoryLock implements Closeable {
     /** Returns the current time by the storage's clock, or a time up to one heartbeat earlier. */
     Instant now() throws IOException {
         requireHeld();
-        return modified(storage, storage.list(DIRECTORY), name);
+        return modified(storage, storage.list(RepositoryStorage.LOCKS), name);
     }
 
     /**

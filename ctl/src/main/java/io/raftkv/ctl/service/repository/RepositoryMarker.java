@@ -22,7 +22,6 @@ import java.util.UUID;
 public record RepositoryMarker(
         int formatVersion, String repositoryId, String keyId, long createdMillis, Long lockForMillis) {
     static final int FORMAT_VERSION = 1;
-    static final String FILE_NAME = "raftkv-repository.json";
 
     public UUID id() {
         return UUID.fromString(repositoryId);
@@ -42,7 +41,7 @@ public record RepositoryMarker(
      * @throws CtlException if it is missing or has an unsupported version
      */
     static RepositoryMarker read(RepositoryStorage storage) throws IOException {
-        Optional<byte[]> bytes = storage.read(FILE_NAME);
+        Optional<byte[]> bytes = storage.read(RepositoryStorage.MARKER);
         if (bytes.isEmpty() && containsBackups(storage.list(""))) {
             throw missingMarker(storage);
         }
@@ -75,7 +74,7 @@ public record RepositoryMarker(
         } catch (JsonProcessingException e) {
             throw new CtlException(
                     ExitCode.DAMAGED,
-                    storage.location() + "/" + FILE_NAME + " is corrupt",
+                    storage.location() + "/" + RepositoryStorage.MARKER + " is corrupt",
                     "the archives are not affected: verify them by their paths, then create a new repository",
                     e);
         }
@@ -88,7 +87,8 @@ public record RepositoryMarker(
     static CtlException missingMarker(RepositoryStorage storage) {
         return new CtlException(
                 ExitCode.NOT_FOUND,
-                storage.location() + " has backups, but its repository marker file is missing: " + FILE_NAME,
+                storage.location() + " has backups, but its repository marker file is missing: "
+                        + RepositoryStorage.MARKER,
                 command("raftkvctl repo check --rebuild --repo %s", storage.location()));
     }
 }

@@ -16,6 +16,17 @@ import java.util.function.Predicate;
  * {@code RepositoryLockTiming#expiry} allows.
  */
 public interface RepositoryStorage {
+    /** The file that identifies a repository. */
+    String MARKER = "raftkv-repository.json";
+
+    /** The directory of the catalog entries. */
+    String CATALOG = "catalogue";
+
+    /** The directory with a second copy of each catalog entry. */
+    String MIRROR = "metadata";
+
+    /** The directory of the lock files. */
+    String LOCKS = "locks";
 
     /** Returns the location for display and for {@code --repo}. */
     String location();

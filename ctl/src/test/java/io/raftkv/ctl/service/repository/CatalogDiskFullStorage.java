@@ -10,7 +10,7 @@ final class CatalogDiskFullStorage extends ForwardingStorage {
 
     @Override
     public void put(String name, byte[] content) throws IOException {
-        if (name.startsWith(Catalog.DIRECTORY + "/")) {
+        if (name.startsWith(RepositoryStorage.CATALOG + "/")) {
             throw new IOException("No space left on device");
         }
         super.put(name, content);

@@ -4,10 +4,10 @@ import io.raftkv.command.LogPosition;
 import java.time.Instant;
 
 /** Creates catalog entries whose archives need not exist. */
-final class CatalogEntryFixtures {
+public final class CatalogEntryFixtures {
     private CatalogEntryFixtures() {}
 
-    static CatalogEntry of(
+    public static CatalogEntry of(
             BackupId id, Instant created, String cluster, String parent, BackupCheckResult verification) {
         return of(id, created, cluster, parent, verification, parent == null ? 10 : 20, 20);
     }
@@ -52,17 +52,17 @@ final class CatalogEntryFixtures {
     }
 
     /** Returns a verified full backup with a snapshot at index 10 and the log up to {@code last}. */
-    static CatalogEntry reaching(long last, Instant created) {
+    public static CatalogEntry reaching(long last, Instant created) {
         return spanning(10, last, created, null);
     }
 
     /** Returns a verified backup of the entries after one index and up to another. */
-    static CatalogEntry spanning(long after, long last, Instant created, String parent) {
+    public static CatalogEntry spanning(long after, long last, Instant created, String parent) {
         BackupCheckResult good = BackupCheckResult.good(created.toEpochMilli(), VerificationLevel.CONTENTS);
         return of(BackupId.of(created, 1), created, "one", parent, good, after, last);
     }
 
-    static CatalogEntry verified(Instant created, String parent) {
+    public static CatalogEntry verified(Instant created, String parent) {
         return of(
                 BackupId.of(created, 1),
                 created,
@@ -72,7 +72,7 @@ final class CatalogEntryFixtures {
     }
 
     /** Returns an archive of the entries after one index and up to another. */
-    static CatalogEntry sized(long after, long last, long bytes) {
+    public static CatalogEntry sized(long after, long last, long bytes) {
         BackupId id = BackupId.of(Instant.ofEpochSecond(last), 1);
         return new CatalogEntry(
                 id.value(),

@@ -59,7 +59,7 @@ final class DirectoryStorageTest extends RepositoryContract {
         publish(storage, "private.tar.gz");
 
         // The setgid bit alone does not share a repository: its marker file must also be group-writable.
-        Files.setAttribute(root.resolve(RepositoryMarker.FILE_NAME), "unix:mode", 0660);
+        Files.setAttribute(root.resolve(RepositoryStorage.MARKER), "unix:mode", 0660);
         publish(storage, "shared.tar.gz");
         storage.put("new/entry.json", new byte[1]);
 

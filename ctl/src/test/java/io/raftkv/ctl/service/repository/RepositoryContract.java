@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("seeded")
 public abstract class RepositoryContract extends RepositoryStorageContract {
-    static final Instant BEGUN = Instant.parse("2026-11-22T02:00:01Z");
+    protected static final Instant BEGUN = Instant.parse("2026-11-22T02:00:01Z");
     /** An upper bound on the number of storage changes in one backup or in the pruning of one chain. */
     private static final int CHANGES_MAX = 40;
 
@@ -54,7 +54,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
 
     private int pairs;
 
-    Repository init() throws Exception {
+    protected Repository init() throws Exception {
         RepositoryStorage storage = user();
         Repository.init(storage, Optional.empty(), Optional.empty(), BEGUN);
         return Repository.open(storage);
@@ -64,7 +64,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         return Repository.open(user());
     }
 
-    static RepositoryLock sharedLock(Repository repository) throws IOException {
+    protected static RepositoryLock sharedLock(Repository repository) throws IOException {
         return repository.lockShared("backup create", ignored -> {});
     }
 
@@ -89,7 +89,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
                 BEGUN);
     }
 
-    CatalogEntry backUp(Repository repository, Instant begun) throws IOException {
+    protected CatalogEntry backUp(Repository repository, Instant begun) throws IOException {
         try (RepositoryLock lock = sharedLock(repository);
                 IncomingBackup incoming = repository.begin(lock, begun, false, Optional.empty())) {
             return writeAndPublish(incoming);

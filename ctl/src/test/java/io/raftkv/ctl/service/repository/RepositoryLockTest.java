@@ -45,7 +45,7 @@ final class RepositoryLockTest {
     }
 
     private Path onlyLock() throws IOException {
-        List<StorageItem> locks = storage.list(RepositoryLock.DIRECTORY);
+        List<StorageItem> locks = storage.list(RepositoryStorage.LOCKS);
         assertThat(locks).hasSize(1);
         return directory.resolve("repo/locks").resolve(locks.get(0).name());
     }

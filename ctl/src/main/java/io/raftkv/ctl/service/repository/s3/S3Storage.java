@@ -58,7 +58,7 @@ public final class S3Storage implements RepositoryStorage {
     private static final int CREATE_ATTEMPTS_MAX = 6;
     private static final long BACK_OFF_MILLIS = 150;
     private static final String INCOMING = "incoming/";
-    private static final String LOCKS = "locks/";
+    private static final String LOCK_PREFIX = LOCKS + "/";
 
     private final S3Address address;
     private final String location;
@@ -140,14 +140,14 @@ public final class S3Storage implements RepositoryStorage {
         }
         String objects = address.bucket() + "/" + address.prefix();
         return Optional.of("each upload leaves delete markers in " + address.url()
-                + " that slow down later uploads; allow s3:DeleteObjectVersion on " + objects + LOCKS + "* and "
+                + " that slow down later uploads; allow s3:DeleteObjectVersion on " + objects + LOCK_PREFIX + "* and "
                 + objects + INCOMING + "* only, remove any default retention period from the bucket, and restart"
                 + " this command");
     }
 
     /** Returns whether the file is in a directory of {@link #create}, where its key may differ from its name. */
     private static boolean isTransient(String name) {
-        return name.startsWith(LOCKS) || name.startsWith(INCOMING);
+        return name.startsWith(LOCK_PREFIX) || name.startsWith(INCOMING);
     }
 
     private String key(String name) {
@@ -163,7 +163,7 @@ public final class S3Storage implements RepositoryStorage {
 
         DirectoryListing(String directory) throws IOException {
             this.name = directory.isEmpty() || directory.endsWith("/") ? directory : directory + "/";
-            BucketListing listing = firstListed.isEmpty() || name.equals(LOCKS)
+            BucketListing listing = firstListed.isEmpty() || name.equals(LOCK_PREFIX)
                     ? bucket.list(key(name))
                     : bucket.listAfter(key(name + BackupId.PREFIX), key(name + firstListed.get()));
             this.folders = listing.folders();
