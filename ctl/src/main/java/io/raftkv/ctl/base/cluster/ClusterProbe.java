@@ -53,11 +53,6 @@ public final class ClusterProbe {
     private final NodeAddressSelector addresses;
     private final Consumer<ClusterStatus> observer;
 
-    /** @param timeout the command's timeout */
-    public ClusterProbe(AgentClient client, Context context, Duration timeout) {
-        this(client, context, timeout, new NodeAddressSelector(), status -> {});
-    }
-
     /**
      * @param timeout the command's timeout
      * @param addresses records where each node responded

@@ -67,10 +67,6 @@ public final class Table {
     }
 
     /** Renders the table without trailing spaces. An empty table has only its header. */
-    public List<String> lines(boolean wide, Palette palette) {
-        return lines(new RenderOptions(wide, palette, Integer.MAX_VALUE));
-    }
-
     List<String> lines(RenderOptions renderOptions) {
         Palette palette = renderOptions.palette();
         int[] widths = new int[columns.size()];

@@ -110,11 +110,6 @@ public final class NodeCertificateProvisioner {
                 && !(hasAuthority() && authority().hasSigned(certificate.get()));
     }
 
-    /** Returns the CAs that a node trusts, in PEM format. */
-    public String trustedBy(NodeEntry node) {
-        return directoryOf(node).trustedPem();
-    }
-
     /**
      * Issues and installs a new certificate that keeps the previous certificate's names. Safe to repeat.
      *

@@ -6,7 +6,6 @@ import io.raftkv.api.Json;
 import io.raftkv.util.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 
 /**
  * Encodes a catalog entry as one line of JSON, followed by {@code sha256} and that line's digest. The format is
@@ -23,7 +22,7 @@ final class CatalogCodec {
         json.put("format_version", FORMAT_VERSION);
         json.setAll((ObjectNode) Json.mapper().valueToTree(entry));
         byte[] line = Json.bytes(json);
-        String text = new String(line, StandardCharsets.UTF_8) + "\n" + CHECKSUM_PREFIX + digest(line) + "\n";
+        String text = new String(line, StandardCharsets.UTF_8) + "\n" + CHECKSUM_PREFIX + Sha256.of(line) + "\n";
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
@@ -39,7 +38,7 @@ final class CatalogCodec {
             throw new CorruptCatalogException(name, "it is truncated");
         }
         byte[] line = text.substring(0, end).getBytes(StandardCharsets.UTF_8);
-        if (!text.substring(end + 1).equals(CHECKSUM_PREFIX + digest(line) + "\n")) {
+        if (!text.substring(end + 1).equals(CHECKSUM_PREFIX + Sha256.of(line) + "\n")) {
             throw new CorruptCatalogException(name, "its checksum does not match its content");
         }
         try {
@@ -55,9 +54,5 @@ final class CatalogCodec {
         } catch (IOException | IllegalArgumentException e) {
             throw new CorruptCatalogException(name, "it is not a catalog entry");
         }
-    }
-
-    private static String digest(byte[] line) {
-        return HexFormat.of().formatHex(Sha256.newDigest().digest(line));
     }
 }
