@@ -62,6 +62,16 @@ class TextFileReaderTest {
                 .hasMessageContaining("notes.gz: line 1 is not UTF-8");
     }
 
+    /** The file may hold a secret, which must not become another one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void shouldKeepInvisibleCharactersAfterTheByteOrderMark(String charset) throws IOException {
+        String secret = "\uFEFFa\u200Bb\u00A0c\uFFFD";
+
+        assertThat(TextFileReader.decode("secret", ("\uFEFF" + secret).getBytes(Charset.forName(charset))))
+                .isEqualTo(secret);
+    }
+
     @Test
     void shouldReadAnEmptyText() throws IOException {
         assertThat(TextFileReader.decode("empty", new byte[0])).isEmpty();
