@@ -418,7 +418,7 @@ public final class AgentClient implements Closeable {
      * @param jwt whether the name is a JWT subject ({@code sub})
      */
     public TokenChangeResponse revokeToken(String name, boolean jwt) {
-        String target = TOKENS_PATH + "?name=" + KeyUrlEncoder.encodeQuery(name) + (jwt ? "&jwt=true" : "");
+        String target = TOKENS_PATH + "?name=" + PercentEncoder.encodeQuery(name) + (jwt ? "&jwt=true" : "");
         return requestSender.json(
                 requestSender.send(new HttpCall("DELETE", target, withHeader(Map.of()), EMPTY_BODY), timeout),
                 TokenChangeResponse.class);
@@ -460,12 +460,13 @@ public final class AgentClient implements Closeable {
      * @param stale whether to read from the agent's local state, which works without a leader
      */
     public StoredEntry read(byte[] key, boolean stale) {
-        return readEntry(KeyUrlEncoder.encodePath(key) + (stale ? "?consistency=stale" : ""));
+        return readEntry(PercentEncoder.encodePath(key) + (stale ? "?consistency=stale" : ""));
     }
 
     /** Reads a key as of a revision in the revision history. */
     public StoredEntry readAt(byte[] key, long revision, boolean stale) {
-        return readEntry(KeyUrlEncoder.encodePath(key) + "?revision=" + revision + (stale ? "&consistency=stale" : ""));
+        return readEntry(
+                PercentEncoder.encodePath(key) + "?revision=" + revision + (stale ? "&consistency=stale" : ""));
     }
 
     private StoredEntry readEntry(String target) {
@@ -509,7 +510,7 @@ public final class AgentClient implements Closeable {
 
     /** Writes a key with flags and returns its new revision. Flags other than 0 require the Consul API. */
     public long put(byte[] key, byte[] value, WriteCondition condition, Optional<Duration> ttl, long flags) {
-        String target = KeyUrlEncoder.encodePath(key)
+        String target = PercentEncoder.encodePath(key)
                 + ttl.map(time -> "?ttl=" + KeyTtl.format(time)).orElse("");
         if (flags != 0) {
             target += (ttl.isPresent() ? "&" : "?") + "flags=" + KeyFlags.format(flags);
@@ -520,7 +521,7 @@ public final class AgentClient implements Closeable {
     /** Deletes a key. Succeeds even if the key is absent, unless the condition requires it to exist. */
     public void delete(byte[] key, WriteCondition condition) {
         requestSender.send(
-                new HttpCall("DELETE", KeyUrlEncoder.encodePath(key), condition.headers(), EMPTY_BODY), timeout);
+                new HttpCall("DELETE", PercentEncoder.encodePath(key), condition.headers(), EMPTY_BODY), timeout);
     }
 
     public KeysResponse keys(KeyQuery query) {
@@ -529,7 +530,7 @@ public final class AgentClient implements Closeable {
 
     /** Opens an export on an agent that has already responded, if possible. Returns empty if that fails. */
     public Optional<ExportStream> export(String prefix) {
-        HttpCall call = HttpCall.get("/export?prefix=" + KeyUrlEncoder.encodeQuery(prefix));
+        HttpCall call = HttpCall.get("/export?prefix=" + PercentEncoder.encodeQuery(prefix));
         Endpoint endpoint = endpoints.stream()
                 .filter(transport::hasIdleConnection)
                 .findFirst()

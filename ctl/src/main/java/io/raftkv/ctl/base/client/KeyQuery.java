@@ -47,10 +47,10 @@ public record KeyQuery(
 
     String target() {
         StringBuilder target = new StringBuilder("/keys?limit=").append(limit);
-        prefix.ifPresent(text -> target.append("&prefix=").append(KeyUrlEncoder.encodeQuery(text)));
-        start.ifPresent(text -> target.append("&start=").append(KeyUrlEncoder.encodeQuery(text)));
-        end.ifPresent(text -> target.append("&end=").append(KeyUrlEncoder.encodeQuery(text)));
-        cursor.ifPresent(text -> target.append("&cursor=").append(KeyUrlEncoder.encodeQuery(text)));
+        prefix.ifPresent(text -> target.append("&prefix=").append(PercentEncoder.encodeQuery(text)));
+        start.ifPresent(text -> target.append("&start=").append(PercentEncoder.encodeQuery(text)));
+        end.ifPresent(text -> target.append("&end=").append(PercentEncoder.encodeQuery(text)));
+        cursor.ifPresent(text -> target.append("&cursor=").append(PercentEncoder.encodeQuery(text)));
         if (reverse) {
             target.append("&reverse=true");
         }

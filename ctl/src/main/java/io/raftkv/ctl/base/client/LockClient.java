@@ -35,7 +35,7 @@ public final class LockClient {
 
     /** Creates a session and returns its ID. */
     public String open(Duration ttl, String name) {
-        return session("POST", "ttl=" + ttl.toMillis() + "ms&name=" + KeyUrlEncoder.encodeQuery(name))
+        return session("POST", "ttl=" + ttl.toMillis() + "ms&name=" + PercentEncoder.encodeQuery(name))
                 .session();
     }
 
@@ -112,7 +112,7 @@ public final class LockClient {
     }
 
     private static String path(String key) {
-        return KeyUrlEncoder.encodePath(key.getBytes(StandardCharsets.UTF_8));
+        return PercentEncoder.encodePath(key.getBytes(StandardCharsets.UTF_8));
     }
 
     /**

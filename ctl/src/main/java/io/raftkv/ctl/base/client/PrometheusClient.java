@@ -9,7 +9,6 @@ import io.raftkv.ctl.base.context.RepositoryAddress;
 import io.raftkv.ctl.base.output.CtlException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -98,13 +97,13 @@ public final class PrometheusClient implements Closeable {
 
     /** Runs an instant query. Each result has {@code metric} and {@code value}. */
     public List<JsonNode> query(String expression) {
-        String encoded = URLEncoder.encode(expression, StandardCharsets.UTF_8);
-        return items(data("/api/v1/query?query=" + encoded).path("result"));
+        return items(data("/api/v1/query?query=" + PercentEncoder.encodeQuery(expression))
+                .path("result"));
     }
 
     /** Runs a range query. Each result has {@code metric} and {@code values}. */
     public List<JsonNode> query(String expression, Instant since, Instant until, Duration step) {
-        return items(data("/api/v1/query_range?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8)
+        return items(data("/api/v1/query_range?query=" + PercentEncoder.encodeQuery(expression)
                         + "&start=" + since.getEpochSecond() + "&end=" + until.getEpochSecond() + "&step="
                         + step.toSeconds())
                 .path("result"));

@@ -21,7 +21,7 @@ public record RecordClient(AgentClient client) {
     public <T> Optional<SortedMap<String, ClusterRecord<T>>> list(String prefix, Class<T> type) {
         return ifSupported(() -> {
             SortedMap<String, ClusterRecord<T>> found = new TreeMap<>();
-            client.get(PATH + "?prefix=" + KeyUrlEncoder.encodeQuery(prefix), RecordsResponse.class)
+            client.get(PATH + "?prefix=" + PercentEncoder.encodeQuery(prefix), RecordsResponse.class)
                     .records()
                     .forEach((name, record) ->
                             record.as(type).ifPresent(typed -> found.put(name.substring(prefix.length()), typed)));
@@ -40,7 +40,7 @@ public record RecordClient(AgentClient client) {
     }
 
     private boolean change(String method, String name, byte[] body) {
-        return ifSupported(() -> client.change(method, PATH + "?name=" + KeyUrlEncoder.encodeQuery(name), body))
+        return ifSupported(() -> client.change(method, PATH + "?name=" + PercentEncoder.encodeQuery(name), body))
                 .isPresent();
     }
 

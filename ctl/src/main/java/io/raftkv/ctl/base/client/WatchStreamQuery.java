@@ -16,7 +16,7 @@ public record WatchStreamQuery(
 
     String target() {
         return "/watch?values=" + values
-                + (prefix.isEmpty() ? "" : "&prefix=" + KeyUrlEncoder.encodeQuery(prefix))
+                + (prefix.isEmpty() ? "" : "&prefix=" + PercentEncoder.encodeQuery(prefix))
                 + (after.isEmpty() ? "" : "&after=" + after.getAsLong())
                 + (initial ? "&initial=true" : "") + (previousValues ? "&previous_values=true" : "");
     }

@@ -2,6 +2,7 @@ package io.raftkv.ctl.service.repository.s3;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ValueParsers;
+import io.raftkv.ctl.base.client.PercentEncoder;
 import io.raftkv.ctl.base.context.RepositoryAddress;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanTime;
@@ -154,13 +155,9 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
                 .entrySet()
                 .removeIf(each -> FILES.contains(each.getKey()) && !Files.exists(Path.of(each.getValue())));
         String query = selfContained.entrySet().stream()
-                .map(each -> each.getKey() + "=" + encode(each.getValue()))
+                .map(each -> each.getKey() + "=" + PercentEncoder.encodeQuery(each.getValue()))
                 .collect(Collectors.joining("&"));
         return new RepositoryAddress(address.key() + (query.isEmpty() ? "" : "?" + query));
-    }
-
-    private static String encode(String value) {
-        return value.replace("%", "%25").replace("&", "%26").replace(" ", "%20");
     }
 
     /** Returns the URL without settings, in the AWS CLI's format. */
