@@ -2,6 +2,7 @@ package io.raftkv.ctl.promise;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.testing.CtlRun;
@@ -9,11 +10,10 @@ import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import java.io.IOException;
-import java.lang.module.ModuleDescriptor.Version;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,65 +31,124 @@ final class StoredFilesIT {
     private TestNode node;
     private Path home;
 
-    /** Earlier releases recorded no archive. Only the golden file tests of each format cover their files. */
-    static Stream<Path> archives() throws IOException {
-        return recordedSince("1.4.0", "files.tar.gz");
+    /** The parts of the scenario that not every release has recorded. */
+    private enum Part {
+        CONTEXTS,
+        NODE_HISTORY,
+        TTL,
+        CONSUL,
+        REVISIONS,
+        /** The restore's final backup, and its operation record in the cluster. */
+        FINAL_BACKUP
     }
 
-    static Stream<Path> fencedArchives() throws IOException {
-        return recordedSince("1.5.0", "fenced.tar.gz");
-    }
+    /** Releases that are not listed have recorded every part. */
+    private static final Map<String, Set<Part>> RECORDED_PARTS = Map.of(
+            "1.0.0", Set.of(Part.CONTEXTS),
+            "1.1.0", Set.of(Part.CONTEXTS),
+            "1.1.0+a8b5a7c4", Set.of(Part.CONTEXTS, Part.NODE_HISTORY, Part.TTL),
+            "1.2.0", Set.of(Part.CONTEXTS, Part.NODE_HISTORY, Part.TTL, Part.CONSUL),
+            "1.3.0", Set.of(Part.CONTEXTS, Part.NODE_HISTORY, Part.TTL, Part.CONSUL, Part.REVISIONS),
+            "1.4.0", Set.of(Part.NODE_HISTORY, Part.REVISIONS, Part.FINAL_BACKUP),
+            "1.5.0", Set.of(Part.NODE_HISTORY, Part.REVISIONS, Part.FINAL_BACKUP),
+            "1.6.0", Set.of(Part.NODE_HISTORY, Part.REVISIONS, Part.FINAL_BACKUP));
 
-    /** Returns the archive of every release from {@code firstRelease} on, and fails if a release lacks it. */
-    private static Stream<Path> recordedSince(String firstRelease, String name) throws IOException {
-        List<Path> archives = Promised.releases().stream()
-                .filter(release -> Promised.versionOf(release).compareTo(Version.parse(firstRelease)) >= 0)
-                .map(release -> release.resolve(name).toAbsolutePath())
-                .toList();
-        assertThat(archives)
-                .isNotEmpty()
-                .allSatisfy(archive -> assertThat(archive).isRegularFile());
-        return archives.stream();
+    static List<Path> releases() throws IOException {
+        return Promised.releases();
     }
 
     /**
-     * The archive contains a one-node cluster named playground, its encrypted repository, and raftkvctl's state. The
-     * release enabled the revision history and then ran these steps:
+     * The archive contains a one-node cluster named playground, its encrypted repository, and raftkvctl's contexts
+     * and state. The release enabled the revision history and the Consul API, put {@code with-ttl}, and then ran these steps:
      *
      * <ol>
      * <li>Put {@code in-full-backup}, and create a full backup.
      * <li>Put {@code in-incremental-backup}, and create an incremental backup.
      * <li>Put {@code in-final-backup=3}, and restore the latest backup. This key is now only in the final backup that
      * the restore created, and the restore retired the first branch of backups.
-     * <li>Put {@code in-snapshot}, and create the fourth backup and a snapshot.
+     * <li>Put {@code in-snapshot}, and create another backup and a snapshot.
      * <li>Put {@code in-wal}, and kill the node.
      * </ol>
      */
     @ParameterizedTest
-    @MethodSource("archives")
-    void shouldOpenEverythingThatAReleaseStored(Path archive) throws IOException {
+    @MethodSource("releases")
+    void shouldOpenEverythingThatAReleaseStored(Path release) throws IOException {
+        Set<Part> parts = RECORDED_PARTS.getOrDefault(release.getFileName().toString(), Set.of(Part.values()));
         home = cluster.home().toAbsolutePath();
-        cluster.shell("tar --extract --no-same-owner --file '" + archive + "' && mv node node1");
+        extract(release.resolve("files.tar.gz"));
+        cluster.shell("mv node node1 && mkdir .local && mv state .local/");
         startWithTheRecordedAddress();
 
-        assertThat(succeed("kv list -o name").outLines())
-                .containsExactly("in-full-backup", "in-incremental-backup", "in-snapshot", "in-wal");
-        assertThat(succeed("revisions status").out()).contains("is enabled");
-        assertThat(succeed("timeline --since 36500d").out())
-                .as("the node history and the event log")
-                .containsSubsequence("revisions enable", "completed", "the cluster was restored", "snapshot");
-        assertThat(succeed("op list").out()).as("the operation record").containsPattern("restore +playground +done");
-        Files.move(
-                home.resolve("state"),
-                Files.createDirectories(home.resolve(".local")).resolve("state"));
-        assertThat(succeed("op list --local").out()).as("the journal").containsPattern("restore +playground +done");
+        checkState(parts);
+        checkRecords(parts);
+        checkTimeline(release, parts);
+        checkRepository(parts);
+    }
 
+    private void checkState(Set<Part> parts) throws IOException {
+        assertThat(succeed("kv list in- -o name").outLines())
+                .containsExactly("in-full-backup", "in-incremental-backup", "in-snapshot", "in-wal");
+        assertThat(node.get("/keys/in-wal").text()).isEqualTo("5");
+        if (parts.contains(Part.TTL)) {
+            assertThat(node.get("/keys/with-ttl").headers()).containsKey("x-raftkv-expires-in");
+        }
+        if (parts.contains(Part.CONSUL)) {
+            assertThat(node.get("/v1/kv/in-snapshot?raw").text()).isEqualTo("4");
+        }
+        if (parts.contains(Part.REVISIONS)) {
+            assertThat(succeed("revisions status").out()).contains("is enabled");
+        }
+    }
+
+    private void checkRecords(Set<Part> parts) throws IOException {
+        assertThat(succeed("op list --local").out()).as("the journal").containsPattern("restore +playground +done");
+        assertThat(node.json("/admin/audit").findValuesAsText("action")).contains("POST /admin/snapshot");
+        if (parts.contains(Part.CONTEXTS)) {
+            assertThat(succeed("context list --config " + home.resolve("contexts.yaml"))
+                            .out())
+                    .contains("playground");
+        }
+        if (parts.contains(Part.FINAL_BACKUP)) {
+            cluster.shell("rm -r .local/state/raftkvctl/ops");
+            assertThat(succeed("op list").out())
+                    .as("the operation record")
+                    .containsPattern("restore +playground +done");
+        }
+    }
+
+    private void checkTimeline(Path release, Set<Part> parts) {
+        String timeline = succeed("timeline --since 36500d").out();
+        if (parts.contains(Part.NODE_HISTORY)) {
+            assertThat(timeline).as("the node history").contains("started with version " + Promised.versionOf(release));
+        }
+        if (parts.contains(Part.REVISIONS)) {
+            assertThat(timeline).as("the event log").containsSubsequence("revisions enable", "the cluster was restored");
+        }
+        if (parts.contains(Part.FINAL_BACKUP)) {
+            assertThat(timeline).containsSubsequence("completed", "the cluster was restored", "snapshot");
+        }
+    }
+
+    private void checkRepository(Set<Part> parts) throws IOException {
         String repository = " --repo " + home.resolve("repository");
         String withKey = repository + " --key-file " + home.resolve("backup.key");
-        assertThat(succeed("repo check --read-data" + withKey).out()).contains("4 backups, no problems");
-        assertThat(succeed("backup branch list" + repository).out()).containsSubsequence(" running ", " retired ");
-        succeed("restore keys in-final-backup --yes --backup " + finalBackup(repository) + withKey);
-        assertThat(node.get("/keys/in-final-backup").text()).isEqualTo("3");
+        int backups = parts.contains(Part.FINAL_BACKUP) ? 4 : 3;
+        assertThat(succeed("repo check --read-data" + withKey).out()).contains(backups + " backups, no problems");
+
+        JsonNode listed = Json.mapper()
+                .readTree(succeed("backup list -o json" + repository).out());
+        node.delete("in-incremental-backup");
+        String incremental = listed.findParent("parent").required("id").asText();
+        succeed("restore keys in-incremental-backup --yes --backup " + incremental + withKey);
+        assertThat(node.get("/keys/in-incremental-backup").text()).isEqualTo("2");
+
+        if (parts.contains(Part.FINAL_BACKUP)) {
+            assertThat(succeed("backup branch list" + repository).out()).containsSubsequence(" running ", " retired ");
+            String finalBackup =
+                    listed.findParent("final_before").required("id").asText();
+            succeed("restore keys in-final-backup --yes --backup " + finalBackup + withKey);
+            assertThat(node.get("/keys/in-final-backup").text()).isEqualTo("3");
+        }
     }
 
     /**
@@ -97,9 +156,9 @@ final class StoredFilesIT {
      * and then recovered quorum on node1 alone, which superseded node2.
      */
     @ParameterizedTest
-    @MethodSource("fencedArchives")
-    void shouldKeepTheFencesThatAReleaseStored(Path archive) throws IOException {
-        cluster.shell("tar --extract --no-same-owner --file '" + archive + "'");
+    @MethodSource("releases")
+    void shouldKeepTheFencesThatAReleaseStored(Path release) throws IOException {
+        extract(release.resolve("fenced.tar.gz"));
 
         TestNode superseded = cluster.newNode("node2").running(AGENT).start();
         TestNode removed = cluster.newNode("node3").running(AGENT).start();
@@ -125,12 +184,8 @@ final class StoredFilesIT {
         assertThat(node.logText()).doesNotContain("epoch opened");
     }
 
-    private String finalBackup(String repository) throws IOException {
-        return Json.mapper()
-                .readTree(succeed("backup list -o json" + repository).out())
-                .findParent("final_before")
-                .required("id")
-                .asText();
+    private void extract(Path archive) {
+        cluster.shell("tar --extract --no-same-owner --file '" + archive.toAbsolutePath() + "'");
     }
 
     private CtlRun succeed(String command) {
