@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Rotates the certificates of a cluster that uses TLS on both ports. One member initially runs version 1.0.0. */
+/** Rotates the certificates of a cluster that uses TLS on both ports. One member initially runs the latest release. */
 @Tag("weekly-processes")
 class CertificateRotationIT {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -59,7 +59,8 @@ class CertificateRotationIT {
         Http.trust(caBundle);
         TestNode node1 = withTls(cluster.newNode("node1").set("raft.bootstrap", "true"));
         TestNode node2 = withTls(cluster.joining("node2", node1));
-        TestNode node3 = withTls(cluster.joining("node3", node1)).running(ReleasedAgent.V1_0_0.program());
+        TestNode node3 = withTls(cluster.joining("node3", node1))
+                .running(ReleasedAgent.latest().program());
         List.of(node1, node2).forEach(node -> node.set("raft.tls.peer_name", MEMBER));
         cluster.startTogether();
 
@@ -88,8 +89,6 @@ class CertificateRotationIT {
                 assertThat(node.getServed("/keys/by-" + leader.id()).text()).isEqualTo("1");
             }
         }
-        assertThat(released.data().resolve("raft/tls.p12")).exists();
-        assertThat(currentVersion.data().resolve("raft/tls.p12")).doesNotExist();
     }
 
     private void shouldRejectUntrustedPeers(TestNode node) throws Exception {
@@ -176,7 +175,6 @@ class CertificateRotationIT {
         publish(upgraded, secondCa.member().pem(), secondCa.pem());
         upgraded.running(TestNode.binaries().resolve("raftkv-agent")).start();
         cluster.awaitReady(upgraded);
-        assertThat(upgraded.data().resolve("raft/tls.p12")).doesNotExist();
 
         makeLeader(upgraded);
         for (TestNode node : List.of(leader, follower)) {

@@ -3,7 +3,7 @@ package io.raftkv.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.disk.LocalDisk;
+import io.raftkv.command.FormatVersions;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
 import io.raftkv.it.cluster.TestCluster;
@@ -11,9 +11,9 @@ import io.raftkv.it.cluster.TestNode;
 import io.raftkv.it.cluster.TestResponse;
 import io.raftkv.it.cluster.Writer;
 import io.raftkv.released.ReleasedAgent;
-import io.raftkv.snapshot.PublishedSnapshot;
-import io.raftkv.snapshot.SnapshotStore;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests a cluster during an upgrade, when some members run version 1.0.0 and the others run the current version. */
+/** Tests clusters whose members run different versions. */
 @Tag("release-processes")
 class MixedVersionsIT {
     private static final Duration SOON = Duration.ofSeconds(90);
@@ -33,109 +33,93 @@ class MixedVersionsIT {
 
     @Test
     void shouldServeAndAdmitMembersOfBothVersionsWhicheverLeads() throws IOException {
+        Path released = ReleasedAgent.latest().program();
         cluster.configureNewNodes(node -> node.set("wal.segment_size", "256KiB").set("wal.compaction_margin", "0"));
-        TestNode old1 = cluster.newNode("node1").set("raft.bootstrap", "true").running(ReleasedAgent.V1_0_0.program());
-        cluster.joining("node2", old1).running(ReleasedAgent.V1_0_0.program());
-        cluster.startTogether();
+        TestNode old1 = cluster.newNode("node1").set("raft.bootstrap", "true").running(released);
+        cluster.awaitReady(old1.start());
+
         try (Writer writer = Writer.start(cluster, 2)) {
             writer.awaitMore(WRITES_PER_PHASE);
-            snapshot(cluster.awaitLeader());
-            TestNode new3 = cluster.joining("node3", old1).start();
+            snapshot(old1);
+            TestNode new2 = cluster.joining("node2", old1).start();
+            cluster.awaitVoters(2);
+
+            makeLeader(new2);
+            useEveryFormat(old1);
+            writer.awaitMore(WRITES_PER_PHASE);
+            snapshot(new2);
+            TestNode old3 = cluster.joining("node3", new2).running(released).start();
             cluster.awaitVoters(3);
 
-            makeLeader(new3);
+            makeLeader(old3);
+            assertThat(new2.put("brief?ttl=1s", "v").status()).isEqualTo(201);
+            Await.that("the key expires", SOON, () -> new2.get("/keys/brief").status() == 404);
             writer.awaitMore(WRITES_PER_PHASE);
-            snapshot(new3);
-            TestNode old4 = cluster.joining("node4", new3)
-                    .running(ReleasedAgent.V1_0_0.program())
-                    .start();
-            cluster.awaitVoters(4);
-
-            assertThat(new3.put("a?ttl=1h", "v").code()).isEqualTo("NOT_SUPPORTED");
-            assertThat(enableConsul(new3).text()).contains("node1, node2, node4 is too old for the Consul API");
-            makeLeader(old4);
-            assertThat(enableConsul(new3).text()).contains("node1, node2, node4 is too old for the Consul API");
-            assertThat(new3.post("/sessions", "").text()).contains("node1, node2, node4 is too old");
-            assertThat(old1.put("a?ttl=1h", "v").status()).isEqualTo(400);
-            writer.awaitMore(WRITES_PER_PHASE);
-            makeLeader(new3);
-            new3.kill9();
-            assertThat(cluster.awaitLeader()).isNotSameAs(new3);
-            writer.awaitMore(WRITES_PER_PHASE);
-            new3.start();
-            cluster.awaitReady(new3);
             writer.close();
-            writer.verify(old4);
-            writer.verify(new3);
+            writer.verify(old3);
+            writer.verify(new2);
         }
+
         requireSameState();
+        for (TestNode node : cluster.nodes()) {
+            assertThat(commandVersion(node)).as(node.id()).isEqualTo(FormatVersions.NESTING);
+            assertThat(node.getServed("/keys/lasting").headers()).containsKey("x-raftkv-expires-in");
+        }
     }
 
+    /** An operator's join request creates the record of a stopped old member, which is all that the leader knows of it. */
     @Test
-    void shouldPreventDowngradeOnlyAfterFirstTtlWriteOrEnablingConsulApi() throws IOException {
-        TestNode node = cluster.newNode("node1").set("raft.bootstrap", "true").running(ReleasedAgent.V1_0_0.program());
+    void shouldWriteNothingThatAnOldMemberCannotRead() throws IOException {
+        TestNode node = cluster.newNode("node1").set("raft.bootstrap", "true");
         cluster.awaitReady(node.start());
-        assertThat(node.put("permanent", "v").status()).isEqualTo(201);
-        node.terminate();
-        cluster.awaitReady(
-                node.running(TestNode.binaries().resolve("raftkv-agent")).start());
-        Await.that(
-                "the node has announced its supported formats",
-                SOON,
-                () -> node.get("/sessions").status() == 200);
+        TestNode stopped = cluster.newNode("old");
+        String join = """
+                {"node_id": "old", "addr": "%s", "http": "%s", "nonvoter": true, "version": "1.1.0", "auto": %%s}""".formatted(stopped.raftAddress(), stopped.url(""));
 
-        String lease = node.post("/admin/lease", "{\"holder\":\"ada\",\"operation\":\"rollback\"}")
-                .json()
-                .path("lease")
-                .asText();
-        assertThat(node.put("a?ttl=1h", "v").code()).isEqualTo("NOT_SUPPORTED");
-        assertThat(enableConsul(node).code()).isEqualTo("LEASE_HELD");
-        Http.send("DELETE", node.url("/admin/lease"), null, "X-Raftkv-Lease", lease);
-        assertThat(node.put("a?session=7", "v").code()).isEqualTo("SESSION_LOST");
-        assertThat(Http.send("PUT", node.url("/v1/session/create"), null).status())
-                .isEqualTo(501);
-        assertThat(writtenVersions(node)).containsOnly(1);
-
-        String session =
-                node.post("/sessions?ttl=10m", "").json().path("session").asText();
-        assertThat(node.put("a?ttl=1h", "v").status()).isEqualTo(201);
-        assertThat(node.put("lock?session=" + session, "v").status()).isEqualTo(201);
-
-        assertThat(writtenVersions(node)).containsOnly(2);
-        assertThat(node.json("/admin/audit").findValuesAsText("first_use")).hasSize(1);
-        cluster.joining("node2", node).running(ReleasedAgent.V1_0_0.program()).launch();
+        assertThat(node.post("/cluster/join", join.formatted(true)).text()).contains("upgrade to 1.6.0 first");
+        assertThat(node.post("/cluster/join", join.formatted(false)).status()).isEqualTo(200);
         cluster.awaitReady(node.kill9().start());
-        assertThat(node.getServed("/keys/a").headers()).containsKey("x-raftkv-expires-in");
-        assertThat(node.json("/sessions?session=" + session).path("keys")).hasToString("[\"lock\"]");
-        assertThat(node.get("/keys/permanent").text()).isEqualTo("v");
-        Await.that(
-                "the earlier version is refused", SOON, () -> node.logText().contains("this cluster writes version 2"));
 
-        assertThat(enableConsul(node).status()).isEqualTo(200);
-        assertThat(writtenVersions(node)).containsOnly(3);
-        cluster.joining("node3", node)
-                .running(ReleasedAgent.V1_1_0_WITH_SESSIONS.program())
-                .launch();
-        Await.that(
-                "a release without the Consul API is refused",
-                SOON,
-                () -> node.logText().contains("from version 1 to 2, but this cluster writes version 3"));
+        assertThat(node.put("permanent", "v").status()).isEqualTo(201);
+        for (TestResponse refused : List.of(
+                node.put("a?ttl=1h", "v"),
+                node.post("/sessions", ""),
+                Http.send("PUT", node.url("/admin/consul"), null),
+                Http.send("PUT", node.url("/admin/revisions"), null),
+                Http.send("DELETE", node.url("/admin/tokens?name=ada&jwt=true"), null))) {
+            assertThat(refused.code()).isEqualTo("NOT_SUPPORTED");
+            assertThat(refused.text()).contains("old runs raftkv-agent 1.1.0", "upgrade to 1.6.0 first");
+        }
+        assertThat(commandVersion(node)).isEqualTo(FormatVersions.INITIAL);
+
+        assertThat(node.post("/cluster/remove", "{\"node_id\": \"old\"}").status())
+                .isEqualTo(200);
+        assertThat(node.put("a?ttl=1h", "v").status()).isEqualTo(201);
     }
 
-    private static TestResponse enableConsul(TestNode node) throws IOException {
-        return Http.send("PUT", node.url("/admin/consul"), null);
+    /** Sends the first write of each format through a follower, which must then report that format. */
+    private static void useEveryFormat(TestNode follower) throws IOException {
+        assertThat(commandVersion(follower)).isEqualTo(FormatVersions.INITIAL);
+        assertThat(follower.put("lasting?ttl=1h", "v").status()).isEqualTo(201);
+        awaitCommandVersion(follower, FormatVersions.TTL);
+        assertThat(Http.send("PUT", follower.url("/admin/consul"), null).status())
+                .isEqualTo(200);
+        awaitCommandVersion(follower, FormatVersions.CONSUL);
+        byte[] nested = "{\"nested_transactions\": true}".getBytes(StandardCharsets.UTF_8);
+        assertThat(Http.send("PUT", follower.url("/admin/revisions"), nested)
+                        .json()
+                        .path("nested_transactions")
+                        .asBoolean())
+                .isTrue();
+        awaitCommandVersion(follower, FormatVersions.NESTING);
     }
 
-    /** Returns the command and snapshot format versions that the node reports, and the version of a new snapshot. */
-    private static List<Integer> writtenVersions(TestNode node) throws IOException {
-        snapshot(node);
-        JsonNode formats = node.json("/version").path("formats");
-        PublishedSnapshot newest =
-                new SnapshotStore(new LocalDisk(), node.data()).newest().orElseThrow();
-        return List.of(
-                formats.path("command").asInt(),
-                formats.path("snapshot").asInt(),
-                newest.manifest().formatVersion());
+    private static void awaitCommandVersion(TestNode node, int version) {
+        Await.that(node.id() + " reports the format " + version, SOON, () -> commandVersion(node) == version);
+    }
+
+    private static int commandVersion(TestNode node) throws IOException {
+        return node.json("/version").at("/formats/command").asInt();
     }
 
     private void makeLeader(TestNode successor) {

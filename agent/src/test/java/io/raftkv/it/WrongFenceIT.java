@@ -10,7 +10,6 @@ import io.raftkv.it.cluster.Http;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import io.raftkv.it.disk.DiskProbe;
-import io.raftkv.released.ReleasedAgent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -103,18 +102,6 @@ final class WrongFenceIT {
         assertThat(lagging.awaitExit()).isEqualTo(AgentExitCode.HUNG.value());
         assertThat(lagging.logTail()).contains("refuted", "cause=STOPPED");
         cluster.awaitReady(lagging.start());
-    }
-
-    @Test
-    @Tag("release-processes")
-    void shouldStayFencedAfterARollback() throws IOException {
-        TestNode lagging = fenceByMissedRemoval();
-        lagging.terminate();
-        cluster.node("node4").kill9();
-
-        lagging.running(ReleasedAgent.V1_5_0.program()).start();
-
-        assertThat(lagging.get("/keys/a").code()).isEqualTo("SUPERSEDED");
     }
 
     /** Returns a node that has missed node4's removal, and that can reach only a copy at node4's address. */

@@ -15,14 +15,6 @@ import org.opentest4j.TestAbortedException;
  * the end of the run.
  */
 public enum ReleasedAgent {
-    V1_0_0("1.0.0", "3b9aaa9c5ae436e38297baec620d86031de0c7f3"),
-    V1_1_0("1.1.0", "164228731547561806840e5d786835ffad562b6c"),
-    /** Reports 1.1.0, although it has tokens, sessions and history. */
-    V1_1_0_WITH_SESSIONS("1.1.0", "a8b5a7c43e004ea1e40d359e9305c3d48fbda710"),
-    V1_2_0("1.2.0", "90eefd4e4b848f65360054788fbcce9ff597751a"),
-    V1_3_0("1.3.0", "8fd44953b78b43a53fd549239b7db71546cadb2f"),
-    V1_4_0("1.4.0", "3f918393f4ff82d18740f103e13dbddcd432f5de"),
-    V1_5_0("1.5.0", "269d443fe3dfdf4b680d4b08e29b6550a0599893"),
     V1_6_0("1.6.0", "ca3ce046b5753d32954883f1b937ebefdf275d46");
 
     /** The build script's exit code if the release's commit is missing. */

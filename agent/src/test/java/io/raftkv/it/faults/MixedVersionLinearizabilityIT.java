@@ -30,32 +30,8 @@ class MixedVersionLinearizabilityIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldStayLinearizableWithTheLatestRelease() {
-        assertLinearizableWhicheverVersionLeads(ReleasedAgent.latest());
-    }
-
-    @Test
-    void shouldStayLinearizableWithAReleaseWithoutSpares() {
-        assertLinearizableWhicheverVersionLeads(ReleasedAgent.V1_4_0);
-    }
-
-    @Test
-    void shouldStayLinearizableWithAReleaseWithoutOperationRecords() {
-        assertLinearizableWhicheverVersionLeads(ReleasedAgent.V1_3_0);
-    }
-
-    @Test
-    void shouldStayLinearizableWithAReleaseWithoutTheEventLog() {
-        assertLinearizableWhicheverVersionLeads(ReleasedAgent.V1_2_0);
-    }
-
-    /** Version 1.1.0 neither accepts forwarded batches nor sends commit notifications. */
-    @Test
-    void shouldStayLinearizableWithAReleaseWithoutBatchForwarding() {
-        assertLinearizableWhicheverVersionLeads(ReleasedAgent.V1_1_0_WITH_SESSIONS);
-    }
-
-    private void assertLinearizableWhicheverVersionLeads(ReleasedAgent release) {
+    void shouldStayLinearizableWhicheverVersionLeads() {
+        ReleasedAgent release = ReleasedAgent.latest();
         Path released = release.program();
         Campaign.of("faults on mixed versions", 1, 5).forEachSeed(seed -> {
             cluster.configureNewNodes(node -> {
@@ -76,8 +52,7 @@ class MixedVersionLinearizabilityIT {
     private String injectFaults(ReleasedAgent release, NodeNetwork network, long seed) throws IOException {
         assertThat(cluster.node("node1").json("/version").path("version").asText())
                 .isEqualTo(release.version());
-        // A leader of version 1.1.0 does not step down when its disk stalls.
-        Nemesis nemesis = new Nemesis(cluster, network, seed, 0).without(Fault.STALL_LEADER_DISK);
+        Nemesis nemesis = new Nemesis(cluster, network, seed, 0);
         Operator operator = new Operator(cluster, new Random(seed));
         operator.transferLeadershipTo(cluster.node("node1"));
         nemesis.run(FAULTS_PER_LEADER);

@@ -43,7 +43,6 @@ final class Nemesis {
     private final Random random;
     private final Map<Fault, Integer> done = new EnumMap<>(Fault.class);
     private final List<Fault> deck = new ArrayList<>();
-    private final List<Fault> excluded = new ArrayList<>();
     private final long started = System.nanoTime();
     private Duration slowestHeal = Duration.ZERO;
 
@@ -57,12 +56,6 @@ final class Nemesis {
         for (int i = 0; i < skipped; i++) {
             draw();
         }
-    }
-
-    /** Leaves out these faults. */
-    Nemesis without(Fault... faults) {
-        excluded.addAll(List.of(faults));
-        return this;
     }
 
     /** Injects the faults, and returns a summary for the test report. */
@@ -84,7 +77,6 @@ final class Nemesis {
     private Fault draw() {
         if (deck.isEmpty()) {
             deck.addAll(List.of(Fault.values()));
-            deck.removeAll(excluded);
             Collections.shuffle(deck, random);
         }
         return deck.remove(deck.size() - 1);

@@ -3,7 +3,6 @@ package io.raftkv.ctl.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.released.ReleasedAgent;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,12 +19,6 @@ final class LabStartGuardIT {
     @Tag("weekly-hosts")
     void shouldKeepWaitingHostsStopped() throws Exception {
         verifyInterruptedRecoveryWith(Lab.built("raftkv-agent_*_amd64.deb"));
-    }
-
-    @Test
-    @Tag("release-hosts")
-    void shouldKeepWaitingHostsStoppedWithAnOlderPackage() throws Exception {
-        verifyInterruptedRecoveryWith(ReleasedAgent.V1_3_0.debianPackage()); // The last release without start guards.
     }
 
     @Test

@@ -4,7 +4,7 @@ import io.raftkv.ctl.RaftkvCtl;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that raftkvctl still has every command, option, environment variable and exit code of every release, as
+ * Checks that raftkvctl still has every command, option, environment variable and exit code of every supported release, as
  * recorded in {@code src/test/resources/promised}.
  */
 final class PromiseTest {

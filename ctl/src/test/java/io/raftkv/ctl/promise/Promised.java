@@ -2,6 +2,7 @@ package io.raftkv.ctl.promise;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.cluster.MinimumVersion;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
@@ -33,14 +34,16 @@ final class Promised {
     }
 
     /**
-     * Asserts that every recorded line of every release is still present, unless {@code corrected.txt} lists the line.
+     * Asserts that every recorded line of every supported release is still present, unless {@code corrected.txt} lists the line.
      *
-     * @param recording the name of a file that exists in every release's directory
+     * @param recording the name of a file that exists in the directory of every supported release
      */
     static void assertKept(String recording, Set<String> current) throws IOException {
         Set<String> promised = new TreeSet<>();
         for (Path release : releases()) {
-            promised.addAll(Files.readAllLines(release.resolve(recording)));
+            if (versionOf(release).compareTo(Version.parse(MinimumVersion.NUMBER)) >= 0) {
+                promised.addAll(Files.readAllLines(release.resolve(recording)));
+            }
         }
         Set<String> added = new TreeSet<>(current);
         added.removeAll(promised);

@@ -116,7 +116,7 @@ final class SharedBucketIT {
     }
 
     private ProcessBuilder oldCtl(String... arguments) {
-        ProcessBuilder builder = new ProcessBuilder(ReleasedAgent.V1_2_0.ctl().toString()).redirectErrorStream(true);
+        ProcessBuilder builder = new ProcessBuilder(ReleasedAgent.latest().ctl().toString()).redirectErrorStream(true);
         builder.command().addAll(List.of(arguments));
         builder.command().addAll(List.of("--repo", repository.location()));
         builder.environment().keySet().retainAll(Set.of("PATH", "JAVA_HOME"));

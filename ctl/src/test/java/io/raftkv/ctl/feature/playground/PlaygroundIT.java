@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
-import io.raftkv.released.ReleasedAgent;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -72,11 +71,11 @@ final class PlaygroundIT {
 
         assertThat(succeed("playground", "traffic", "--duration", "500ms").outLines())
                 .isNotEmpty();
-        assertThat(ctl("playground", "start", "--access", "open").code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(ctl("playground", "start", "--access", "unsecured").code()).isEqualTo(ExitCode.REFUSED);
     }
 
     @Test
-    void shouldRestrictHostNamesAndStillSupportAgentWithoutThatSetting() throws Exception {
+    void shouldRestrictHostNames() throws Exception {
         succeed("playground", "start", "--nodes", "1");
         Playground playground = Playground.find(home.resolve(".local/state/raftkvctl/playgrounds/playground"))
                 .orElseThrow();
@@ -87,14 +86,6 @@ final class PlaygroundIT {
                             .getBytes(StandardCharsets.US_ASCII));
             assertThat(page.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("HTTP/1.1 403");
         }
-        PlaygroundAgentInstaller software = new PlaygroundAgentInstaller(playground, node);
-        String old = ReleasedAgent.V1_0_0.program().toString();
-
-        assertThat(software.inspect(old).problems()).isEmpty();
-        software.install(old, Duration.ZERO);
-
-        assertThat(software.validate(playground.filesOf(node).config().toString()))
-                .isEmpty();
     }
 
     @Test
@@ -109,17 +100,6 @@ final class PlaygroundIT {
         new PlaygroundAgentInstaller(playground, node).install("/bin/false", Duration.ZERO);
 
         assertThat(config).hasContent(restricted);
-    }
-
-    @Test
-    void shouldRefuseSecuredModeWhenAgentIsTooOld() {
-        CtlRun run = CtlRun.with(home)
-                .environment("RAFTKV_AGENT", ReleasedAgent.V1_0_0.program().toString())
-                .run("playground", "start", "--access", "closed");
-
-        assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("1.0.0 is too old");
-        assertThat(home.resolve(".local/state/raftkvctl/playgrounds")).doesNotExist();
     }
 
     @Test

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 @Tag("seeded")
 final class RollingUpgradeIT {
-    private static final ReleasedAgent OLDEST = ReleasedAgent.V1_0_0;
+    private static final ReleasedAgent RELEASE = ReleasedAgent.latest();
     private static final int KILL_INTERVAL_MAX = 3;
     /** One journal record for the start, and two for the step of each of three nodes. */
     private static final int RECORDS_OF_AN_UPGRADE = 7;
@@ -49,11 +49,11 @@ final class RollingUpgradeIT {
     private Random random;
     private KillableCtl program;
 
-    private void startPlayground(ReleasedAgent release) {
+    private void startPlayground() {
         long seed = Campaign.of("upgrade killed", 1, 1).firstSeed();
         System.out.println("upgrade to be interrupted, seed " + seed);
         random = new Random(seed);
-        program = new KillableCtl(home, random, release.program());
+        program = new KillableCtl(home, random, RELEASE.program());
         program.succeed("playground", "start", "--nodes", "3");
     }
 
@@ -66,7 +66,7 @@ final class RollingUpgradeIT {
 
     @Test
     void shouldUpgradeLatestReleaseAndRollBackWithoutClientErrors() throws Exception {
-        upgradeAndRollBack(ReleasedAgent.latest());
+        upgradeAndRollBack();
 
         requireRefusalForAddressesWithoutAHost();
     }
@@ -90,31 +90,19 @@ final class RollingUpgradeIT {
                 .doesNotContain("node3");
     }
 
-    @Test
-    @Tag("release-processes")
-    void shouldUpgradeOldestReleaseAndRollBackWithoutClientErrors() throws Exception {
-        upgradeAndRollBack(OLDEST);
-    }
-
-    @Test
-    @Tag("release-processes")
-    void shouldUpgradeTheLastReleaseWithoutSessionsAndRollBack() throws Exception {
-        upgradeAndRollBack(ReleasedAgent.V1_1_0);
-    }
-
-    private void upgradeAndRollBack(ReleasedAgent release) throws Exception {
-        startPlayground(release);
+    private void upgradeAndRollBack() throws Exception {
+        startPlayground();
         Map<String, String> agents = program.agents();
         try (ContinuousWriter writer = ContinuousWriter.start(List.copyOf(agents.values()));
                 VerifiedClients clients =
                         VerifiedClients.start(servers(agents), VerifiedClients.QUIET, random.nextLong())) {
             int kills = upgradeKilledAndResumed();
-            assertThat(versions()).doesNotContain(release.version()).hasSize(1);
+            assertThat(versions()).doesNotContain(RELEASE.version()).hasSize(1);
             requireNothingLost(writer);
 
             program.succeed("upgrade", "rollback", "--context", "playground", "--yes");
 
-            assertThat(versions()).containsExactly(release.version());
+            assertThat(versions()).containsExactly(RELEASE.version());
             requireNothingLost(writer);
             System.out.println("upgrade killed " + kills + " times and rolled back: "
                     + writer.acknowledged().size() + " writes, longest gap " + writer.longestGapMillis() + " ms");
@@ -130,14 +118,11 @@ final class RollingUpgradeIT {
                 .toList();
     }
 
-    /**
-     * Kills a random node, which may be upgraded, upgrading or still waiting. Clients also use watches and locks as
-     * soon as the nodes support them.
-     */
+    /** Kills a random node, which may be upgraded, upgrading or still waiting. Clients also use watches and locks. */
     @Test
     @Tag("weekly-processes")
     void shouldResumeUpgradeAfterCrashedNodeRecovers() throws Exception {
-        startPlayground(OLDEST);
+        startPlayground();
         Map<String, String> agents = program.agents();
         String victim = List.copyOf(agents.keySet()).get(random.nextInt(agents.size()));
         // The first step must have begun, because an upgrade that has changed nothing ends and cannot be resumed.
@@ -157,7 +142,7 @@ final class RollingUpgradeIT {
             program.ctl("playground", "start", victim); // the upgrade may have started it
             program.succeed("op", "resume", id);
 
-            assertThat(versions()).doesNotContain(OLDEST.version()).hasSize(1);
+            assertThat(versions()).doesNotContain(RELEASE.version()).hasSize(1);
             requireNothingLost(writer);
             assertThat(writer.failures())
                     .as("writes that the dead node had not answered yet")
@@ -187,22 +172,19 @@ final class RollingUpgradeIT {
     @Test
     @Tag("weekly-processes")
     void shouldRollBackNodeThatIsUnhealthyWithNewBinary() throws Exception {
-        startPlayground(OLDEST);
-        CtlRun plan = program.succeed(
-                "upgrade", "plan", "--package", KillableCtl.AGENT.toString(), "--context", "playground", "node2");
-        assertThat(plan.out()).contains("rollback becomes impossible once a client uses a TTL or a session");
+        startPlayground();
 
         CtlRun exiting = program.ctl(upgrade(build("exit 1"), "node2"));
         assertThat(exiting.code()).as(exiting.err()).isEqualTo(ExitCode.ROLLED_BACK);
         assertThat(exiting.err()).contains("node2 was unhealthy", "and was rolled back");
-        assertThat(versions()).containsExactly(OLDEST.version());
+        assertThat(versions()).containsExactly(RELEASE.version());
         program.succeed("upgrade", "rollback", "--context", "playground", "--yes");
 
         CtlRun loggingErrors =
                 program.ctl(upgrade(build("echo \"$(date -u -d '1 minute' +%FT%T.000Z) ERROR  it hurts\""), "node2"));
         assertThat(loggingErrors.code()).as(loggingErrors.err()).isEqualTo(ExitCode.ROLLED_BACK);
         assertThat(loggingErrors.err()).contains("has logged an error since it started", "it hurts");
-        assertThat(versions()).containsExactly(OLDEST.version());
+        assertThat(versions()).containsExactly(RELEASE.version());
         program.succeed("upgrade", "rollback", "--context", "playground", "--yes");
 
         assertThat(program.succeed("op", "list", "--unfinished", "-o", "name").out())

@@ -5,26 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.ctl.base.context.Context;
-import io.raftkv.ctl.base.context.ContextStore;
-import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.testing.Await;
-import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.ctl.testing.ProjectVersion;
 import io.raftkv.ctl.testing.RelabeledAgent;
 import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
-import io.raftkv.it.cluster.Http;
 import io.raftkv.released.ReleasedAgent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,79 +60,27 @@ final class SecuredUpgradeIT {
         assertJobKeptItsLock();
     }
 
-    /**
-     * This release reports 1.1.0, a version without tokens or locks, so only its announced formats permit the rollback.
-     */
     @Test
     @Tag("release-processes")
-    void shouldUpgradeReleaseWithSessionsAndRollBackUntilConsulApiIsEnabled() throws Exception {
-        startClusterAndJob(ReleasedAgent.V1_1_0_WITH_SESSIONS.program());
+    void shouldRollBackToTheLatestReleaseAfterTheFormatsWereRaised() throws Exception {
+        startClusterAndJob(ReleasedAgent.latest().program());
 
-        assertThat(upgrade().out()).contains("rollback becomes impossible once the Consul API is enabled");
+        program.succeed("upgrade", "run", "--package", KillableCtl.AGENT.toString(), "--no-backup", "--yes");
         assertThat(versions()).containsOnly(ProjectVersion.CURRENT);
+        program.succeed("consul", "enable", "--yes");
+        program.succeed("revisions", "enable", "--yes");
         program.succeed("kv", "put", "upgraded", "yes", "--ttl", "1h");
-        sendConsulRequestsWhileDisabled();
 
         program.succeed("upgrade", "rollback", "--yes");
-        assertThat(versions()).containsOnly("1.1.0");
+        assertThat(versions()).containsOnly(ReleasedAgent.latest().version());
         assertThat(program.succeed("kv", "get", "upgraded").out()).startsWith("yes");
-
-        upgrade("node1", "node2");
-        for (String url : program.agents().values()) {
-            assertRefused(
-                    "node3 is too old for the Consul API",
-                    "consul",
-                    "enable",
-                    "--yes",
-                    "--context",
-                    "playground",
-                    "--endpoints",
-                    url);
-        }
-        upgrade("node3");
-        program.succeed("consul", "enable", "--yes");
-        assertRefused("the Consul API has been enabled", "upgrade", "rollback", "--yes");
         assertJobKeptItsLock();
-    }
-
-    private CtlRun upgrade(String... nodes) {
-        return program.succeed(Stream.concat(
-                        Stream.of("upgrade", "run", "--package", KillableCtl.AGENT.toString(), "--no-backup", "--yes"),
-                        Stream.of(nodes))
-                .toArray(String[]::new));
-    }
-
-    private void assertRefused(String reason, String... command) {
-        CtlRun run = program.ctl(command);
-        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains(reason);
-    }
-
-    /** Also deletes a key and takes snapshots, which would use the new format if the API were enabled. */
-    private void sendConsulRequestsWhileDisabled() throws IOException {
-        Context context = ContextStore.open(
-                        Optional.empty(), Map.of("XDG_CONFIG_HOME", home + "/config", "HOME", home.toString()))
-                .require("playground");
-        Http.trust(context.tls().ca().orElseThrow());
-        String bearer = "Bearer " + GlobalOptions.readToken(context.tokenFile().orElseThrow());
-        program.succeed("kv", "put", "deleted", "v");
-        program.succeed("kv", "delete", "deleted", "--yes");
-        for (String url : context.endpoints()) {
-            for (String target : List.of("/v1/kv/a?flags=1", "/v1/session/create", "/v1/txn")) {
-                assertThat(Http.send("PUT", url + target, null, "Authorization", bearer)
-                                .status())
-                        .isEqualTo(501);
-            }
-            assertThat(Http.send("POST", url + "/admin/snapshot", null, "Authorization", bearer)
-                            .status())
-                    .isEqualTo(200);
-        }
     }
 
     /** The job runs until its standard input is closed. */
     private void startClusterAndJob(Path agent) throws Exception {
         program = new KillableCtl(home, new Random(0), agent);
-        program.succeed("playground", "start", "--access", "closed");
+        program.succeed("playground", "start", "--access", "secured");
         program.succeed("context", "use", "playground");
         job = program.start("lock", "job", "--", "sh", "-c", "touch started; cat");
         Await.that(
