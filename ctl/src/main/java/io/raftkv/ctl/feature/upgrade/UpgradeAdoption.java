@@ -60,7 +60,6 @@ record UpgradeAdoption(Context context, Cluster cluster, Optional<AgentPackage> 
                 upgrade.oneWay() == null
                         ? null
                         : "NO ROLLBACK: the previous version cannot read what the new version writes",
-                upgrade.onRequest(),
                 upgrade.rollback());
     }
 

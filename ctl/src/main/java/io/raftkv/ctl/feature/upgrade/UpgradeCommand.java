@@ -84,6 +84,7 @@ public final class UpgradeCommand extends GroupCommand {
         protected ExitCode run(Invocation invocation) throws IOException {
             AgentPackage agent = subject.agent();
             ClusterStatus status = invocation.clusterProbe().collect();
+            UpgradePreflight.requireSupported(status);
             RollingUpdatePlan rolling = planRestarts(invocation, status, subject.nodes);
             UpgradePreflightResult checked =
                     new UpgradePreflight(invocation, status).checkPackage(rolling.ids(), agent);
@@ -135,6 +136,7 @@ public final class UpgradeCommand extends GroupCommand {
         protected Change prepare(Invocation invocation) throws IOException {
             AgentPackage agent = subject.agent();
             ClusterStatus status = invocation.clusterProbe().collect();
+            UpgradePreflight.requireSupported(status);
             Adoption adoption =
                     new UpgradeAdoption(invocation.context(), invocation.cluster(), Optional.of(agent), subject.nodes);
             return Change.takeOverOr(
@@ -161,8 +163,7 @@ public final class UpgradeCommand extends GroupCommand {
                 "If an upgrade is unfinished, the command rolls back every node"
                         + " that the upgrade changed, as 'raftkvctl op abort' does. In that case, NODE arguments are"
                         + " rejected with exit code 6.",
-                "Exits with code 6 if the previous version cannot read the current data. Version 1.1"
-                        + " cannot read the data once a TTL or a session has been used, or the Consul API is enabled."
+                "Exits with code 6 if the previous version is older than 1.6.0, or cannot read the current data."
             },
             footer = {"raftkvctl upgrade rollback --dry-run", "raftkvctl upgrade rollback"})
     static final class UpgradeRollbackCommand extends ChangeCommand {
@@ -232,7 +233,6 @@ public final class UpgradeCommand extends GroupCommand {
             UpgradeOperation kind = new UpgradeOperation(invocation);
             LockedOperation open = hold(operationRunner.store().open(id, invocation::warn));
             new OperationTakeover(invocation).reclaim(open, true);
-            kind.requireRollbackPossible(open.operation());
             Plan plan = new Plan(
                     "Roll back " + id + ": " + open.operation().begun().title(),
                     List.of("reinstall the previous version on each upgraded node, in reverse order"),

@@ -4,7 +4,6 @@ import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -24,7 +23,6 @@ import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 
@@ -45,20 +43,14 @@ public final class UpgradeOperation extends OperationKind<UpgradeParameters> {
         this.invocation = invocation;
     }
 
-    /**
-     * The result of an upgrade.
-     *
-     * @param wayBack a warning about client actions that will prevent a rollback, or {@code null} if there are none
-     */
     private record UpgradeResult(
-            String cluster, List<String> nodes, String version, String revision, long durationMs, String wayBack) {}
+            String cluster, List<String> nodes, String version, String revision, long durationMs) {}
 
     Procedure procedure(RollingUpdatePlan rolling, UpgradePreflightResult checked) {
         UpgradeParameters parameters = new UpgradeParameters(
                 rolling.toJson(),
                 checked.exchanges(),
                 checked.oneWay().orElse(null),
-                checked.onRequest(),
                 checked.rollback() ? Boolean.TRUE : null);
         return procedure(parameters, checked.exceptions());
     }
@@ -78,7 +70,6 @@ public final class UpgradeOperation extends OperationKind<UpgradeParameters> {
         } else {
             consequences.add(parameters.oneWay());
         }
-        parameters.rollbackWarning().ifPresent(consequences::add);
         return new Procedure(
                 NAME,
                 title(rolling, parameters.exchanges().get(0)),
@@ -115,27 +106,6 @@ public final class UpgradeOperation extends OperationKind<UpgradeParameters> {
         return parameters.rolling().lease();
     }
 
-    /**
-     * Checks that rollback is still possible. Once all nodes run the new version and the lease has expired, a client
-     * can make an unfinished upgrade irreversible.
-     */
-    @Override
-    public void requireRollbackPossible(Operation operation) {
-        UpgradeParameters parameters = parameters(operation);
-        if (parameters.onRequest().isEmpty()) {
-            return;
-        }
-        for (NodeStatus node : invocation.clusterProbe().collect().members()) {
-            if (node.isUp()) {
-                DowngradeBarrier.requireNone(
-                        node.id(),
-                        invocation.client().at(node.http()).version(),
-                        parameters::previousCanRead,
-                        "the previous version");
-            }
-        }
-    }
-
     @Override
     public void cleanUp(Operation ended) {
         parameters(ended).exchanges().forEach(each -> software(each.node()).prune());
@@ -147,15 +117,9 @@ public final class UpgradeOperation extends OperationKind<UpgradeParameters> {
         RollingUpdatePlan rolling = parameters.rolling();
         BinaryReplacement first = parameters.exchanges().get(0);
         long millis = Math.max(0, done.lastMillis() - done.begun().atMillis());
-        CommandReport report = CommandReport.of(
+        return CommandReport.of(
                         "Upgraded",
-                        new UpgradeResult(
-                                rolling.cluster(),
-                                rolling.ids(),
-                                first.version(),
-                                first.revision(),
-                                millis,
-                                parameters.rollbackWarning().orElse(null)))
+                        new UpgradeResult(rolling.cluster(), rolling.ids(), first.version(), first.revision(), millis))
                 .line(
                         String.join(", ", rolling.ids()),
                         " of ",
@@ -163,8 +127,6 @@ public final class UpgradeOperation extends OperationKind<UpgradeParameters> {
                         " run raftkv-agent " + first.version() + " (" + first.revision() + ")  ",
                         HumanDuration.format(Duration.ofMillis(millis)))
                 .names(rolling.ids());
-        parameters.rollbackWarning().ifPresent(warning -> report.wrappedLine(0, warning));
-        return report;
     }
 
     private AgentInstaller software(String node) {
@@ -195,7 +157,7 @@ public final class UpgradeOperation extends OperationKind<UpgradeParameters> {
 
         @Override
         public void prepare(String node) {
-            requireReadable(node, parameters.of(node).to());
+            requireSupported(node, parameters.of(node).to());
             software(node).awaitPackageManager(parameters.of(node).to(), PACKAGE_LOCK_TIMEOUT);
         }
 
@@ -212,7 +174,7 @@ public final class UpgradeOperation extends OperationKind<UpgradeParameters> {
         @Override
         public void prepareRollback(String node) {
             try {
-                requireReadable(node, parameters.of(node).from());
+                requireSupported(node, parameters.of(node).from());
             } catch (HostException broken) {
                 // A node that is down loses nothing, because an agent does not open formats that it cannot read.
                 if (invocation
@@ -233,24 +195,10 @@ public final class UpgradeOperation extends OperationKind<UpgradeParameters> {
             }
         }
 
-        /**
-         * Checks the formats again before the node is stopped, because a client may have raised them since the plan was
-         * made. For a node that is down, another member reports the features that the cluster uses.
-         */
-        private void requireReadable(String node, String checksum) {
-            AgentBinaryInfo next = software(node).inspect(checksum).program();
-            List<NodeStatus> up = invocation.cluster().status().members().stream()
-                    .filter(NodeStatus::isUp)
-                    .toList();
-            Optional<NodeStatus> own =
-                    up.stream().filter(member -> member.id().equals(node)).findFirst();
-            if (own.isPresent()) {
-                UpgradePreflight.compareFormats(
-                        node, invocation.agentOf(own.get()).version(), next, new HashMap<>());
-            } else if (!up.isEmpty()) {
-                DowngradeBarrier.requireNone(
-                        node, invocation.agentOf(up.get(0)).version(), next::canRead, "raftkv-agent " + next.version());
-            }
+        /** Runs the binary before the node is stopped. A resumed operation may have been planned by another version. */
+        private void requireSupported(String node, String checksum) {
+            UpgradePreflight.requireSupported(
+                    node, software(node).inspect(checksum).program());
         }
 
         @Override

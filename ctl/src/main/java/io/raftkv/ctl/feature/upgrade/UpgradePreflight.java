@@ -3,8 +3,7 @@ package io.raftkv.ctl.feature.upgrade;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.access.TokenApi;
-import io.raftkv.api.cluster.PlacementRecords;
+import io.raftkv.api.cluster.MinimumVersion;
 import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.ctl.base.cluster.AgentVersions;
@@ -29,9 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /**
  * Checks, before any node is stopped, that another agent version would start on every node with that node's
@@ -48,6 +45,30 @@ final class UpgradePreflight {
         this.invocation = invocation;
         this.status = status;
         this.addresses = new ListenAddressCheck(invocation);
+    }
+
+    /** Refuses a cluster with a member that is older than the {@link MinimumVersion}. */
+    static void requireSupported(ClusterStatus status) {
+        for (NodeStatus member : status.members()) {
+            if (AgentVersions.isOlder(member.version(), MinimumVersion.NUMBER)) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        member.id() + " runs raftkv-agent " + member.version()
+                                + ", which is too old; nothing was changed",
+                        MinimumVersion.REMEDY + ", with raftkvctl " + MinimumVersion.NUMBER);
+            }
+        }
+    }
+
+    /** Refuses to install a binary that is older than the {@link MinimumVersion}. */
+    static void requireSupported(String node, AgentBinaryInfo binary) {
+        if (!MinimumVersion.isMetBy(binary.formats())) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node + " would run raftkv-agent " + binary.version() + ", which is too old",
+                    "to go back further, first roll every node back to " + MinimumVersion.NUMBER
+                            + ", and then use raftkvctl " + MinimumVersion.NUMBER);
+        }
     }
 
     /** Copies the package to the nodes and checks its binary on each. */
@@ -134,10 +155,9 @@ final class UpgradePreflight {
             List<String> nodes, String progressLabel, Function<String, String> target, boolean rollback) {
         List<BinaryReplacement> exchanges;
         Map<String, String> unreadable = new ConcurrentSkipListMap<>();
-        Map<String, Integer> onRequest = new ConcurrentSkipListMap<>();
         try (ProgressBar progress = invocation.output().waiting(progressLabel)) {
             exchanges = Parallel.map(nodes, node -> {
-                BinaryReplacement binaryReplacement = check(node, target, unreadable, onRequest);
+                BinaryReplacement binaryReplacement = check(node, target, unreadable);
                 progress.note(node + " is ready");
                 return binaryReplacement;
             });
@@ -147,7 +167,7 @@ final class UpgradePreflight {
                 ? Optional.empty()
                 : Optional.of("NO ROLLBACK: once the new version has written data on a node, the previous"
                         + " version cannot read the node's " + String.join(", ", unreadable.values()));
-        return new UpgradePreflightResult(exchanges, oneWay, onRequest, exceptions(exchanges), rollback);
+        return new UpgradePreflightResult(exchanges, oneWay, exceptions(exchanges), rollback);
     }
 
     private List<String> exceptions(List<BinaryReplacement> exchanges) {
@@ -169,11 +189,7 @@ final class UpgradePreflight {
         return invocation.hosts().service(invocation.node(node)).software();
     }
 
-    private BinaryReplacement check(
-            String node,
-            Function<String, String> target,
-            Map<String, String> unreadable,
-            Map<String, Integer> onRequest) {
+    private BinaryReplacement check(String node, Function<String, String> target, Map<String, String> unreadable) {
         AgentInstaller agentInstallation = software(node);
         String from = installed(node)
                 .orElseThrow(() -> new CtlException(
@@ -191,6 +207,7 @@ final class UpgradePreflight {
         agentInstallation.saveForRollback();
         AgentBinaryReport report = agentInstallation.inspect(to);
         AgentBinaryInfo program = report.program();
+        requireSupported(node, program);
         // The check of the addresses fails later, with the remedy for all nodes.
         if (liveNode.stream().allMatch(live -> addresses.passes(live, program.version()))
                 && !report.problems().isEmpty()) {
@@ -203,10 +220,6 @@ final class UpgradePreflight {
         Optional<VersionResponse> running =
                 liveNode.map(each -> invocation.client().at(each.http()).version());
         running.ifPresent(current -> compareFormats(node, current, program, unreadable));
-        if (!from.equals(to) && !program.onRequest().isEmpty()) {
-            firstUnreadable(program, readableBy(agentInstallation, from))
-                    .forEach((format, version) -> onRequest.merge(format, version, Math::min));
-        }
         return new BinaryReplacement(
                 node,
                 from,
@@ -216,46 +229,15 @@ final class UpgradePreflight {
                 program.revision());
     }
 
-    /** Queries the binary itself, because a running agent reports only the formats that it writes. */
-    private static BiPredicate<String, Integer> readableBy(AgentInstaller agentInstallation, String mark) {
-        try {
-            return agentInstallation.inspect(mark).program()::canRead;
-        } catch (HostException broken) {
-            // The upgrade may be the fix for a broken binary, so continue, but do not assume that rollback will work.
-            return (format, version) -> false;
-        }
-    }
-
-    /** Returns, for each format, the first version that {@code next} writes on request and that is not readable. */
-    static Map<String, Integer> firstUnreadable(AgentBinaryInfo next, BiPredicate<String, Integer> canRead) {
-        Map<String, Integer> first = new TreeMap<>();
-        next.onRequest()
-                .forEach((format, newest) -> IntStream.rangeClosed(
-                                next.formats().getOrDefault(format, 0) + 1, newest)
-                        .filter(version -> !canRead.test(format, version))
-                        .findFirst()
-                        .ifPresent(version -> first.put(format, version)));
-        return first;
-    }
-
     static void compareFormats(
             String node, VersionResponse current, AgentBinaryInfo next, Map<String, String> unreadable) {
-        // Check this first, so that the operator does not revoke all tokens for a downgrade that is impossible anyway.
-        DowngradeBarrier.requireNone(node, current, next::canRead, "raftkv-agent " + next.version());
         current.formats().forEach((format, written) -> {
             if (!next.canRead(format, written)) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         node + " writes version " + written + " of the format '" + format + "', which raftkv-agent "
                                 + next.version() + " cannot read",
-                        switch (format) {
-                            case TokenApi.FORMAT ->
-                                "that version does not support tokens: run raftkvctl token list, then token revoke for each token (runbook page access)";
-                            case PlacementRecords.FORMAT ->
-                                "that version cannot finish the current swap of a voter; first: raftkvctl wait --for=healthy";
-                            default ->
-                                "use an intermediate version, or restore a backup with the target version (runbook page restore)";
-                        });
+                        "use an intermediate version, or restore a backup with the target version (runbook page restore)");
             }
             int writes = next.formats().get(format);
             if (writes > written) {

@@ -1,7 +1,6 @@
 package io.raftkv.ctl.feature.upgrade;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -9,19 +8,12 @@ import java.util.Optional;
  *
  * @param oneWay a description of the data that the installed versions could no longer read, or empty if rollback
  *     remains possible
- * @param onRequest for each format, the first version that an installed binary cannot read and that the new binary
- *     writes once a client uses the corresponding feature
  * @param exceptions the exceptions to the hosts' policies, each with the affected nodes
  * @param rollback whether the nodes return to their previous binaries
  */
 record UpgradePreflightResult(
-        List<BinaryReplacement> exchanges,
-        Optional<String> oneWay,
-        Map<String, Integer> onRequest,
-        List<String> exceptions,
-        boolean rollback) {
+        List<BinaryReplacement> exchanges, Optional<String> oneWay, List<String> exceptions, boolean rollback) {
     UpgradePreflightResult {
-        onRequest = Map.copyOf(onRequest);
         exceptions = List.copyOf(exceptions);
         exchanges = List.copyOf(exchanges);
     }

@@ -50,7 +50,6 @@ final class UpgradeAdoptionTest {
                                 .map(id -> new BinaryReplacement(id, "1", "2", "1.1.0", "1.2.0", "2"))
                                 .toList(),
                         null,
-                        null,
                         null),
                 loss);
         return team;

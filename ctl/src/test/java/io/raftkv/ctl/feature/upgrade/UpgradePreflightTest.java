@@ -7,87 +7,76 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.ctl.base.output.CtlException;
-import java.util.List;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.FakeCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** A node writes a newer on-disk format only after a feature needs it, which then prevents a downgrade. */
+/** Checks which binaries may replace a running agent. */
 final class UpgradePreflightTest {
-    private static final Map<String, Integer> INITIAL = Map.of("command", 1, "snapshot", 1);
-    private static final Map<String, Integer> TTL = Map.of("command", 2, "snapshot", 2);
-    private static final AgentBinaryInfo OLD_BINARY = new AgentBinaryInfo("1.1.0", "a", INITIAL, INITIAL, null);
-    private static final AgentBinaryInfo TTL_BINARY = new AgentBinaryInfo("1.2.0", "b", INITIAL, INITIAL, TTL);
-    private static final Map<String, Integer> CONSUL = Map.of("command", 3, "snapshot", 3);
-    private static final AgentBinaryInfo CONSUL_BINARY = new AgentBinaryInfo("1.2.0", "c", INITIAL, INITIAL, CONSUL);
-    private static final VersionResponse FRESH_NODE =
-            new VersionResponse("1.2.0", "b", "", "17", "node1", "", 1, INITIAL, INITIAL);
+    private static final Map<String, Integer> INITIAL = Map.of("command", 1, "placement", 1);
+    private static final Map<String, Integer> NESTING = Map.of("command", 5);
+    private static final VersionResponse NODE =
+            new VersionResponse("2.0.0", "b", "", "17", "node1", "", 1, NESTING, INITIAL);
 
     private final Map<String, String> unreadable = new TreeMap<>();
 
     @Test
-    void shouldAllowDowngradeUntilNewFormatIsUsed() {
-        UpgradePreflight.compareFormats("node1", FRESH_NODE, OLD_BINARY, unreadable);
-        UpgradePreflight.compareFormats("node1", FRESH_NODE, TTL_BINARY, unreadable);
-        UpgradePreflight.compareFormats("node1", FRESH_NODE.withFormats(TTL), TTL_BINARY, unreadable);
+    void shouldAllowARollbackToTheMinimumVersionAfterEveryFeatureWasUsed() {
+        AgentBinaryInfo previous = binary("1.6.0", 1, 3, INITIAL);
+
+        UpgradePreflight.requireSupported("node1", previous);
+        UpgradePreflight.compareFormats("node1", NODE, previous, unreadable);
 
         assertThat(unreadable).isEmpty();
     }
 
     @Test
-    void shouldNameConsulApiAsReasonBecauseNoTtlMayHaveBeenUsed() {
-        for (AgentBinaryInfo older : List.of(OLD_BINARY, TTL_BINARY)) {
-            assertThatExceptionOfType(CtlException.class)
-                    .isThrownBy(() ->
-                            UpgradePreflight.compareFormats("node1", FRESH_NODE.withFormats(CONSUL), older, unreadable))
-                    .withMessageContaining("the Consul API has been enabled")
-                    .withMessageNotContaining("TTL");
+    void shouldSendAnOlderClusterToTheMinimumVersionFirst(@TempDir Path home) throws IOException {
+        Path agent = Files.createDirectories(home.resolve("agent/bin")).getParent();
+        Files.createDirectory(agent.resolve("lib"));
+        Files.writeString(agent.resolve("bin/raftkv-agent"), "#!/bin/sh\n")
+                .toFile()
+                .setExecutable(true);
+        try (FakeCluster old = FakeCluster.of(3)) {
+            CtlRun run =
+                    CtlRun.with(home).endpoints(old.endpoints()).run("upgrade", "run", "--package", agent.toString());
+
+            assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.REFUSED);
+            assertThat(run.err()).contains("upgrade to 1.6.0 first");
         }
     }
 
     @Test
-    void shouldRecordFirstFormatVersionThatPreviousBinaryCannotRead() {
-        assertThat(UpgradePreflight.firstUnreadable(CONSUL_BINARY, OLD_BINARY::canRead))
-                .isEqualTo(TTL);
-        assertThat(UpgradePreflight.firstUnreadable(CONSUL_BINARY, TTL_BINARY::canRead))
-                .isEqualTo(CONSUL);
-        assertThat(UpgradePreflight.firstUnreadable(CONSUL_BINARY, CONSUL_BINARY::canRead))
-                .isEmpty();
+    void shouldRefuseABinaryBelowTheMinimumVersion() {
+        assertThatExceptionOfType(CtlException.class)
+                .isThrownBy(() -> UpgradePreflight.requireSupported("node1", binary("1.5.0", 1, 2, INITIAL)))
+                .withMessageContaining("1.5.0, which is too old")
+                .satisfies(refusal -> assertThat(refusal.exitCode()).isEqualTo(ExitCode.REFUSED));
     }
 
     @Test
-    void shouldWarnOnlyAboutFeaturesThatPreviousBinaryLacks() {
-        assertThat(DowngradeBarrier.triggers(OLD_BINARY::canRead))
-                .hasValue(
-                        "a client uses a TTL or a session, or the Consul API is enabled, or the revision history is enabled, or an etcd client uses a nested transaction");
-        assertThat(DowngradeBarrier.triggers(CONSUL_BINARY::canRead))
-                .hasValue("the revision history is enabled, or an etcd client uses a nested transaction");
-        assertThat(DowngradeBarrier.triggers((format, version) -> true)).isEmpty();
-    }
-
-    @Test
-    void shouldNameRevisionHistoryAsReasonBecauseConsulApiMayBeDisabled() {
-        VersionResponse used = FRESH_NODE.withFormats(Map.of("command", 4, "snapshot", 4));
-        for (AgentBinaryInfo older : List.of(OLD_BINARY, CONSUL_BINARY)) {
-            assertThatExceptionOfType(CtlException.class)
-                    .isThrownBy(() -> UpgradePreflight.compareFormats("node1", used, older, unreadable))
-                    .withMessageContaining("the revision history has been enabled")
-                    .withMessageNotContaining("Consul");
-        }
-    }
-
-    /** Tokens also prevent this downgrade, but the error must name the TTL, because revoking them would not help. */
-    @Test
-    void shouldExplainWhatPreventsDowngradeAndSuggestAlternatives() {
-        VersionResponse used = FRESH_NODE.withFormats(TTL).withFormats(Map.of("access", 2));
+    void shouldRefuseABinaryThatCannotReadTheNodesData() {
+        AgentBinaryInfo later = binary("9.0.0", 6, 3, Map.of("command", 6));
 
         assertThatExceptionOfType(CtlException.class)
-                .isThrownBy(() -> UpgradePreflight.compareFormats("node1", used, OLD_BINARY, unreadable))
-                .withMessageContaining("a TTL or a session has been used")
-                .satisfies(refusal -> {
-                    assertThat(refusal.exitCode()).isEqualTo(ExitCode.REFUSED);
-                    assertThat(refusal.remedy().orElseThrow())
-                            .contains("kv export", "before the first TTL or session was used");
-                });
+                .isThrownBy(() -> UpgradePreflight.compareFormats("node1", NODE, later, unreadable))
+                .withMessageContaining("version 5 of the format 'command'");
+    }
+
+    @Test
+    void shouldNoteAFormatThatOnlyTheNewBinaryWrites() {
+        UpgradePreflight.compareFormats("node1", NODE, binary("3.0.0", 6, 3, INITIAL), unreadable);
+
+        assertThat(unreadable).containsOnlyKeys("command");
+    }
+
+    private static AgentBinaryInfo binary(String version, int command, int placement, Map<String, Integer> oldest) {
+        return new AgentBinaryInfo(version, "a", Map.of("command", command, "placement", placement), oldest, NESTING);
     }
 }
