@@ -71,6 +71,7 @@ record BuildInfo(String version, String revision) {
         Map<String, Integer> writable = new HashMap<>(FORMATS);
         writable.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
         writable.put(PlacementRecords.FORMAT, PlacementRecords.FORMAT_VERSION);
-        return new AgentBinaryInfo(version, revision, writable, OLDEST_READABLE_FORMATS, AgentFormats.WITH_NESTING);
+        return new AgentBinaryInfo(
+                version, revision, writable, OLDEST_READABLE_FORMATS, AgentFormats.atVersion(CommandCodec.VERSION));
     }
 }

@@ -2,9 +2,6 @@ package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.command.Command;
-import io.raftkv.node.cluster.FeatureActivator;
-import io.raftkv.node.cluster.FeatureGate;
-import io.raftkv.node.cluster.GatedFeature;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.expiry.ExpiryScheduler;
 import io.raftkv.node.expiry.ExpiryTracker;
@@ -12,6 +9,7 @@ import io.raftkv.node.expiry.RaftSessionService;
 import io.raftkv.node.expiry.SessionService;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -25,7 +23,7 @@ final class ClientSubsystem {
     final ConsulServices consulServices;
     final RevisionServices revisionServices;
 
-    ClientSubsystem(LocalReplica replica, RaftSubsystem raft, StorageSubsystem storage, RecordSubsystem records) {
+    ClientSubsystem(LocalReplica replica, RaftSubsystem raft, StorageSubsystem storage) {
         ServingGate gate = replica.gate;
         ExpiryTracker expiryTracker = replica.caches.expiryTracker;
         Duration timeout = replica.resources.config().limits().requestTimeout();
@@ -49,15 +47,6 @@ final class ClientSubsystem {
         ReplicatedKvService keysIgnoringDrain = keysBehind.apply(gate::rejectionIgnoringDrain);
         replica.watchAdapter.attach(raft.engine, raft.leaderTracker, kvService, keysIgnoringDrain, timeout);
 
-        FeatureGate featureGate = new FeatureGate(
-                replica.caches.memberCache,
-                raft.membershipWriter,
-                raft.submitter,
-                records.leaseService,
-                raft.leaderExecutor,
-                gate);
-        FeatureActivator ttl =
-                new FeatureActivator(featureGate, GatedFeature.TTL, Command.Expire.TICK, expiryTracker::isInUse);
         ReadIndexBatcher batcher =
                 new ReadIndexBatcher(new ReadBarrier(raft.engine, timeout)::await, ReadIndexBatcher.MIN_INTERVAL_NANOS);
         Function<Supplier<Optional<ApiException>>, ExpiryNodeAdapter> expiryBehind =
@@ -67,7 +56,6 @@ final class ClientSubsystem {
                         raft.leaderTracker,
                         batcher,
                         raft.submitter,
-                        ttl,
                         storage::diskSpaceError);
         ExpiryNodeAdapter expiryAdapter = expiryBehind.apply(gate::rejection);
         expiryScheduler = new ExpiryScheduler(expiryTracker, expiryAdapter, System::nanoTime);
@@ -76,15 +64,15 @@ final class ClientSubsystem {
         SessionService sessionsIgnoringDrain =
                 sessionService.admittedBy(expiryBehind.apply(gate::rejectionIgnoringDrain));
 
+        Function<Command, CompletableFuture<?>> adminWriter = command -> raft.leaderExecutor.submitAsLeader(
+                gate, raft.membershipWriter, () -> raft.submitter.submitAndWait(command));
         consulServices = new ConsulServices(
-                expiryTracker::consul, featureGate, keysIgnoringDrain, keysIgnoringDrain, sessionsIgnoringDrain);
-        FeatureActivator nesting = new FeatureActivator(
-                featureGate, GatedFeature.NESTING, Command.RangeTransaction.ENABLE_NESTING, expiryTracker::usesNesting);
+                expiryTracker::consul, adminWriter, keysIgnoringDrain, keysIgnoringDrain, sessionsIgnoringDrain);
         revisionServices = new RevisionServices(
                 expiryTracker.revisions()::record,
                 replica.stateMachine::header,
-                featureGate,
-                nesting,
+                adminWriter,
+                expiryTracker::usesNesting,
                 keysIgnoringDrain,
                 sessionsIgnoringDrain);
     }

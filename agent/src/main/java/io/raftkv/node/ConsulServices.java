@@ -4,12 +4,11 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
-import io.raftkv.node.cluster.FeatureGate;
-import io.raftkv.node.cluster.GatedFeature;
 import io.raftkv.node.expiry.SessionService;
 import io.raftkv.statemachine.ConsulRecord;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -17,10 +16,11 @@ import java.util.function.Supplier;
  * address.
  *
  * @param settings supplies the record that this node has applied, if the API is enabled
+ * @param adminWriter proposes an operator's command on the leader
  */
 public record ConsulServices(
         Supplier<Optional<ConsulRecord>> settings,
-        FeatureGate features,
+        Function<Command, CompletableFuture<?>> adminWriter,
         KvService keys,
         TransactionService transactions,
         SessionService sessions) {
@@ -32,8 +32,7 @@ public record ConsulServices(
     }
 
     /** Enables the Consul API, or renames its datacenter. */
-    public CompletableFuture<Boolean> enable(Bytes datacenter) {
-        features.requireSupport(GatedFeature.CONSUL);
-        return features.enable(GatedFeature.CONSUL, new Command.EnableConsul(datacenter), () -> true);
+    public CompletableFuture<?> enable(Bytes datacenter) {
+        return adminWriter.apply(new Command.EnableConsul(datacenter));
     }
 }

@@ -229,8 +229,7 @@ final class DatabaseCompactionRun {
             }
         }
         throw new ApiException(
-                ErrorCode.CONFLICT,
-                "this node received no new log entry: compaction needs a leader of version 1.2 or later");
+                ErrorCode.CONFLICT, "this node received no new log entry: compaction needs a working leader");
     }
 
     /** Reads every byte of the newest snapshot first, because it becomes this node's only copy of the data. */

@@ -3,7 +3,6 @@ package io.raftkv.node;
 import io.raftkv.api.ApiException;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
-import io.raftkv.node.cluster.FeatureActivator;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.NotLeaderException;
 import io.raftkv.node.expiry.LeaderOperations;
@@ -21,13 +20,12 @@ record ExpiryNodeAdapter(
         LeaderTracker leadership,
         ReadIndexBatcher rounds,
         CommandSubmitter writer,
-        FeatureActivator formats,
         Supplier<Optional<ApiException>> diskSpaceCheck)
         implements LeaderOperations {
 
     @Override
     public Optional<ApiException> rejection() {
-        return servingCheck.get().or(formats::rejection).or(leadership::notLeader);
+        return servingCheck.get().or(leadership::notLeader);
     }
 
     @Override
@@ -52,11 +50,6 @@ record ExpiryNodeAdapter(
             }
             return index;
         });
-    }
-
-    @Override
-    public CompletableFuture<Boolean> upgradeFormats(String caller) {
-        return formats.enable(caller);
     }
 
     @Override

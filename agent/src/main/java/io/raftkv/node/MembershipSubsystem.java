@@ -43,7 +43,6 @@ final class MembershipSubsystem {
                 new JoinProbe(
                         replica.peerClient,
                         new StartupFenceCheck(self, resources.state().header(), replica.peerClient)::localHello),
-                replica.caches::raisedFormats,
                 storage.snapshotScheduler::prepareForNewMember);
         RemoveProcedure remove = new RemoveProcedure(self, memberCache, writer, raft.transferProcedure);
         PromoteProcedure promote = new PromoteProcedure(memberCache, writer);

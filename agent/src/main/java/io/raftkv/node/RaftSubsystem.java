@@ -76,7 +76,11 @@ final class RaftSubsystem {
                 caches.expiryTracker::reading,
                 limit,
                 replica.listener);
-        submitter = new CommandSubmitter(proposer, leaderTracker::writeFailure, timeout);
+        submitter = new CommandSubmitter(
+                proposer,
+                version -> caches.memberCache.contents().writeRejection("command", version),
+                leaderTracker::writeFailure,
+                timeout);
         clusterView = new ClusterView(
                 resources.self(), engine, caches.memberCache, helloCache, caches.matchIndexCache, contactWindow);
         transferProcedure = new LeadershipTransferProcedure(engine, clusterView, leaderTracker, contactWindow, timeout);

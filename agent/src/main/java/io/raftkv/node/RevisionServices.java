@@ -1,14 +1,14 @@
 package io.raftkv.node;
 
+import io.raftkv.api.ApiException;
 import io.raftkv.command.Command;
 import io.raftkv.command.StateHeader;
-import io.raftkv.node.cluster.FeatureActivator;
-import io.raftkv.node.cluster.FeatureGate;
-import io.raftkv.node.cluster.GatedFeature;
 import io.raftkv.node.expiry.SessionService;
 import io.raftkv.statemachine.RevisionsRecord;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -17,13 +17,14 @@ import java.util.function.Supplier;
  *
  * @param applied supplies the record that this node has applied, if the history is enabled
  * @param header supplies the header of this node's state
- * @param nesting enables nested transactions
+ * @param adminWriter proposes an operator's command on the leader
+ * @param usesNesting whether this node has applied a nested transaction
  */
 public record RevisionServices(
         Supplier<Optional<RevisionsRecord>> applied,
         Supplier<StateHeader> header,
-        FeatureGate features,
-        FeatureActivator nesting,
+        Function<Command, CompletableFuture<?>> adminWriter,
+        BooleanSupplier usesNesting,
         TransactionService transactions,
         SessionService sessions) {
 
@@ -33,8 +34,27 @@ public record RevisionServices(
     }
 
     /** Enables the revision history, or changes its limits. */
-    public CompletableFuture<Boolean> enable(Command.EnableHistory command) {
-        features.requireSupport(GatedFeature.HISTORY);
-        return features.enable(GatedFeature.HISTORY, command, () -> true);
+    public CompletableFuture<?> enable(Command.EnableHistory command) {
+        return adminWriter.apply(command);
+    }
+
+    /** Applies an empty nested transaction, so that the cluster reports nested transactions as enabled. */
+    public CompletableFuture<?> enableNesting() {
+        return adminWriter.apply(Command.RangeTransaction.ENABLE_NESTING);
+    }
+
+    public Nesting nesting() {
+        return new Nesting();
+    }
+
+    /** A nested transaction needs no activation, because the state machine creates its record. */
+    public record Nesting() {
+        public Optional<ApiException> rejection() {
+            return Optional.empty();
+        }
+
+        public CompletableFuture<Boolean> enable(String caller) {
+            return CompletableFuture.completedFuture(false);
+        }
     }
 }

@@ -77,7 +77,7 @@ public final class RunningNode implements AutoCloseable {
         storage = new StorageSubsystem(replica, raft);
         records = new RecordSubsystem(replica, raft, storage);
         membership = new MembershipSubsystem(replica, raft, storage, records);
-        clients = new ClientSubsystem(replica, raft, storage, records);
+        clients = new ClientSubsystem(replica, raft, storage);
         drainController = new DrainController(
                 replica.resources.self(), replica.gate, raft.transferProcedure, raft.leaderExecutor);
         nodeService = new LocalNodeService(replica, raft, storage, drainController, version);

@@ -3,6 +3,7 @@ package io.raftkv.node;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.cluster.Placement;
 import io.raftkv.api.cluster.PlacementRecords;
+import io.raftkv.command.FormatVersions;
 import io.raftkv.node.bootstrap.AgentFormats;
 import io.raftkv.node.cluster.ClusterRecordCache;
 import io.raftkv.node.cluster.MemberRecordCache;
@@ -43,20 +44,9 @@ final class SystemRecordCaches {
         return List.of(memberCache, tokenStore, leaseCache, clusterRecordCache, matchIndexCache, expiryTracker);
     }
 
-    /**
-     * Returns the formats that the cluster writes in a later version, because a feature that needs it has been used.
-     */
+    /** Returns the versions of the formats that depend on which features the cluster has used. */
     Map<String, Integer> raisedFormats() {
-        Map<String, Integer> raised = new HashMap<>(expiryTracker.isInUse() ? AgentFormats.WITH_TTL : Map.of());
-        if (expiryTracker.consul().isPresent()) {
-            raised.putAll(AgentFormats.WITH_CONSUL);
-        }
-        if (expiryTracker.revisions().record().isPresent()) {
-            raised.putAll(AgentFormats.WITH_HISTORY);
-        }
-        if (expiryTracker.usesNesting()) {
-            raised.putAll(AgentFormats.WITH_NESTING);
-        }
+        Map<String, Integer> raised = new HashMap<>(AgentFormats.atVersion(commandVersion()));
         if (tokenStore.isUsed()) {
             raised.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
         }
@@ -66,5 +56,18 @@ final class SystemRecordCaches {
                 .ifPresent(
                         swap -> raised.put(PlacementRecords.FORMAT, swap.cause().format()));
         return raised;
+    }
+
+    private int commandVersion() {
+        if (expiryTracker.usesNesting()) {
+            return FormatVersions.NESTING;
+        }
+        if (expiryTracker.revisions().record().isPresent()) {
+            return FormatVersions.HISTORY;
+        }
+        if (expiryTracker.consul().isPresent()) {
+            return FormatVersions.CONSUL;
+        }
+        return expiryTracker.isInUse() ? FormatVersions.TTL : FormatVersions.INITIAL;
     }
 }

@@ -103,8 +103,7 @@ class OfflineMetricsCommand extends OfflineSubcommand {
         throw new OfflineException(
                 AgentExitCode.NOT_FOUND,
                 "no node history found in " + directory + " or in " + cacheDirectory,
-                "agents before 1.2 record no history; if the service uses a different CacheDirectory=,"
-                        + " specify it with --cache-dir");
+                "if the service uses a different CacheDirectory=," + " specify it with --cache-dir");
     }
 
     /**
@@ -167,7 +166,7 @@ class OfflineMetricsCommand extends OfflineSubcommand {
         return List.of(event.time().toString(), event.code(), details);
     }
 
-    /** Keeps the name that earlier releases used. raftkvctl calls this name, because older agents accept it too. */
+    /** Keeps the name that raftkvctl 1.6.0 calls. */
     @Command(name = "past", hidden = true)
     static final class LegacyAlias extends OfflineMetricsCommand {}
 }

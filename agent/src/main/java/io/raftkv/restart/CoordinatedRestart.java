@@ -96,10 +96,7 @@ public final class CoordinatedRestart {
                 .findFirst();
     }
 
-    /**
-     * Returns whether the node votes. Version 1.0.0 does not report this, and counts as a voter unless it is still
-     * waiting to start.
-     */
+    /** Returns whether the node votes. A node whose health check hangs does not report this. */
     private static boolean isVoter(HealthResponse health) {
         return health.votes() == null ? Set.of("healthy", "degraded").contains(health.status()) : health.votes();
     }

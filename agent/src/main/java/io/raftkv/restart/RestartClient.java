@@ -23,8 +23,8 @@ import org.eclipse.jetty.client.WWWAuthenticationProtocolHandler;
 import org.eclipse.jetty.http.HttpHeader;
 
 /**
- * The HTTP client that a coordinated restart uses to query the cluster's agents. They still run the previous version,
- * so it uses only endpoints that exist in version 1.0.0. An {@link IOException} names the agent that did not respond,
+ * The HTTP client that a coordinated restart uses to query the cluster's agents. They still run the previous version.
+ * An {@link IOException} names the agent that did not respond,
  * or gives the reason for a rejection.
  */
 public final class RestartClient {

@@ -16,18 +16,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.ibm.etcd.api.RequestOp;
 import com.ibm.etcd.api.TxnRequest;
-import io.raftkv.command.Command;
-import io.raftkv.command.Mutation;
 import io.raftkv.it.clients.EtcdClient;
-import io.raftkv.node.cluster.FeatureActivator;
-import io.raftkv.node.cluster.FeatureGate;
-import io.raftkv.node.cluster.GatedFeature;
-import io.raftkv.node.cluster.MemberIntent;
-import io.raftkv.node.cluster.MemberRecord;
-import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.NotLeaderException;
-import io.raftkv.node.member.TestNodeDescriptions;
-import io.raftkv.statemachine.StoredValue;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -130,24 +120,6 @@ final class EtcdFailuresTest {
                 .hasMessageContaining(TIMED_OUT);
         assertThatThrownBy(() -> client.txn(txnOf(op(deleteOf(rangeOf("a"))))))
                 .hasMessageContaining("too many requests");
-    }
-
-    @Test
-    void shouldRejectOnlyNestedWritesWhileAMemberIsTooOld() throws IOException {
-        MemberRecordCache members = new MemberRecordCache();
-        Mutation.Put old = (Mutation.Put)
-                MemberRecordCache.put(new MemberRecord(TestNodeDescriptions.called("node2"), MemberIntent.VOTER));
-        members.onApplied(old.key(), new StoredValue(1, old.value()));
-        server.nesting = new FeatureActivator(
-                new FeatureGate(members, null, null, null, null, null),
-                GatedFeature.NESTING,
-                Command.RangeTransaction.ENABLE_NESTING,
-                () -> false);
-        etcd.start();
-
-        assertThatThrownBy(() -> client.txn(nested(op(putOf("a", "v"))))).hasMessageContaining("node2 is too old");
-        assertThat(client.txn(nested(op(rangeOf("a")))).getSucceeded()).isTrue();
-        assertThat(client.txn(txnOf(op(putOf("a", "v")))).getSucceeded()).isTrue();
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.raftkv.http;
 
 import io.raftkv.auth.Authenticator;
-import io.raftkv.command.Command;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.AuditConfig;
 import io.raftkv.config.AuthConfig;
@@ -31,8 +30,6 @@ import io.raftkv.limit.LimitLog;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.node.ConsulServices;
 import io.raftkv.node.RevisionServices;
-import io.raftkv.node.cluster.FeatureActivator;
-import io.raftkv.node.cluster.GatedFeature;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.expiry.SteppedExpiry;
 import io.raftkv.node.watch.WatchHub;
@@ -83,8 +80,6 @@ public final class TestServer implements AutoCloseable {
     Optional<Path> history = Optional.empty();
 
     Optional<EtcdConfig> etcd = Optional.empty();
-    FeatureActivator nesting =
-            new FeatureActivator(null, GatedFeature.NESTING, Command.RangeTransaction.ENABLE_NESTING, () -> true);
 
     int streamsMax = 100;
     /** Empty to disable watches. */
@@ -109,7 +104,7 @@ public final class TestServer implements AutoCloseable {
                                 transactions::revisions,
                                 transactions::header,
                                 null,
-                                nesting,
+                                () -> true,
                                 transactions,
                                 sessions.service),
                         cluster,

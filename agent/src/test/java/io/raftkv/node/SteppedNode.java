@@ -66,7 +66,6 @@ import io.raftkv.rocks.CheckpointableKeySpace;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -188,7 +187,8 @@ public final class SteppedNode {
                 clockNanos,
                 BatchLimit.NONE,
                 this::proposeQueued);
-        CommandSubmitter writer = new CommandSubmitter(proposer, leaderTracker::writeFailure, LONG);
+        CommandSubmitter writer =
+                new CommandSubmitter(proposer, version -> Optional.empty(), leaderTracker::writeFailure, LONG);
         PeerHelloCache peers = new PeerHelloCache(clockNanos);
         ClusterView view = new ClusterView(self, engine, directory, peers, new MatchIndexCache(), NO_TIME);
         LeadershipTransferProcedure transfer =
@@ -206,7 +206,7 @@ public final class SteppedNode {
                 RevisionFloor.NONE,
                 LONG);
         joining = new JoinProcedure(
-                self, Optional.empty(), directory, changes, new FakeAgents(Optional.empty(), false), Map::of, () -> {});
+                self, Optional.empty(), directory, changes, new FakeAgents(Optional.empty(), false), () -> {});
         removal = new RemoveProcedure(self, directory, changes, transfer);
         PromoteProcedure promotion = new PromoteProcedure(directory, changes);
         reconciler = new MembershipReconciler(self, directory, changes, epoch, promotion, removal, upToDate);

@@ -57,7 +57,7 @@ final class ThrottledWritesTest {
 
     private final ReplicatedKvService service = new ReplicatedKvService(
             engine,
-            new CommandSubmitter(proposer, failure -> null, TIMEOUT),
+            new CommandSubmitter(proposer, version -> Optional.empty(), failure -> null, TIMEOUT),
             throttle,
             null,
             null,

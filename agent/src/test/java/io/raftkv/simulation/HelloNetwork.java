@@ -2,6 +2,7 @@ package io.raftkv.simulation;
 
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.node.NodeDescription;
+import io.raftkv.node.bootstrap.AgentFormats;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,7 +38,13 @@ final class HelloNetwork {
     /** Serves a restored copy, which has the cluster's ID and an epoch of its own, at the machine's URL. */
     void serveCopy(Machine host, String nodeId, String clusterId, long epoch, boolean leads) {
         NodeDescription node = new NodeDescription(
-                nodeId, host.address().toString(), host.url(), world.newId().toString(), 1, "simulated", null);
+                nodeId,
+                host.address().toString(),
+                host.url(),
+                world.newId().toString(),
+                1,
+                "simulated",
+                AgentFormats.READABLE);
         copies.put(
                 host.url(),
                 new PeerHello(

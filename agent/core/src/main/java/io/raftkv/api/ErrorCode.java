@@ -37,7 +37,7 @@ public enum ErrorCode {
     UNSUPPORTED_BODY(415, RequestEffect.NONE),
     RATE_LIMITED(429, RequestEffect.NONE),
     INTERNAL(500, RequestEffect.UNKNOWN),
-    /** A member runs a version that cannot read what this request would write. Finish the upgrade. */
+    /** The feature is not enabled, or a member cannot read what this request would write. */
     NOT_SUPPORTED(501, RequestEffect.NONE),
     /** A queue is full. Sent with Retry-After. */
     OVERLOADED(503, RequestEffect.NONE),

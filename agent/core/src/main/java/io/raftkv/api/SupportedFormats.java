@@ -9,7 +9,7 @@ import java.util.Map;
  * @param oldest the oldest readable version of each format, by format name
  */
 public record SupportedFormats(Map<String, Integer> newest, Map<String, Integer> oldest) {
-    /** The version of each format that release 1.0.0 reads. That release does not announce its formats. */
+    /** The version of a format that is not announced. Stored member records may lack any format. */
     public static final int INITIAL_VERSION = 1;
 
     public static final SupportedFormats NOT_ANNOUNCED = new SupportedFormats(Map.of(), Map.of());

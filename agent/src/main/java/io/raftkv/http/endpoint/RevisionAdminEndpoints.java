@@ -9,7 +9,6 @@ import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalog;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.RevisionServices;
-import io.raftkv.node.cluster.GatedFeature;
 import io.raftkv.statemachine.RevisionsRecord;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,17 +34,12 @@ public record RevisionAdminEndpoints(RevisionServices services) {
                 "max_bytes", requested.maxBytes(), RevisionSettings.MAX_BYTES_MIN, RevisionSettings.MAX_BYTES_MAX);
         requireBetween("revision_above", requested.revisionAbove(), 0, Command.EnableHistory.REVISION_ABOVE_MAX);
         boolean nesting = Boolean.TRUE.equals(requested.nestedTransactions());
-        if (nesting) {
-            services.features().requireSupport(GatedFeature.NESTING);
-        }
         exchange.respondWhen(services.current(), before -> {
             if (exchange.tryMarkSubmitted()) {
                 exchange.respondWhen(
                         services.enable(command(requested, before))
-                                .thenCompose(done -> nesting
-                                        ? services.nesting()
-                                                .enable(exchange.caller().name())
-                                        : CompletableFuture.completedFuture(false))
+                                .thenCompose(done ->
+                                        nesting ? services.enableNesting() : CompletableFuture.completedFuture(null))
                                 .thenCompose(done ->
                                         services.transactions().lookUp(ReadConsistency.STALE, RevisionsRecord::read)),
                         after -> respond(exchange, after));
@@ -93,7 +87,7 @@ public record RevisionAdminEndpoints(RevisionServices services) {
                                 history.bytes(),
                                 history.maxAgeMillis(),
                                 history.maxBytes(),
-                                services.nesting().isInUse()))
+                                services.usesNesting().getAsBoolean()))
                         .orElse(new RevisionsResponse(false, revision, null, null, null, null, null, false)));
     }
 }

@@ -31,21 +31,10 @@ public final class AgentFormats {
                     PlacementRecords.FORMAT_VERSION),
             Map.of("command", 1, "snapshot", 1, "protocol", 1));
 
-    /** The versions that a cluster writes after its first TTL key or session. */
-    public static final Map<String, Integer> WITH_TTL =
-            Map.of("command", FormatVersions.TTL, "snapshot", FormatVersions.TTL);
-
-    /** The versions that a cluster writes once the Consul API is enabled. */
-    public static final Map<String, Integer> WITH_CONSUL =
-            Map.of("command", FormatVersions.CONSUL, "snapshot", FormatVersions.CONSUL);
-
-    /** The versions that a cluster writes once the revision history is enabled. */
-    public static final Map<String, Integer> WITH_HISTORY =
-            Map.of("command", FormatVersions.HISTORY, "snapshot", FormatVersions.HISTORY);
-
-    /** The versions that a cluster writes after its first nested transaction. */
-    public static final Map<String, Integer> WITH_NESTING =
-            Map.of("command", FormatVersions.NESTING, "snapshot", FormatVersions.NESTING);
-
     private AgentFormats() {}
+
+    /** Returns the formats that a feature raises, at one of the {@link FormatVersions}. */
+    public static Map<String, Integer> atVersion(int version) {
+        return Map.of("command", version, "snapshot", version);
+    }
 }

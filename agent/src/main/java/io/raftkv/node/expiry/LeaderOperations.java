@@ -10,10 +10,7 @@ import java.util.concurrent.CompletableFuture;
  * The leader operations that expiry and sessions depend on. No method blocks; futures fail with {@link ApiException}.
  */
 public interface LeaderOperations {
-    /**
-     * Returns the reason, if any, that this node rejects session requests: it serves no clients, a member is too old to
-     * support sessions, or another node is the leader.
-     */
+    /** Returns the reason, if any, to reject session requests: this node serves no clients, or is not the leader. */
     Optional<ApiException> rejection();
 
     /** Returns the reason, if any, to reject writes that need disk space. */
@@ -24,13 +21,6 @@ public interface LeaderOperations {
      * has applied every write acknowledged before the call.
      */
     CompletableFuture<?> confirmLeadership(long term);
-
-    /**
-     * Completes when TTL and session commands may be proposed.
-     *
-     * @return whether this call was their first use in this cluster
-     */
-    CompletableFuture<Boolean> upgradeFormats(String caller);
 
     CompletableFuture<CommandResult> submit(Command command);
 }

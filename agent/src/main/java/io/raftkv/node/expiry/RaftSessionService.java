@@ -90,9 +90,7 @@ public final class RaftSessionService implements SessionService {
         String by = SessionService.ownerName(caller);
         Command open = new Command.OpenSession(ttl.toMillis(), Bytes.utf8(name), Bytes.utf8(by), options);
         return unlessRejected(
-                        node.rejection().or(node::diskSpaceError).or(this::checkSessionLimit),
-                        () -> upgradeFormats(caller, trace))
-                .thenCompose(raised -> node.submit(open))
+                        node.rejection().or(node::diskSpaceError).or(this::checkSessionLimit), () -> node.submit(open))
                 .thenApply(result -> new ActiveSession(
                         ((CommandResult.SessionOpened) result).id(),
                         name,
@@ -211,8 +209,7 @@ public final class RaftSessionService implements SessionService {
                 ids.add(session.id());
             }
         }
-        return unlessRejected(
-                node.rejection(), () -> requireAll(caller, ids).thenCompose(known -> upgradeFormats(caller, trace)));
+        return unlessRejected(node.rejection(), () -> requireAll(caller, ids));
     }
 
     /** Confirms leadership before rejecting an unknown session, because a new leader may not have applied it yet. */
@@ -237,14 +234,6 @@ public final class RaftSessionService implements SessionService {
                 expiry.expiredSessions(),
                 expiry.expiredKeys(),
                 expiry.backlogMillis());
-    }
-
-    private CompletableFuture<Void> upgradeFormats(Caller caller, RequestTrace trace) {
-        return node.upgradeFormats(caller.name()).thenAccept(first -> {
-            if (first) {
-                trace.markFormatsUpgraded();
-            }
-        });
     }
 
     /** @return the term in which this node is the leader */

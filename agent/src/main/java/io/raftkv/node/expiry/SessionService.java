@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
  * secured cluster.
  */
 public interface SessionService {
-    /** @param trace is marked if this was the feature's first use in the cluster, as in {@link #admit} */
     default CompletableFuture<ActiveSession> open(Caller caller, Duration ttl, String name, RequestTrace trace) {
         return open(caller, ttl, name, null, trace);
     }

@@ -1,6 +1,7 @@
 package io.raftkv.node.fencing;
 
 import io.raftkv.api.StopCause;
+import io.raftkv.api.cluster.MinimumVersion;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.command.StateHeader;
 import io.raftkv.node.bootstrap.PeerClient;
@@ -8,9 +9,11 @@ import io.raftkv.node.bootstrap.ReplaceRemedy;
 import io.raftkv.node.bootstrap.StartRefusedException;
 import io.raftkv.node.cluster.NodeIdentity;
 import java.time.Duration;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Checks with the other members, before the engine starts, whether this node must be fenced. */
+/** Checks with the other members, before the engine starts, whether this node may participate. */
 public final class StartupFenceCheck {
     private final NodeIdentity self;
     private final StateHeader state;
@@ -27,11 +30,12 @@ public final class StartupFenceCheck {
      *
      * @return whether the engine may start; if not, the gate holds the reason
      * @throws StartRefusedException if a member reports, or previously reported, that this data directory must not be
-     *     used
+     *     used, or if a running member is older than the {@link MinimumVersion}
      */
     public boolean mayParticipate(Set<String> baseUrls, Duration wait, NodeFencer fence) throws StartRefusedException {
+        Queue<PeerHello> responses = new ConcurrentLinkedQueue<>();
         try (HelloSender exchange =
-                new HelloSender(fence.evaluating(client::hello), () -> baseUrls, this::localHello, response -> {})) {
+                new HelloSender(fence.evaluating(client::hello), () -> baseUrls, this::localHello, responses::add)) {
             if (!fence.hasEvidence()) {
                 exchange.sendAndWait(wait);
             }
@@ -40,10 +44,27 @@ public final class StartupFenceCheck {
                 exchange.sendAndWait(wait);
             }
         }
+        for (PeerHello response : responses) {
+            rejectOldMember(response);
+        }
         if (fence.dataDirProblem().isPresent()) {
             throw startupError(fence.dataDirProblem().get());
         }
         return fence.admitEngine();
+    }
+
+    /** Only a response counts, because the member records in an old data directory must not prevent a start. */
+    private void rejectOldMember(PeerHello peer) throws StartRefusedException {
+        boolean isMember = self.clusterId().toString().equals(peer.clusterId())
+                && peer.epoch() == self.epoch()
+                && !Boolean.TRUE.equals(peer.removed());
+        if (isMember && !MinimumVersion.isMetBy(peer.node().reads().newest())) {
+            throw new StartRefusedException(
+                    StopCause.UNKNOWN,
+                    "the member " + peer.nodeId() + " runs raftkv-agent " + peer.version() + ", which is too old to"
+                            + " serve with this version",
+                    "on every node, including this one, " + MinimumVersion.REMEDY);
+        }
     }
 
     private StartRefusedException startupError(String reason) {

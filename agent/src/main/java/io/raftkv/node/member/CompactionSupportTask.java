@@ -24,7 +24,7 @@ public record CompactionSupportTask(
         MembershipWriter changes,
         RevisionPruner revisions)
         implements Runnable {
-    /** Holds for a key that is never written. The entry changes nothing, and every version can apply it. */
+    /** Holds for a key that is never written. The entry changes nothing. */
     private static final Condition ALWAYS = new Condition.RevisionIs(Bytes.utf8("no-op"), 0);
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftkv.node.member;
 
+import io.raftkv.api.cluster.MinimumVersion;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ApiException;
@@ -50,14 +51,12 @@ public final class JoinProcedure {
     private final MemberRecordCache directory;
     private final MembershipWriter changes;
     private final PeerProbe probe;
-    private final Supplier<Map<String, Integer>> writtenFormats;
     private final Runnable beforeAdding;
     /** The last rejection reason for each node ID. */
     private final Map<String, String> lastRejections = new ConcurrentHashMap<>();
 
     /**
      * @param unreachable the result of {@link #unreachable(AgentConfig)}
-     * @param writtenFormats the formats that the cluster writes in a version later than the first
      * @param beforeAdding runs before replication to a new member starts
      */
     public JoinProcedure(
@@ -66,14 +65,12 @@ public final class JoinProcedure {
             MemberRecordCache directory,
             MembershipWriter changes,
             PeerProbe probe,
-            Supplier<Map<String, Integer>> writtenFormats,
             Runnable beforeAdding) {
         this.self = self;
         this.unreachable = unreachable;
         this.directory = directory;
         this.changes = changes;
         this.probe = probe;
-        this.writtenFormats = writtenFormats;
         this.beforeAdding = beforeAdding;
     }
 
@@ -125,12 +122,7 @@ public final class JoinProcedure {
         MemberRecords memberRecords = directory.contents();
         rejectDuplicateNodeId(request, memberRecords);
         rejectConflicts(request, memberRecords);
-        SupportedFormats reads = request.reads() == null ? SupportedFormats.NOT_ANNOUNCED : request.reads();
-        // An operator cannot know the formats; the node sends its own request later.
-        if (Boolean.TRUE.equals(request.auto())) {
-            FormatCompatibilityChecker.requireCompatible(
-                    writtenFormats.get(), request.nodeId(), request.version(), reads);
-        }
+        rejectOldVersion(request);
         String warning =
                 memberRecords.members().containsKey(request.nodeId()) ? null : rejectForeignNode(request, address);
 
@@ -236,6 +228,17 @@ public final class JoinProcedure {
             return uri.getHost() != null && ("http".equals(uri.getScheme()) || "https".equals(uri.getScheme()));
         } catch (URISyntaxException e) {
             return false;
+        }
+    }
+
+    /** An operator cannot know the node's formats, so the node is checked when it sends its own request. */
+    private static void rejectOldVersion(JoinRequest request) {
+        SupportedFormats reads = Objects.requireNonNullElse(request.reads(), SupportedFormats.NOT_ANNOUNCED);
+        if (Boolean.TRUE.equals(request.auto()) && !MinimumVersion.isMetBy(reads.newest())) {
+            throw new ApiException(
+                    ErrorCode.CONFLICT,
+                    request.nodeId() + " runs raftkv-agent " + request.version() + ", which is too old for this cluster."
+                            + " Remedy: on that node, " + MinimumVersion.REMEDY);
         }
     }
 

@@ -11,7 +11,6 @@ import java.util.List;
  * @param heldMillis the time for which {@code health} has not changed in this term
  * @param unreachable the members that do not respond to this member's hellos
  * @param failures the number of recent failures, see {@link FailureCounter}
- * @param format the newest version of the placement format that the member reads
  */
 record MemberState(
         String id,
@@ -22,8 +21,7 @@ record MemberState(
         long heldMillis,
         boolean caughtUp,
         List<String> unreachable,
-        int failures,
-        int format) {
+        int failures) {
     boolean hasFailed() {
         return health == MemberHealth.FAILED;
     }

@@ -13,7 +13,6 @@ import static io.raftkv.api.cluster.PlacementReason.MEMBERSHIP_CHANGE;
 import static io.raftkv.api.cluster.PlacementReason.MEMBER_FAILED;
 import static io.raftkv.api.cluster.PlacementReason.NO_READY_SPARE;
 import static io.raftkv.api.cluster.PlacementReason.NO_READY_VOTER;
-import static io.raftkv.api.cluster.PlacementReason.OLD_VERSION;
 import static io.raftkv.api.cluster.PlacementReason.VOTER_RETURNED;
 import static io.raftkv.api.cluster.PlacementReason.WAITING_PERIOD;
 import static io.raftkv.node.member.PlacementState.ids;
@@ -114,8 +113,7 @@ record PlacementPolicy(PlacementState state) {
                     String spare = bestSpare().map(MemberState::id).orElse(null);
                     long remaining = Math.max(0, state.placement().swapAfterMs() - voter.heldMillis());
                     PlacementStep step = PlacementStep.of(REPLACE_VOTER, voter.id(), spare, remaining);
-                    return oldVersion(step, SwapCause.FAILURE)
-                            .orElse(spare == null ? step.because(NO_READY_SPARE, ids(state.spares())) : whenDue(step));
+                    return spare == null ? step.because(NO_READY_SPARE, ids(state.spares())) : whenDue(step);
                 });
     }
 
@@ -149,8 +147,7 @@ record PlacementPolicy(PlacementState state) {
                                 .stream())
                 .findFirst()
                 .or(() -> spareForSpread(zones, state.spares())
-                        .map(spare -> notReady(spreadWith(surplus.get(0), spare), spare, NO_READY_SPARE)))
-                .map(step -> oldVersion(step, SwapCause.SPREAD).orElse(step));
+                        .map(spare -> notReady(spreadWith(surplus.get(0), spare), spare, NO_READY_SPARE)));
     }
 
     /** Returns the ready spares that reach all other voters. */
@@ -202,11 +199,6 @@ record PlacementPolicy(PlacementState state) {
         return candidate.isReady() && hasBrokenLink(candidate)
                 ? step.because(BROKEN_LINK, state.unlinkedVoters(candidate))
                 : step.because(reason, List.of(candidate.id()));
-    }
-
-    private Optional<PlacementStep> oldVersion(PlacementStep step, SwapCause cause) {
-        List<String> old = state.membersBelow(cause.format());
-        return old.isEmpty() ? Optional.empty() : Optional.of(step.because(OLD_VERSION, old));
     }
 
     private PlacementStep whenDue(PlacementStep step) {

@@ -56,10 +56,6 @@ record PlacementState(
                         || voter.unreachable().contains(member.id()))));
     }
 
-    List<String> membersBelow(int format) {
-        return ids(select(member -> member.format() < format));
-    }
-
     static List<String> ids(List<MemberState> members) {
         return members.stream().map(MemberState::id).toList();
     }

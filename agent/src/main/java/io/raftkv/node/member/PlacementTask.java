@@ -84,8 +84,8 @@ public final class PlacementTask implements Runnable {
     /** Begins a swap that an operator has requested. The periodic task finishes it. */
     public PromoteResponse swapNow(PromoteRequest request) {
         PlacementState state = observe(store.read().orElse(Placement.NONE));
-        SwapCause cause = RequestedSwap.check(state, request.insteadOf(), request.nodeId());
-        swaps.begin(request.insteadOf(), request.nodeId(), cause);
+        RequestedSwap.check(state, request.insteadOf(), request.nodeId());
+        swaps.begin(request.insteadOf(), request.nodeId(), SwapCause.OPERATOR);
         return new PromoteResponse(request.nodeId(), ClusterView.NONVOTER, "promoting");
     }
 
@@ -138,11 +138,7 @@ public final class PlacementTask implements Runnable {
                     stability.observe(status.term(), id, health),
                     PromoteProcedure.lag(progress.get(peer), status.lastLogIndex()) <= Quorum.LAG_MAX,
                     view.recentHello(peer).map(PeerHello::unreachable).orElse(List.of()),
-                    failures.containsKey(id) ? failures.get(id).count() : 0,
-                    // A node that an operator has added is checked when its agent asks to join.
-                    member.node().version() == null
-                            ? Integer.MAX_VALUE
-                            : member.node().reads().newest(PlacementRecords.FORMAT)));
+                    failures.containsKey(id) ? failures.get(id).count() : 0));
         });
         return new PlacementState(placement, self.nodeId(), members, activity, store.isManuallyChosen(status.term()));
     }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,8 +82,7 @@ public final class VoterDiskMonitor {
     }
 
     /**
-     * Describes the disk space shortage, if any. A missing report alone is not a shortage: older versions send none,
-     * and an unreachable voter matters only if another is low on space.
+     * Describes the disk space shortage, if any. An unreachable voter matters only if another is low on space.
      */
     private Optional<String> shortage(List<PeerAddress> voters) {
         List<PeerAddress> lowOnDisk = voters.stream()
@@ -138,8 +138,7 @@ public final class VoterDiskMonitor {
     }
 
     /**
-     * Returns whether a quorum of voters has intact files without this node. A voter that reports no storage status is
-     * assumed to be intact. A voter without a leader does not count, because it may be fenced.
+     * Returns whether a quorum of voters has intact files without this node. A voter without a leader does not count, because it may be fenced.
      */
     public boolean isSafeWithoutThisNode() {
         List<PeerAddress> voters = engine.status().membership().voters();
@@ -147,7 +146,8 @@ public final class VoterDiskMonitor {
                 .filter(voter -> !isSelf(voter))
                 .flatMap(voter -> view.recentHello(voter).stream())
                 .filter(hello -> hello.leaderAddress() != null)
-                .filter(hello -> hello.storage() == null || !hello.storage().filesDeleted())
+                .flatMap(hello -> Stream.ofNullable(hello.storage()))
+                .filter(storage -> !storage.filesDeleted())
                 .count();
         return new Quorum(voters.size()).isReachedBy(others);
     }

@@ -32,6 +32,7 @@ record VoterSwapProcedure(
     private static final Logger LOG = LoggerFactory.getLogger(VoterSwapProcedure.class);
 
     void begin(String voter, String spare, SwapCause cause) {
+        store.directory().contents().requireReadable(PlacementRecords.FORMAT, cause.format());
         changes.write(
                 List.of(), PlacementStore.put(PlacementRecords.SWAP, new VoterSwap(voter, spare, null, false, cause)));
         LOG.warn("voter swap started voter={} spare={} cause={}", voter, spare, cause);

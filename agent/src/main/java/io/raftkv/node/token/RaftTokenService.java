@@ -15,7 +15,6 @@ import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.api.access.TokensResponse;
 import io.raftkv.auth.Caller;
 import io.raftkv.command.Mutation;
-import io.raftkv.node.cluster.FormatCompatibilityChecker;
 import io.raftkv.node.cluster.LeaderExecutor;
 import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.MembershipWriter;
@@ -27,7 +26,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,10 +35,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Implements {@link TokenService} on a running node. Changes run on the {@link LeaderExecutor} thread, as joins do, so
- * that no older node can join between the check that all members support tokens and the first token write.
- */
+/** Implements {@link TokenService} on a running node. Changes run one at a time, on the {@link LeaderExecutor} thread. */
 public final class RaftTokenService implements TokenService {
     private static final Logger LOG = LoggerFactory.getLogger(RaftTokenService.class);
     private static final Duration OVERLAP_MAX = Duration.ofDays(365);
@@ -176,7 +171,6 @@ public final class RaftTokenService implements TokenService {
     public CompletableFuture<TokenChangeResponse> revoke(String name) {
         return change("revoked", name(name), () -> {
             StoredToken token = requireToken(name);
-            // The record is deleted, because older members would ignore a flag on it.
             return retiring(token, token.secrets(), ReplicatedTokenStore.delete(name));
         });
     }
@@ -227,17 +221,8 @@ public final class RaftTokenService implements TokenService {
         }
     }
 
-    /**
-     * Checks the token limit and that all members support tokens. An older member would reject a new token and accept a
-     * revoked JWT.
-     */
     private void requireSupportAndCapacity() {
-        List<String> outdated = FormatCompatibilityChecker.incompatibleMembers(
-                Map.of(TokenApi.FORMAT, TokenApi.FORMAT_VERSION), members);
-        if (!outdated.isEmpty()) {
-            throw conflict("the agent on " + String.join(", ", outdated) + " is too old for tokens. Remedy: upgrade it"
-                    + " (raftkvctl runbook show upgrade); JWTs work with all versions");
-        }
+        members.contents().requireReadable(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
         if (tokenStore.size() >= TokenApi.TOKENS_MAX) {
             throw conflict("the limit of " + TokenApi.TOKENS_MAX + " tokens has been reached: revoke unused tokens");
         }

@@ -163,7 +163,7 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenLooku
         }
     }
 
-    /** Returns whether the state has records that versions 1.0 and 1.1 would ignore. */
+    /** Returns whether the state has any record in the format {@code access}. */
     public boolean isUsed() {
         return size() > 0;
     }

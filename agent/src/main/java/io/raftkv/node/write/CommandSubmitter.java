@@ -7,9 +7,11 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.raft.CoarseTimeouts;
 import io.raftkv.raft.Proposer;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /**
  * Proposes commands for both key spaces and translates engine failures into client errors. Once a command has been
@@ -17,12 +19,21 @@ import java.util.function.Function;
  */
 public final class CommandSubmitter {
     private final Proposer proposer;
+    private final IntFunction<Optional<ApiException>> formatCheck;
     private final Function<Throwable, ApiException> errorMapper;
     private final Duration requestTimeout;
 
-    /** @param errorMapper translates an engine failure into a client error */
-    public CommandSubmitter(Proposer proposer, Function<Throwable, ApiException> errorMapper, Duration requestTimeout) {
+    /**
+     * @param formatCheck returns an error if a member cannot read the given version of the command format
+     * @param errorMapper translates an engine failure into a client error
+     */
+    public CommandSubmitter(
+            Proposer proposer,
+            IntFunction<Optional<ApiException>> formatCheck,
+            Function<Throwable, ApiException> errorMapper,
+            Duration requestTimeout) {
         this.proposer = proposer;
+        this.formatCheck = formatCheck;
         this.errorMapper = errorMapper;
         this.requestTimeout = requestTimeout;
     }
@@ -32,6 +43,10 @@ public final class CommandSubmitter {
      * if nothing was proposed on this node.
      */
     public CompletableFuture<CommandResult> submit(Command command, RequestTrace trace) {
+        Optional<ApiException> unreadable = formatCheck.apply(command.formatVersion());
+        if (unreadable.isPresent()) {
+            return CompletableFuture.failedFuture(unreadable.get());
+        }
         return CoarseTimeouts.failAfter(requestTimeout, proposer.submit(command, trace))
                 .handle((result, failure) -> {
                     if (failure != null) {

@@ -6,8 +6,8 @@ import com.google.protobuf.UnknownFieldSet.Field;
 import java.util.List;
 
 /**
- * The numbers that RaftKV adds to the engine's messages. They are sent as unknown protobuf fields, which older versions
- * ignore. The field numbers are far above the engine's.
+ * The numbers that RaftKV adds to the engine's messages. They are sent as unknown protobuf fields, which the engine
+ * ignores. The field numbers are far above the engine's.
  */
 enum ExtensionField {
     /** In a vote request. See {@link VoterMatchIndexField}. */

@@ -22,8 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Provides mutual TLS on the Raft port. The transport's built-in TLS is disabled because it requires a separate,
  * process-wide key file and does not verify names. These handlers precede the transport's handlers, and use the
- * credentials that are current when a connection opens. The wire protocol is identical, so members on versions 1.0 and
- * 1.1 remain compatible.
+ * credentials that are current when a connection opens. The wire protocol is identical.
  */
 final class PeerTlsHandlerFactory {
 

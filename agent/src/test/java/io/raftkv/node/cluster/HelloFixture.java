@@ -1,5 +1,6 @@
 package io.raftkv.node.cluster;
 
+import io.raftkv.api.SupportedFormats;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.LoggedMembers;
 import io.raftkv.api.cluster.PeerHello;
@@ -13,6 +14,7 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
 import io.raftkv.disk.SimulatedDisk;
+import io.raftkv.node.bootstrap.AgentFormats;
 import io.raftkv.node.bootstrap.FenceEvidence;
 import io.raftkv.node.bootstrap.JoinOutcome;
 import io.raftkv.node.bootstrap.PeerClient;
@@ -238,6 +240,7 @@ public final class HelloFixture {
         private Long uptimeMillis;
         private Boolean confirmed;
         private LoggedMembers members;
+        private SupportedFormats reads = AgentFormats.READABLE;
 
         private HelloBuilder(String id) {
             this.id = id;
@@ -273,6 +276,12 @@ public final class HelloFixture {
 
         public HelloBuilder uptime(Duration uptime) {
             uptimeMillis = uptime.toMillis();
+            return this;
+        }
+
+        /** Announces the formats of release 1.5.0. */
+        public HelloBuilder tooOld() {
+            reads = new SupportedFormats(Map.of("command", 5, "snapshot", 5, "access", 2, "placement", 2), Map.of());
             return this;
         }
 
@@ -334,7 +343,7 @@ public final class HelloFixture {
 
         public PeerHello hello() {
             return new PeerHello(
-                    new NodeDescription(id, id + ":7000", http, instance, bootId, "test", null),
+                    new NodeDescription(id, id + ":7000", http, instance, bootId, "test", reads),
                     cluster,
                     epoch,
                     state,

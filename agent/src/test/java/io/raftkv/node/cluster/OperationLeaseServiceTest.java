@@ -71,7 +71,8 @@ class OperationLeaseServiceTest {
                 BatchLimit.NONE,
                 ProposerListener.NONE);
         LeaderTracker leaderTracker = new LeaderTracker(engine, new MemberRecordCache());
-        CommandSubmitter writer = new CommandSubmitter(proposer, leaderTracker::writeFailure, TIMEOUT);
+        CommandSubmitter writer =
+                new CommandSubmitter(proposer, version -> Optional.empty(), leaderTracker::writeFailure, TIMEOUT);
         MembershipWriter changes = new MembershipWriter(engine, writer, leaderTracker, () -> upToDate, TIMEOUT);
         leases = new OperationLeaseService(record, changes, leaderExecutor, gate, nanos::get, () -> 1_700_000_000_000L);
     }

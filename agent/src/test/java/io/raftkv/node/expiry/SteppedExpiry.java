@@ -86,11 +86,6 @@ public final class SteppedExpiry implements LeaderOperations {
     }
 
     @Override
-    public CompletableFuture<Boolean> upgradeFormats(String caller) {
-        return CompletableFuture.completedFuture(!expiryState.isInUse());
-    }
-
-    @Override
     public synchronized CompletableFuture<CommandResult> submit(Command command) {
         if (log.size() >= logSizeMax) {
             return CompletableFuture.failedFuture(new ApiException(ErrorCode.NO_LEADER, "nothing was written"));

@@ -85,7 +85,11 @@ final class MatchIndexRecorderTest {
         LeaderTracker leader = new LeaderTracker(engine, members);
         Duration timeout = Duration.ofSeconds(30);
         MembershipWriter writer = new MembershipWriter(
-                engine, new CommandSubmitter(proposer, leader::writeFailure, timeout), leader, () -> true, timeout);
+                engine,
+                new CommandSubmitter(proposer, version -> Optional.empty(), leader::writeFailure, timeout),
+                leader,
+                () -> true,
+                timeout);
         return new MatchIndexRecorder(
                 HelloFixture.SELF,
                 engine,

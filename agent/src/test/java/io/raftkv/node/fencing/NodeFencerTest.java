@@ -478,6 +478,27 @@ final class NodeFencerTest {
     }
 
     @Test
+    void shouldRefuseToStartBesideARunningMemberThatIsTooOld() {
+        HelloFixture starting = new HelloFixture();
+        starting.responsesByUrl.put("http://node2:8080", from("node2").tooOld().hello());
+
+        assertThatThrownBy(() -> mayStart(starting))
+                .isInstanceOf(StartRefusedException.class)
+                .hasMessageContainingAll("node2", "upgrade to 1.6.0 first");
+    }
+
+    @Test
+    void shouldStartBesideAnOldAgentOfAnotherClusterOrEpoch() throws StartRefusedException {
+        for (var outsider :
+                List.of(from("node2").ofCluster("other"), from("node2").epoch(0))) {
+            HelloFixture starting = new HelloFixture();
+            starting.responsesByUrl.put("http://node2:8080", outsider.tooOld().hello());
+
+            assertThat(mayStart(starting)).isTrue();
+        }
+    }
+
+    @Test
     void shouldStopAnEngineThatStartsAfterTheFence() {
         HelloFixture starting = new HelloFixture();
         starting.exchangeHello(from("node2").epoch(7).leads());

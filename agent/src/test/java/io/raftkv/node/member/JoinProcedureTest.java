@@ -5,22 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.SupportedFormats;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.node.NodeDescription;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
 import io.raftkv.config.ConfigSources;
-import io.raftkv.node.bootstrap.AgentFormats;
-import io.raftkv.node.cluster.FormatCompatibilityChecker;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecords;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.VersionedRecord;
 import io.raftkv.raft.PeerAddress;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -54,7 +50,7 @@ class JoinProcedureTest {
                         new ConfigSources(Map.of("raft.node_id", "node1"), Map.of(), Optional.empty()))
                 .config();
         JoinProcedure procedure =
-                new JoinProcedure(NODE1, JoinProcedure.unreachable(standalone), null, null, null, null, null);
+                new JoinProcedure(NODE1, JoinProcedure.unreachable(standalone), null, null, null, null);
 
         assertThatThrownBy(() -> procedure.join(request("node4"), true))
                 .asInstanceOf(InstanceOfAssertFactories.type(ApiException.class))
@@ -67,7 +63,7 @@ class JoinProcedureTest {
     @ParameterizedTest
     @ValueSource(strings = {"http://bad host:8080", "ftp://node4:8080", "node4:8080", "http://", ""})
     void shouldRejectInvalidHttpAddress(String http) {
-        JoinProcedure procedure = new JoinProcedure(NODE1, Optional.empty(), null, null, null, null, null);
+        JoinProcedure procedure = new JoinProcedure(NODE1, Optional.empty(), null, null, null, null);
         JoinRequest request = new JoinRequest("node4", "node4:7000", http, null, null, null, null, null, null);
 
         assertThatThrownBy(() -> procedure.join(request, true))
@@ -85,8 +81,8 @@ class JoinProcedureTest {
      */
     @Test
     void shouldWarnWhenJoiningNodeCannotBeProbed() {
-        JoinProcedure procedure = new JoinProcedure(
-                NODE1, Optional.empty(), null, null, new FakeAgents(Optional.empty(), false), null, null);
+        JoinProcedure procedure =
+                new JoinProcedure(NODE1, Optional.empty(), null, null, new FakeAgents(Optional.empty(), false), null);
         PeerAddress address = PeerAddress.parse("node4:7000");
 
         assertThat(procedure.rejectForeignNode(request("node4"), address))
@@ -98,8 +94,8 @@ class JoinProcedureTest {
     /** A node that waits to join keeps its Raft port closed, so an open port means that it is already in a cluster. */
     @Test
     void shouldRejectNodeWithOpenRaftPortButNoHttpResponse() {
-        JoinProcedure procedure = new JoinProcedure(
-                NODE1, Optional.empty(), null, null, new FakeAgents(Optional.empty(), true), null, null);
+        JoinProcedure procedure =
+                new JoinProcedure(NODE1, Optional.empty(), null, null, new FakeAgents(Optional.empty(), true), null);
 
         assertThatThrownBy(() -> procedure.rejectForeignNode(request("node4"), PeerAddress.parse("node4:7000")))
                 .asInstanceOf(InstanceOfAssertFactories.type(ApiException.class))
@@ -130,46 +126,14 @@ class JoinProcedureTest {
                                 null,
                                 null,
                                 new FakeAgents(Optional.of(memberHello), true),
-                                null,
                                 null)
                         .rejectDuplicateNodeId(duplicate, memberRecords))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("set raft.node_id")
                 .hasMessageNotContaining("replace");
         // The member does not respond, so its disk may have been wiped, and this check passes.
-        new JoinProcedure(NODE1, Optional.empty(), null, null, new FakeAgents(Optional.empty(), true), null, null)
+        new JoinProcedure(NODE1, Optional.empty(), null, null, new FakeAgents(Optional.empty(), true), null)
                 .rejectDuplicateNodeId(duplicate, memberRecords);
-    }
-
-    /** A newer version may have upgraded the cluster to formats that the joining node cannot read. */
-    @Test
-    void shouldRejectVersionThatCannotReadClusterFormats() {
-        // This release reads versions 2 to 3 of the command format. A release that announces nothing reads version 1.
-        SupportedFormats later = new SupportedFormats(Map.of("command", 3), Map.of("command", 2));
-        Map<String, Integer> updated = Map.of("command", 3);
-
-        FormatCompatibilityChecker.requireCompatible(updated, "node4", "1.3.0", later);
-        FormatCompatibilityChecker.requireCompatible(Map.of(), "node4", "1.0.0", SupportedFormats.NOT_ANNOUNCED);
-        assertThatThrownBy(() -> FormatCompatibilityChecker.requireCompatible(
-                        updated, "node4", "1.0.0", SupportedFormats.NOT_ANNOUNCED))
-                .isInstanceOf(ApiException.class)
-                .hasMessageContaining("node4 runs raftkv-agent 1.0.0")
-                .hasMessageContaining("this cluster writes version 3");
-        assertThatThrownBy(() -> FormatCompatibilityChecker.requireCompatible(Map.of(), "node4", "1.3.0", later))
-                .isInstanceOf(ApiException.class)
-                .hasMessageContaining("from version 2 to 3, but this cluster writes version 1");
-    }
-
-    /** The first stored access token or expiring key raises a format to version 2, which release 1.1.0 cannot read. */
-    @Test
-    void shouldAdmitOlderVersionUntilTokensOrExpiringKeysAreUsed() {
-        FormatCompatibilityChecker.requireCompatible(Map.of(), "node4", "1.1.0", SupportedFormats.NOT_ANNOUNCED);
-        for (Map<String, Integer> written : List.of(Map.of("access", 2), AgentFormats.WITH_TTL)) {
-            FormatCompatibilityChecker.requireCompatible(written, "node4", "1.2.0", AgentFormats.READABLE);
-            assertThatThrownBy(() -> FormatCompatibilityChecker.requireCompatible(
-                            written, "node4", "1.1.0", SupportedFormats.NOT_ANNOUNCED))
-                    .hasMessageContaining("but this cluster writes version 2");
-        }
     }
 
     /** Returns an operator's request without an HTTP address. */

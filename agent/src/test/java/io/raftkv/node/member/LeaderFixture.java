@@ -119,7 +119,6 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
 
     Runnable beforeAdding = () -> {};
     PeerProbe probe = new FakeAgents(Optional.empty(), false);
-    Map<String, Integer> writtenFormats = Map.of();
     /** The number of committed changes to the records or the configuration. */
     int changeCount;
     /** Runs after each committed change. */
@@ -196,7 +195,11 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
         view = new ClusterView(HelloFixture.SELF, this, directory, hellos, new MatchIndexCache(), WINDOW);
         transfer = new LeadershipTransferProcedure(this, view, tracker, WINDOW, PERIOD);
         changes = new MembershipWriter(
-                this, new CommandSubmitter(proposer, tracker::writeFailure, PERIOD), tracker, () -> true, PERIOD);
+                this,
+                new CommandSubmitter(proposer, version -> Optional.empty(), tracker::writeFailure, PERIOD),
+                tracker,
+                () -> true,
+                PERIOD);
         task = new PlacementTask(
                 HelloFixture.SELF,
                 store,
@@ -239,14 +242,7 @@ final class LeaderFixture extends RaftEngineStub implements AutoCloseable {
     }
 
     private JoinProcedure joinProcedure() {
-        return new JoinProcedure(
-                HelloFixture.SELF,
-                Optional.empty(),
-                store.directory(),
-                changes,
-                probe,
-                () -> writtenFormats,
-                beforeAdding);
+        return new JoinProcedure(HelloFixture.SELF, Optional.empty(), store.directory(), changes, probe, beforeAdding);
     }
 
     /** Returns a service that handles every request except hellos. */

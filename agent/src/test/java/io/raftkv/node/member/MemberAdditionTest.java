@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.HealthProblem;
+import io.raftkv.api.SupportedFormats;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
 import io.raftkv.api.cluster.PeerHello;
@@ -130,14 +131,17 @@ final class MemberAdditionTest {
 
     @Test
     void shouldRejectANodeWithTheDataOfAnotherCluster() {
-        assertConflict(new JoinRequest("node5", "node5:7000", URL, true, "disk", "1", "test", null, "other"));
+        assertConflict(new JoinRequest(
+                "node5", "node5:7000", URL, true, "disk", "1", "test", null, "other", AgentFormats.READABLE, null));
     }
 
     @Test
-    void shouldRejectANodeThatCannotReadTheClusterFormats() {
-        cluster.writtenFormats = Map.of("command", Integer.MAX_VALUE);
+    void shouldRejectAnAgentThatIsTooOld() {
+        SupportedFormats reads = new SupportedFormats(Map.of("command", 5, "placement", 2), Map.of());
 
-        assertConflict(fromAgent("node5", "node5:7000", "disk", 1));
+        assertConflict(
+                new JoinRequest("node5", "node5:7000", URL, true, "disk", "1", "1.5.0", null, null, reads, null));
+        assertConflict(new JoinRequest("node5", "node5:7000", URL, true, "disk", "1", "1.0.0", null, null));
     }
 
     @Test
@@ -246,7 +250,8 @@ final class MemberAdditionTest {
     @Test
     void shouldAdmitANodeWithTheDataOfThisClusterWithoutAWarning() {
         String clusterId = HelloFixture.SELF.clusterId().toString();
-        JoinRequest request = new JoinRequest("node5", "node5:7000", URL, true, "disk", "1", "test", null, clusterId);
+        JoinRequest request = new JoinRequest(
+                "node5", "node5:7000", URL, true, "disk", "1", "test", null, clusterId, AgentFormats.READABLE, null);
 
         assertThat(cluster.join(request, true).warning()).isNull();
     }
@@ -273,7 +278,9 @@ final class MemberAdditionTest {
 
         String etcd = "http://node5:2379";
         cluster.join(
-                new JoinRequest("node5", "node5:7000", URL, true, "disk", "1", "test", null, null, null, etcd), true);
+                new JoinRequest(
+                        "node5", "node5:7000", URL, true, "disk", "1", "test", null, null, AgentFormats.READABLE, etcd),
+                true);
         cluster.join(fromOperator("node5", null), false);
 
         assertThat(cluster.member("node5").node().etcd()).isEqualTo(etcd);

@@ -17,6 +17,7 @@ import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.api.cluster.TransferRequest;
 import io.raftkv.api.cluster.TransferResponse;
+import io.raftkv.node.bootstrap.AgentFormats;
 import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.cluster.LeaderExecutor;
 import io.raftkv.node.cluster.NotServingReason;
@@ -157,7 +158,18 @@ final class MembershipServiceTest {
     }
 
     private static JoinRequest joinRequest(boolean automatic) {
-        return new JoinRequest("node5", "node5:7000", "http://node5:8080", automatic, null, null, null, null, null);
+        return new JoinRequest(
+                "node5",
+                "node5:7000",
+                "http://node5:8080",
+                automatic,
+                null,
+                null,
+                null,
+                null,
+                null,
+                AgentFormats.READABLE,
+                null);
     }
 
     private long acquireLease() {

@@ -1,7 +1,6 @@
 package io.raftkv.node.member;
 
 import io.raftkv.api.cluster.Placement;
-import io.raftkv.api.cluster.PlacementRecords;
 import io.raftkv.api.cluster.PlacementStep;
 import io.raftkv.api.cluster.SwapCause;
 import io.raftkv.api.cluster.VoterSwap;
@@ -73,8 +72,7 @@ final class PlacementModel {
                     Long.MAX_VALUE,
                     member != leader,
                     ids(getsHellos(leader, member) ? where(other -> !getsHellos(member, other)) : 0),
-                    0,
-                    PlacementRecords.FORMAT_VERSION));
+                    0));
         }
         Placement placement = new Placement(zonesById, ids(spares), List.of(), 1000, leaderZone, swap, null, null);
         return new PlacementState(placement, id(leader), members, Optional.empty(), false);

@@ -113,12 +113,9 @@ final class PlacementTaskTest {
     @Test
     void shouldReportEachReasonToWait() {
         cluster.down.addAll(List.of("node3", "node4"));
-        cluster.setMember("node2", MemberIntent.VOTER, SupportedFormats.NOT_ANNOUNCED);
         cluster.leaseActive = true;
         recordOperation(1, "begun");
 
-        assertWaitsFor(PlacementReason.OLD_VERSION);
-        cluster.setMember("node2", MemberIntent.VOTER, AgentFormats.READABLE);
         assertWaitsFor(PlacementReason.NO_READY_SPARE);
         cluster.down.remove("node4");
         assertWaitsFor(PlacementReason.LEASE);
@@ -287,21 +284,13 @@ final class PlacementTaskTest {
     }
 
     @Test
-    void shouldSwapAWorkingVoterOnlyIfAllMembersCanFinishTheSwap() {
-        putTwoVotersInZoneC();
+    void shouldBeginNoSwapThatAMemberCouldNotFinish() {
         cluster.setMember("node3", MemberIntent.VOTER, RELEASE_1_5);
-        cluster.pass(PERIOD);
-
-        assertThat(cluster.placement().next().reason()).isEqualTo(PlacementReason.OLD_VERSION);
-        assertThatThrownBy(() -> cluster.task().swapNow(new PromoteRequest("node4", "node2")))
-                .hasMessageContaining("node3 is too old");
-
-        cluster.down.add("node3");
         cluster.pass(FIRST_CONTACT);
-        cluster.task().swapNow(new PromoteRequest("node4", "node3"));
-        cluster.pass(Duration.ZERO);
-        assertSwapped("node3", "node4");
-        assertThat(cluster.placement().swap().cause().format()).isEqualTo(2);
+
+        assertThatThrownBy(() -> cluster.task().swapNow(new PromoteRequest("node4", "node2")))
+                .hasMessageContainingAll("node3", "upgrade to 1.6.0 first");
+        assertThat(cluster.placement().swap()).isNull();
     }
 
     @Test

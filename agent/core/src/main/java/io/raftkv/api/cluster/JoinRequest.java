@@ -12,7 +12,7 @@ import io.raftkv.api.SupportedFormats;
  * @param instanceId the ID of the joining node's data directory
  * @param clusterId the cluster that the joining node's data belongs to; {@code null} if it has no data
  * @param nonvoter whether the node remains a nonvoter after catching up
- * @param reads the formats that the joining node can read; {@code null} if sent by version 1.0.0 or by an operator
+ * @param reads the formats that the joining node can read; {@code null} if sent by an operator
  * @param etcd the URL of the joining node's etcd API; {@code null} if it has none, or if sent by an operator
  */
 public record JoinRequest(

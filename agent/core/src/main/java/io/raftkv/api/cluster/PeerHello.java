@@ -16,12 +16,12 @@ import java.util.List;
  * @param hashIndex the applied index that {@code stateHash} belongs to; {@code null} before the first hash
  * @param knowsYou in a response, whether the responder considers the requesting node a member; {@code null} until the
  *     responder knows its members
- * @param storage the sender's storage status; {@code null} from versions 1.0.0 and 1.1.0
- * @param uptimeMillis how long the sender has participated since it started; {@code null} from versions 1.0.0 and 1.1.0
+ * @param storage the sender's storage status; {@code null} while it is {@link #STARTING}
+ * @param uptimeMillis how long the sender has participated since it started; {@code null} while it is {@link #STARTING}
  * @param confirm in a request, whether the sender is fenced or suspended and needs evidence that confirms or refutes
  *     that; in a response, whether {@code you} was read after a successful ReadIndex round
  * @param members in a response to such a request, the responder's members
- * @param unreachable the members that have not responded to the sender's recent hellos; {@code null} before version 1.6
+ * @param unreachable the members that have not responded to the sender's recent hellos; {@code null} while it is {@link #STARTING}
  * @param suspended whether the sender rejects all writes because of a higher epoch; {@code null} from version 1.6
  */
 public record PeerHello(
@@ -70,7 +70,7 @@ public record PeerHello(
                 false);
     }
 
-    /** Returns a copy that sets {@code confirm}. Versions before 1.6 ignore the request. */
+    /** Returns a copy that sets {@code confirm}. */
     public PeerHello requestingConfirmation() {
         return new PeerHello(
                 node,

@@ -5,7 +5,6 @@ public enum PlacementReason {
     WAITING_PERIOD,
     LEASE,
     OPERATION,
-    OLD_VERSION,
     NO_READY_SPARE,
     NO_READY_VOTER,
     /** The member that would gain a vote or leadership exchanges no hellos with a working voter. */

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * The reason that the leader has not swapped a failed voter with a spare. The components are those of the {@link
- * PlacementStep}, which versions before 1.6 do not report.
+ * PlacementStep}.
  */
 public record SwapWait(
         String voter,

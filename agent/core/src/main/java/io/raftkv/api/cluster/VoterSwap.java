@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
  *
  * @param finishedMs the time on the leader's clock, or {@code null} while the swap is unfinished
  * @param returned whether the former voter has responded to a leader since the swap finished
- * @param cause missing in version 1.5, which swaps only failed voters
+ * @param cause missing in a record that version 1.5 stored, which swapped only failed voters
  */
 public record VoterSwap(
         String voter,

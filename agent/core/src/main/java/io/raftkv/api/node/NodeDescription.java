@@ -10,7 +10,7 @@ import io.raftkv.api.SupportedFormats;
  * @param instanceId the data directory's ID; {@code null} if the node has none yet
  * @param bootId a number that increases with each start; 0 if none
  * @param version the binary's version; {@code null} if unknown
- * @param reads the formats that the binary can read; not announced by version 1.0.0
+ * @param reads the formats that the binary can read; empty if unknown
  * @param etcd the URL of the etcd API; {@code null} if the node has no such port
  */
 public record NodeDescription(

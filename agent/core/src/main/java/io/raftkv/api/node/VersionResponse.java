@@ -8,7 +8,7 @@ import java.util.TreeMap;
  *
  * @param formats the version of each format that the node writes: {@code wal}, {@code snapshot}, {@code command} and
  *     {@code backup} on disk, and {@code protocol} between members
- * @param oldest the oldest readable version of each format; {@code null} from version 1.0.0
+ * @param oldest the oldest readable version of each format
  */
 public record VersionResponse(
         String version,

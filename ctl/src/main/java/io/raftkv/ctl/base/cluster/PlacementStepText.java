@@ -35,7 +35,6 @@ public final class PlacementStepText {
                     case WAITING_PERIOD -> "begins in " + HumanDuration.format(Duration.ofMillis(remainingMs));
                     case LEASE -> "is waiting for the operation lease";
                     case OPERATION -> "is waiting for an unfinished operation";
-                    case OLD_VERSION -> "is impossible, because the agent on " + members + " is too old";
                     case NO_READY_SPARE -> "needs a spare" + ready;
                     case NO_READY_VOTER -> "needs a voter there" + ready;
                     case BROKEN_LINK -> "is waiting, because that node has had no recent contact with " + members;

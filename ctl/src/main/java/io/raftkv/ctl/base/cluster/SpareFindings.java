@@ -4,7 +4,6 @@ import static io.raftkv.ctl.base.remedy.ActionKind.CHECK_NETWORK;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
 import static io.raftkv.ctl.base.remedy.ActionKind.JOIN;
 import static io.raftkv.ctl.base.remedy.ActionKind.PROMOTE;
-import static io.raftkv.ctl.base.remedy.ActionKind.REMOVE;
 import static io.raftkv.ctl.base.remedy.ActionKind.WAIT;
 import static io.raftkv.util.ShellCommand.command;
 
@@ -62,12 +61,10 @@ record SpareFindings(ClusterStatus status) {
                 wait.voter(),
                 "this voter has failed, and its swap with a spare "
                         + PlacementStepText.state(wait.reason(), wait.remainingMs(), wait.members()),
-                wait.reason() == PlacementReason.OLD_VERSION
-                        ? manualSwap(wait.voter())
-                        : remedy(
-                                wait.reason(),
-                                wait.members(),
-                                status.placementOrDefault().next()));
+                remedy(
+                        wait.reason(),
+                        wait.members(),
+                        status.placementOrDefault().next()));
     }
 
     private static ClusterFinding notSpread(PlacementStep step) {
@@ -92,18 +89,10 @@ record SpareFindings(ClusterStatus status) {
                                         "or swap now: raftkvctl promote %s --instead-of %s", step.to(), step.from()));
             case LEASE -> INSPECT.run("raftkvctl lease show");
             case OPERATION -> INSPECT.run("raftkvctl op list");
-            case OLD_VERSION -> INSPECT.run("raftkvctl runbook show upgrade");
             case BROKEN_LINK ->
                 CHECK_NETWORK.instruct("check the network between " + step.to() + " and " + String.join(", ", members));
             default -> INSPECT.instruct("check " + String.join(", ", members));
         };
-    }
-
-    private Remedy manualSwap(String voter) {
-        Remedy repair = INSPECT.instruct("check whether " + voter + " can be repaired");
-        return status.standby()
-                .map(spare -> repair.orIfLost(List.of(voter), REMOVE.on(voter).then(PROMOTE.on(spare.id()))))
-                .orElse(repair);
     }
 
     /** A finished swap is reported until the former voter responds to the leader again. */
