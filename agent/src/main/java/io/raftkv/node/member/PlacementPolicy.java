@@ -36,58 +36,87 @@ import java.util.stream.Stream;
 record PlacementPolicy(PlacementState state) {
     /** Returns empty if there is nothing to do. */
     Optional<PlacementStep> next() {
-        Optional<VoterSwap> unfinished = state.placement().unfinishedSwap();
-        if (unfinished.isPresent()) {
-            return unfinished.map(this::continueSwap);
+        VoterSwap unfinished = state.placement().unfinishedSwap().orElse(null);
+        if (unfinished != null) {
+            return Optional.of(continueSwap(unfinished));
         }
-        Optional<PlacementStep> swap = replaceFailed(state.voters()).or(this::restoreSpread);
+        Optional<PlacementStep> swap = newSwap();
+        if (swap.isEmpty()) {
+            return moveLeader();
+        }
         // An election would restart the swap's waiting period.
-        if (swap.filter(step -> !step.waits() || step.reason() == WAITING_PERIOD)
-                .isPresent()) {
+        if (!swap.get().waits() || swap.get().reason() == WAITING_PERIOD) {
             return swap;
         }
-        return moveLeader().filter(step -> swap.isEmpty() || !step.waits()).or(() -> swap);
+        // The swap is blocked, so a transfer that is due goes first.
+        Optional<PlacementStep> transfer = moveLeader();
+        if (transfer.isPresent() && !transfer.get().waits()) {
+            return transfer;
+        }
+        return swap;
     }
 
     private PlacementStep continueSwap(VoterSwap swap) {
-        MemberState voter =
-                state.member(swap.voter()).filter(MemberState::isStaying).orElse(null);
-        MemberState spare =
-                state.member(swap.spare()).filter(MemberState::isStaying).orElse(null);
-        boolean exchanged = !state.placement().spares().contains(swap.spare());
-        if (voter == null || spare == null || (exchanged && voter.intent() != MemberIntent.NONVOTER)) {
+        MemberState voter = state.member(swap.voter()).orElse(null);
+        MemberState spare = state.member(swap.spare()).orElse(null);
+        if (voter == null || spare == null || !voter.isStaying() || !spare.isStaying()) {
             return step(CANCEL_SWAP, swap).because(MEMBERSHIP_CHANGE, List.of());
         }
-        if (exchanged) {
-            // A spare that fails before its promotion leaves a vacancy, like a failed voter.
-            return spare.votes() && voter.configured() && !voter.votes()
-                    ? step(FINISH_SWAP, swap)
-                    : replaceFailed(List.of(spare))
-                            .orElse(step(FINISH_SWAP, swap).because(MEMBERSHIP_CHANGE, List.of()));
+        if (!state.placement().spares().contains(spare.id())) {
+            return afterRolesWereExchanged(swap, voter, spare);
         }
         if (!voter.votes()) {
             return step(TAKE_OUT_VOTER, swap);
         }
-        if (spare.votes() ? spare.hasFailed() : spare.health() != MemberHealth.STABLE) {
+        if (spare.votes()) {
+            return whileBothVote(swap, voter, spare);
+        }
+        return beforeAnyVoteHasMoved(swap, voter, spare);
+    }
+
+    private PlacementStep beforeAnyVoteHasMoved(VoterSwap swap, MemberState voter, MemberState spare) {
+        if (spare.health() != MemberHealth.STABLE) {
             return cancelOnceConfirmed(swap, NO_READY_SPARE, spare);
         }
-        if (spare.votes()) {
-            return voter.id().equals(state.leader()) ? leaveLeadership() : step(TAKE_OUT_VOTER, swap);
-        }
         // A failed voter leaves first, because an additional voter would raise the quorum while it still counts.
+        if (voter.hasFailed() && state.isConfirmed(voter)) {
+            return step(TAKE_OUT_VOTER, swap);
+        }
         if (voter.hasFailed()) {
-            return state.isConfirmed(voter)
-                    ? step(TAKE_OUT_VOTER, swap)
-                    : step(TAKE_OUT_VOTER, swap).because(WAITING_PERIOD, List.of());
+            return step(TAKE_OUT_VOTER, swap).because(WAITING_PERIOD, List.of());
         }
         if (swap.cause() == SwapCause.FAILURE) {
             return step(CANCEL_SWAP, swap).because(VOTER_RETURNED, List.of());
         }
-        return state.voters().stream()
-                .filter(other -> other.hasFailed() && swap.cause() == SwapCause.SPREAD)
-                .findFirst()
-                .map(failed -> cancelOnceConfirmed(swap, MEMBER_FAILED, failed))
-                .orElse(step(PROMOTE_SPARE, swap));
+        List<MemberState> failed = state.select(other -> other.votes() && other.hasFailed());
+        if (swap.cause() == SwapCause.SPREAD && !failed.isEmpty()) {
+            return cancelOnceConfirmed(swap, MEMBER_FAILED, failed.get(0));
+        }
+        return step(PROMOTE_SPARE, swap);
+    }
+
+    private PlacementStep whileBothVote(VoterSwap swap, MemberState voter, MemberState spare) {
+        if (spare.hasFailed()) {
+            return cancelOnceConfirmed(swap, NO_READY_SPARE, spare);
+        }
+        if (voter.id().equals(state.leader())) {
+            return leaveLeadership();
+        }
+        return step(TAKE_OUT_VOTER, swap);
+    }
+
+    private PlacementStep afterRolesWereExchanged(VoterSwap swap, MemberState voter, MemberState spare) {
+        if (voter.intent() != MemberIntent.NONVOTER) {
+            return step(CANCEL_SWAP, swap).because(MEMBERSHIP_CHANGE, List.of());
+        }
+        if (spare.votes() && voter.configured() && !voter.votes()) {
+            return step(FINISH_SWAP, swap);
+        }
+        // A spare that fails before its promotion leaves a vacancy, like a failed voter.
+        if (isReplaceable(spare)) {
+            return replace(spare);
+        }
+        return step(FINISH_SWAP, swap).because(MEMBERSHIP_CHANGE, List.of());
     }
 
     private PlacementStep cancelOnceConfirmed(VoterSwap swap, PlacementReason reason, MemberState member) {
@@ -96,25 +125,37 @@ record PlacementPolicy(PlacementState state) {
 
     /** Chooses the successor of a leader that is giving up its vote. */
     private PlacementStep leaveLeadership() {
-        return state.voters().stream()
+        Optional<MemberState> successor = state.voters().stream()
                 .filter(voter -> voter.isReady() && !voter.id().equals(state.leader()))
-                .min(Comparator.comparing(this::hasBrokenLink).thenComparing(voter -> !isInPreferredZone(voter)))
-                .map(voter -> transferTo(voter.id(), 0))
-                .orElse(transferTo(null, 0).because(NO_READY_VOTER, List.of()));
+                .min(Comparator.comparing(this::hasBrokenLink).thenComparing(voter -> !isInPreferredZone(voter)));
+        if (successor.isEmpty()) {
+            return transferTo(null, 0).because(NO_READY_VOTER, List.of());
+        }
+        return transferTo(successor.get().id(), 0);
     }
 
-    private Optional<PlacementStep> replaceFailed(List<MemberState> seats) {
-        return seats.stream()
-                .filter(voter -> voter.hasFailed()
-                        && voter.isStaying()
-                        && !state.spares().isEmpty())
-                .max(Comparator.comparingLong(MemberState::heldMillis))
-                .map(voter -> {
-                    String spare = bestSpare().map(MemberState::id).orElse(null);
-                    long remaining = Math.max(0, state.placement().swapAfterMs() - voter.heldMillis());
-                    PlacementStep step = PlacementStep.of(REPLACE_VOTER, voter.id(), spare, remaining);
-                    return spare == null ? step.because(NO_READY_SPARE, ids(state.spares())) : whenDue(step);
-                });
+    private Optional<PlacementStep> newSwap() {
+        Optional<MemberState> longestFailed = state.voters().stream()
+                .filter(this::isReplaceable)
+                .max(Comparator.comparingLong(MemberState::heldMillis));
+        if (longestFailed.isPresent()) {
+            return Optional.of(replace(longestFailed.get()));
+        }
+        return restoreSpread();
+    }
+
+    private boolean isReplaceable(MemberState member) {
+        return member.hasFailed() && member.isStaying() && !state.spares().isEmpty();
+    }
+
+    private PlacementStep replace(MemberState failed) {
+        long remaining = Math.max(0, state.placement().swapAfterMs() - failed.heldMillis());
+        Optional<MemberState> spare = bestSpare();
+        if (spare.isEmpty()) {
+            return PlacementStep.of(REPLACE_VOTER, failed.id(), null, remaining)
+                    .because(NO_READY_SPARE, ids(state.spares()));
+        }
+        return whenDue(PlacementStep.of(REPLACE_VOTER, failed.id(), spare.get().id(), remaining));
     }
 
     /** Prefers a spare that reaches all voters, and then the zone with the fewest working voters. No zone comes last. */
@@ -140,14 +181,15 @@ record PlacementPolicy(PlacementState state) {
                 .filter(voter -> !voter.id().equals(state.leader()))
                 .sorted(Comparator.comparing(MemberState::health).thenComparing(voter -> !hasBrokenLink(voter)))
                 .toList();
-        return surplus.stream()
-                .flatMap(voter ->
-                        spareForSpread(zones, sparesInPlaceOf(voter))
-                                .map(spare -> whenDue(spreadWith(voter, spare)))
-                                .stream())
-                .findFirst()
-                .or(() -> spareForSpread(zones, state.spares())
-                        .map(spare -> notReady(spreadWith(surplus.get(0), spare), spare, NO_READY_SPARE)));
+        for (MemberState voter : surplus) {
+            Optional<MemberState> spare = spareForSpread(zones, sparesInPlaceOf(voter));
+            if (spare.isPresent()) {
+                return Optional.of(whenDue(spreadWith(voter, spare.get())));
+            }
+        }
+        // No spare can take a vote now, so the step only names the obstacle.
+        return spareForSpread(zones, state.spares())
+                .map(spare -> notReady(spreadWith(surplus.get(0), spare), spare, NO_READY_SPARE));
     }
 
     /** Returns the ready spares that reach all other voters. */
@@ -167,21 +209,29 @@ record PlacementPolicy(PlacementState state) {
     }
 
     private Optional<PlacementStep> moveLeader() {
-        if (state.placement().leaderZone() == null
-                || state.member(state.leader()).filter(this::isInPreferredZone).isPresent()) {
+        if (state.placement().leaderZone() == null) {
             return Optional.empty();
         }
+        if (state.member(state.leader()).filter(this::isInPreferredZone).isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(transferToPreferredZone());
+    }
+
+    private PlacementStep transferToPreferredZone() {
         MemberState target = bestCandidate(state.voters().stream().filter(this::isInPreferredZone))
                 .orElse(null);
         if (target == null) {
-            return Optional.of(transferTo(null, 0).because(NO_READY_VOTER, List.of()));
+            return transferTo(null, 0).because(NO_READY_VOTER, List.of());
         }
         PlacementStep step = transferTo(target.id(), remainingWait(target));
         if (state.leaderIsChosen()) {
-            return Optional.of(step.because(MANUAL_TRANSFER, List.of()));
+            return step.because(MANUAL_TRANSFER, List.of());
         }
-        return Optional.of(
-                target.isReady() && !hasBrokenLink(target) ? whenDue(step) : notReady(step, target, NO_READY_VOTER));
+        if (!target.isReady() || hasBrokenLink(target)) {
+            return notReady(step, target, NO_READY_VOTER);
+        }
+        return whenDue(step);
     }
 
     private Optional<MemberState> bestCandidate(Stream<MemberState> candidates) {
@@ -202,7 +252,10 @@ record PlacementPolicy(PlacementState state) {
     }
 
     private PlacementStep whenDue(PlacementStep step) {
-        return step.because(state.operatorActivity().orElse(step.remainingMs() > 0 ? WAITING_PERIOD : null), List.of());
+        if (state.operatorActivity().isPresent()) {
+            return step.because(state.operatorActivity().get(), List.of());
+        }
+        return step.remainingMs() > 0 ? step.because(WAITING_PERIOD, List.of()) : step;
     }
 
     private boolean hasBrokenLink(MemberState member) {
