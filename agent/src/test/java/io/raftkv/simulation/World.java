@@ -256,12 +256,13 @@ final class World implements SteppedStart.World {
                     ? null
                     : contacted.engine().group().leader();
             if (leader == null) {
-                return CompletableFuture.completedFuture(new JoinOutcome.Refused("nobody leads", false));
+                return CompletableFuture.completedFuture(
+                        new JoinOutcome.Refused("nobody leads", Optional.empty(), false));
             }
             leader.group().oracle().membership().onJoinRequested(request);
             return CompletableFuture.completedFuture(leader.serve(node -> node.join(request))
                     .<JoinOutcome>map(JoinOutcome.Accepted::new)
-                    .orElse(new JoinOutcome.Refused("the leader has rejected the join", false)));
+                    .orElse(new JoinOutcome.Refused("the leader has rejected the join", Optional.empty(), false)));
         }
     }
 }

@@ -76,17 +76,21 @@ final class ClusterJoiner {
                 return Optional.of(new AcceptedJoin(accepted.response(), instanceId));
             }
             if (attempt instanceof JoinOutcome.Refused refused) {
-                String[] parts = refused.reason().split("\\. Remedy: ", 2);
                 if (!hasInitialMembers) {
                     throw new StartRefusedException(
                             StopCause.NOT_JOINED,
                             "the cluster at " + url + " rejected the join request from "
-                                    + config.raft().nodeId() + ": " + parts[0],
-                            (parts.length > 1 ? parts[1] : "follow the advice in that response")
+                                    + config.raft().nodeId() + ": " + refused.reason(),
+                            refused.remedy().orElse("follow the advice in that response")
                                     + "; then start this node again. Nothing was changed here");
                 }
                 // Exiting would only cause a restart loop, in which the node could not report the reason.
-                recordFailure(url, refused.reason());
+                recordFailure(
+                        url,
+                        refused.reason()
+                                + refused.remedy()
+                                        .map(remedy -> ". Remedy: " + remedy)
+                                        .orElse(""));
                 rejected = true;
                 needsRebuild = refused.needsRebuild();
                 break;
@@ -135,9 +139,7 @@ final class ClusterJoiner {
         return null;
     }
 
-    private void recordFailure(String url, String message) {
-        // A waiting peer quotes its own last problem. Two such nodes would otherwise quote each other without limit.
-        String reason = String.valueOf(message).replaceFirst("(?s): trying to join through .*", "");
+    private void recordFailure(String url, String reason) {
         LOG.info("cannot join yet, will retry url={} reason=\"{}\"", url, reason);
         lastFailure = url + ": " + reason;
     }

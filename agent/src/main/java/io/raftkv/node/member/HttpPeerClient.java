@@ -1,6 +1,7 @@
 package io.raftkv.node.member;
 
 import io.raftkv.api.ApiError;
+import io.raftkv.api.ErrorCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Json;
 import io.raftkv.api.cluster.InitStatus;
@@ -88,10 +89,15 @@ public final class HttpPeerClient implements PeerClient {
         }
         // A client error is permanent. Anything else may be transient.
         if (response.status >= 400 && response.status < 500 && !RETRYABLE_STATUSES.contains(response.status)) {
-            Optional<Map<String, String>> details = error(response).map(ApiError::details);
+            Map<String, String> details = error(response).map(ApiError::details).orElse(Map.of());
             return new JoinOutcome.Refused(
-                    response.status + ": " + errorText(response),
-                    details.orElse(Map.of()).containsKey(HealthProblem.NEEDS_REBUILD));
+                    response.status + ": " + details.getOrDefault(JoinOutcome.Refused.REASON, errorText(response)),
+                    Optional.ofNullable(details.get(JoinOutcome.Refused.REMEDY)),
+                    details.containsKey(HealthProblem.NEEDS_REBUILD));
+        }
+        // A waiting peer quotes its own last problem. Two such nodes would otherwise quote each other without limit.
+        if (error(response).map(ApiError::code).equals(Optional.of(ErrorCode.NOT_READY.name()))) {
+            throw new IllegalStateException("that node is not ready");
         }
         return fail(response);
     }

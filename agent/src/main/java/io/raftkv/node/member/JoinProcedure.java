@@ -1,6 +1,5 @@
 package io.raftkv.node.member;
 
-import io.raftkv.api.cluster.MinimumVersion;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ApiException;
@@ -9,13 +8,14 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.api.SupportedFormats;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
+import io.raftkv.api.cluster.MinimumVersion;
 import io.raftkv.api.node.NodeDescription;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.command.Condition;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.LoopbackPorts;
+import io.raftkv.node.bootstrap.JoinOutcome;
 import io.raftkv.node.bootstrap.ReplaceRemedy;
-import io.raftkv.node.cluster.FormatCompatibilityChecker;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecordCache;
@@ -32,8 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -175,24 +175,24 @@ public final class JoinProcedure {
      */
     private void rejectIfRaftPortOpen(String nodeId, PeerAddress address, String http) {
         if (probe.isListening(address)) {
-            throw new ApiException(
-                    ErrorCode.CONFLICT,
+            throw conflict(
                     nodeId + " seems to be a member of another cluster: its Raft port " + address
-                            + " is open, but its HTTP API does not respond at " + http
-                            + ". Remedy: specify its HTTP address (raftkvctl join --http URL, or \"http\" in the"
-                            + " request), so that this can be checked");
+                            + " is open, but its HTTP API does not respond at " + http,
+                    "specify its HTTP address (raftkvctl join --http URL, or \"http\" in the"
+                            + " request), so that this can be checked",
+                    Map.of());
         }
     }
 
     private void requireSameCluster(JoinRequest request, String theirs) {
         String ours = self.clusterId().toString();
         if (!theirs.equals(ours)) {
-            throw new ApiException(
-                    ErrorCode.CONFLICT,
-                    "wrong cluster: " + request.nodeId() + " has data from cluster " + theirs
-                            + ", but this is cluster " + ours
-                            + ". Remedy: point its raft.join_addr at its own cluster, or stop it, move its data"
-                            + " directory away, and start it again to join as a new member");
+            throw conflict(
+                    "wrong cluster: " + request.nodeId() + " has data from cluster " + theirs + ", but this is cluster "
+                            + ours,
+                    "point its raft.join_addr at its own cluster, or stop it, move its data"
+                            + " directory away, and start it again to join as a new member",
+                    Map.of());
         }
     }
 
@@ -235,10 +235,11 @@ public final class JoinProcedure {
     private static void rejectOldVersion(JoinRequest request) {
         SupportedFormats reads = Objects.requireNonNullElse(request.reads(), SupportedFormats.NOT_ANNOUNCED);
         if (Boolean.TRUE.equals(request.auto()) && !MinimumVersion.isMetBy(reads.newest())) {
-            throw new ApiException(
-                    ErrorCode.CONFLICT,
-                    request.nodeId() + " runs raftkv-agent " + request.version() + ", which is too old for this cluster."
-                            + " Remedy: on that node, " + MinimumVersion.REMEDY);
+            throw conflict(
+                    request.nodeId() + " runs raftkv-agent " + request.version()
+                            + ", which is too old for this cluster",
+                    "on that node, " + MinimumVersion.REMEDY,
+                    Map.of());
         }
     }
 
@@ -314,14 +315,22 @@ public final class JoinProcedure {
         if (request.instanceId() != null
                 && member.instanceId() != null
                 && !member.instanceId().equals(request.instanceId())) {
-            throw new ApiException(
-                    ErrorCode.CONFLICT,
+            throw conflict(
                     id + " is already a member, but with another data directory (instance " + member.instanceId()
                             + ", not " + request.instanceId()
                             + "). Its disk was emptied or replaced, so it may have lost"
-                            + " votes and entries that it acknowledged. Remedy: " + ReplaceRemedy.of(id),
+                            + " votes and entries that it acknowledged",
+                    ReplaceRemedy.of(id),
                     Map.of(HealthProblem.NEEDS_REBUILD, "true"));
         }
+    }
+
+    /** Reports the reason and the remedy as details too, because the rejected agent logs them separately. */
+    private static ApiException conflict(String reason, String remedy, Map<String, String> otherDetails) {
+        Map<String, String> details = new TreeMap<>(otherDetails);
+        details.put(JoinOutcome.Refused.REASON, reason);
+        details.put(JoinOutcome.Refused.REMEDY, remedy);
+        return new ApiException(ErrorCode.CONFLICT, reason + ". Remedy: " + remedy, details);
     }
 
     private MemberRecord desiredRecord(

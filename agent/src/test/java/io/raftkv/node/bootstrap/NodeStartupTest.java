@@ -10,6 +10,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -171,7 +172,8 @@ class NodeStartupTest {
     @Test
     void shouldReportWhyRemovedNodeCannotRejoin() throws Exception {
         node.with("raft.bootstrap", "false").with("raft.join_addr", "node2:8080");
-        node.joinOutcome = new JoinOutcome.Refused("node1 was removed from this cluster: raftkvctl join node1", false);
+        node.joinOutcome = new JoinOutcome.Refused(
+                "node1 was removed from this cluster: raftkvctl join node1", Optional.empty(), false);
         assertRefused(node::start, "node1 was removed from this cluster: raftkvctl join node1");
     }
 

@@ -42,7 +42,7 @@ public final class StartingNode {
     final Map<String, Optional<InitStatus>> initStatuses = new HashMap<>();
     StartupWaitListener waitListener = StartupWaitListener.NONE;
     private Disk disk = new LocalDisk();
-    JoinOutcome joinOutcome = new JoinOutcome.Refused("nobody said that this node may join", false);
+    JoinOutcome joinOutcome = new JoinOutcome.Refused("nobody said that this node may join", Optional.empty(), false);
 
     public StartingNode(Path data, String id, String... extraSettings) throws IOException {
         this.data = data;

@@ -1,6 +1,7 @@
 package io.raftkv.node.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.raftkv.api.Json;
@@ -98,10 +99,28 @@ final class HttpPeerClientTest {
     void shouldFailWithReasonOnPermanentError(int response) {
         status = response;
         body = "{\"error\":\"never, because\",\"code\":\"X\"}";
-        assertThat(Await.result(join())).isEqualTo(new JoinOutcome.Refused(response + ": never, because", false));
+        assertThat(Await.result(join()))
+                .isEqualTo(new JoinOutcome.Refused(response + ": never, because", Optional.empty(), false));
         body = "<html>a proxy</html>";
         assertThat(Await.result(join()))
-                .isEqualTo(new JoinOutcome.Refused(response + ": this is not a response from a RaftKV agent", false));
+                .isEqualTo(new JoinOutcome.Refused(
+                        response + ": this is not a response from a RaftKV agent", Optional.empty(), false));
+    }
+
+    @Test
+    void shouldTakeTheRemedyOfARejectionFromItsDetails() {
+        status = 409;
+        body = "{\"error\":\"a. Remedy: b\",\"code\":\"CONFLICT\",\"details\":{\"reason\":\"a\",\"remedy\":\"b\"}}";
+
+        assertThat(Await.result(join())).isEqualTo(new JoinOutcome.Refused("409: a", Optional.of("b"), false));
+    }
+
+    @Test
+    void shouldNotQuoteAPeerThatIsItselfWaitingToJoin() {
+        status = 503;
+        body = "{\"error\":\"the peer's last problem\",\"code\":\"NOT_READY\"}";
+
+        assertThatThrownBy(() -> join().join()).hasRootCauseMessage("that node is not ready");
     }
 
     /** An operator may supply any URL for the version and the initialization status. */
