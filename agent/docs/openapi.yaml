@@ -1086,9 +1086,8 @@ paths:
       tags: [maintenance]
       summary: Enable the revision history permanently, or change its limits
       description: >-
-        Enabling the revision history prevents a downgrade (see upgrading.md). Its limits are initially one hour and 1
-        GiB, and an absent limit keeps its value. `revision_above` can be up to 2^50. If it raises the revision, all
-        earlier revisions are compacted.
+        The limits are initially one hour and 1 GiB, and an absent limit keeps its value. `revision_above` can be up to
+        2^50. If it raises the revision, all earlier revisions are compacted.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/RequestId'
@@ -1098,7 +1097,6 @@ paths:
             schema: {$ref: '#/components/schemas/RevisionSettings'}
       responses:
         '200': {$ref: '#/components/responses/Revisions'}
-        '409': {$ref: '#/components/responses/LeaseHeld'}
         '501': {$ref: '#/components/responses/NotSupported'}
         default: {$ref: '#/components/responses/Error'}
 
@@ -1664,9 +1662,7 @@ paths:
       operationId: enableConsul
       tags: [consul]
       summary: Enable the Consul API permanently
-      description: >-
-        Enabling the API prevents a downgrade (see upgrading.md). `datacenter` defaults to the current name, or to
-        `dc1`.
+      description: The default of `datacenter` is the current name, or `dc1`.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/RequestId'
@@ -1676,7 +1672,6 @@ paths:
             schema: {$ref: '#/components/schemas/ConsulSettings'}
       responses:
         '200': {$ref: '#/components/responses/ConsulSettings'}
-        '409': {$ref: '#/components/responses/LeaseHeld'}
         '501': {$ref: '#/components/responses/NotSupported'}
         default: {$ref: '#/components/responses/Error'}
 
@@ -2642,7 +2637,7 @@ components:
           additionalProperties: {type: string}
           description: >-
             Values from the message, by name: `holder`, `lease` and `operation` with `LEASE_HELD`, and the permitted
-            `prefix` if a list or watch is `FORBIDDEN`.
+            `prefix` if a list or watch is `FORBIDDEN`. A rejected join may have a `reason` and a `remedy`.
         current: {$ref: '#/components/schemas/KeyValue'}
 
     KeyValue:
@@ -2965,7 +2960,7 @@ components:
     PlacementReason:
       type: string
       description: The reason to wait, or to cancel a swap.
-      enum: [WAITING_PERIOD, LEASE, OPERATION, OLD_VERSION, NO_READY_SPARE, NO_READY_VOTER, BROKEN_LINK, MANUAL_TRANSFER,
+      enum: [WAITING_PERIOD, LEASE, OPERATION, NO_READY_SPARE, NO_READY_VOTER, BROKEN_LINK, MANUAL_TRANSFER,
         MEMBERSHIP_CHANGE, MEMBER_FAILED, VOTER_RETURNED]
 
     VoterSwap:

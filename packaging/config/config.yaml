@@ -23,8 +23,8 @@ wal:
   segment_size: 64MiB
   compaction_enabled: true
   compaction_margin: 100
-  # backup_max_size: 1GiB
-  # backup_max_age: 72h
+  backup_max_size: 1GiB
+  backup_max_age: 72h
 
 cache:
   enabled: true
@@ -70,10 +70,9 @@ limits:
   rate_limit: 0                # requests per second for each client address; 0: no limit
   memory: auto                 # heap, block cache, memtables and cache together; auto: half of the available memory, at most 2 GiB
 
-# Version 1.1 does not start with these keys.
-# watch:
-#   max_streams: 10000         # watches and waiting requests; default: fewer with little memory or few open files
-#   history: 16MiB             # watch buffer size; 0 disables watches and blocking requests
+watch:
+  # max_streams: 10000         # watches and waiting requests; default: fewer with little memory or few open files
+  history: 16MiB               # watch buffer size; 0 disables watches and blocking requests
 
 log:
   level: info

@@ -96,7 +96,7 @@ _update_client() { # _update_client tools|backup IMAGE
         kubectl rollout status "deployment/raftkv-$1" --timeout="$(_timeout)s"
 }
 
-# A StatefulSet that was created from the manifest of version 1.3 would restart its pods automatically.
+# A StatefulSet with another update strategy would restart its pods automatically.
 _set_node_image() { # _set_node_image IMAGE
     _record_image cluster.yaml "$1" &&
         kubectl patch statefulset/raftkv --patch 'spec: {updateStrategy: {type: OnDelete, rollingUpdate: null}}' >/dev/null &&

@@ -18,16 +18,13 @@ class PackagedConfigurationTest {
     /** These keys cannot be set while their section is disabled, so the file has them only in comments. */
     private static final Set<ConfigKey<?>> ONLY_WHEN_ENABLED =
             Set.of(ConfigKeys.TLS_PLAIN, ConfigKeys.RAFT_TLS_PLAIN, ConfigKeys.AUTH_ANONYMOUS);
-    /** Version 1.1 would refuse to start with these keys in the file, which would prevent a rollback. */
-    private static final Set<ConfigKey<?>> UNKNOWN_TO_VERSION_1_1 =
-            Set.of(ConfigKeys.WATCH_HISTORY, ConfigKeys.BACKUP_MAX_SIZE, ConfigKeys.BACKUP_MAX_AGE);
 
     @Test
     void shouldMatchEveryDefaultInCode() throws Exception {
         Map<String, String> expected = new TreeMap<>();
         ConfigKeys.all().stream()
                 .filter(key -> !key.defaultText().isEmpty())
-                .filter(key -> !ONLY_WHEN_ENABLED.contains(key) && !UNKNOWN_TO_VERSION_1_1.contains(key))
+                .filter(key -> !ONLY_WHEN_ENABLED.contains(key))
                 .forEach(key -> expected.put(key.name(), key.defaultText()));
 
         Map<String, String> shown = new TreeMap<>();
