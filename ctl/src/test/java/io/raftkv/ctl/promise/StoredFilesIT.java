@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
+import io.raftkv.auth.Tokens;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,7 @@ final class StoredFilesIT {
         CONTEXTS,
         NODE_HISTORY,
         TTL,
+        TOKENS,
         CONSUL,
         REVISIONS,
         /** The restore's final backup, and its operation record in the cluster. */
@@ -46,15 +49,25 @@ final class StoredFilesIT {
     private static final Map<String, Set<Part>> RECORDED_PARTS = Map.of(
             "1.0.0", Set.of(Part.CONTEXTS),
             "1.1.0", Set.of(Part.CONTEXTS),
-            "1.1.0+a8b5a7c4", Set.of(Part.CONTEXTS, Part.NODE_HISTORY, Part.TTL),
-            "1.2.0", Set.of(Part.CONTEXTS, Part.NODE_HISTORY, Part.TTL, Part.CONSUL),
-            "1.3.0", Set.of(Part.CONTEXTS, Part.NODE_HISTORY, Part.TTL, Part.CONSUL, Part.REVISIONS),
-            "1.4.0", Set.of(Part.NODE_HISTORY, Part.REVISIONS, Part.FINAL_BACKUP),
+            "1.1.0+a8b5a7c4", Set.of(Part.CONTEXTS, Part.NODE_HISTORY, Part.TTL, Part.TOKENS),
+            "1.2.0", Set.of(Part.CONTEXTS, Part.NODE_HISTORY, Part.TTL, Part.TOKENS, Part.CONSUL),
+            "1.3.0", Set.of(Part.CONTEXTS, Part.NODE_HISTORY, Part.TTL, Part.TOKENS, Part.CONSUL, Part.REVISIONS),
+            "1.4.0", Set.of(Part.NODE_HISTORY, Part.TOKENS, Part.REVISIONS, Part.FINAL_BACKUP),
             "1.5.0", Set.of(Part.NODE_HISTORY, Part.REVISIONS, Part.FINAL_BACKUP),
             "1.6.0", Set.of(Part.NODE_HISTORY, Part.REVISIONS, Part.FINAL_BACKUP));
 
     static List<Path> releases() throws IOException {
         return Promised.releases();
+    }
+
+    static List<Path> releasesWithTokens() throws IOException {
+        return releases().stream()
+                .filter(release -> partsOf(release).contains(Part.TOKENS))
+                .toList();
+    }
+
+    private static Set<Part> partsOf(Path release) {
+        return RECORDED_PARTS.getOrDefault(release.getFileName().toString(), Set.of(Part.values()));
     }
 
     /**
@@ -73,7 +86,7 @@ final class StoredFilesIT {
     @ParameterizedTest
     @MethodSource("releases")
     void shouldOpenEverythingThatAReleaseStored(Path release) throws IOException {
-        Set<Part> parts = RECORDED_PARTS.getOrDefault(release.getFileName().toString(), Set.of(Part.values()));
+        Set<Part> parts = partsOf(release);
         home = cluster.home().toAbsolutePath();
         extract(release.resolve("files.tar.gz"));
         cluster.shell("mv node node1 && mkdir .local && mv state .local/");
@@ -122,7 +135,9 @@ final class StoredFilesIT {
             assertThat(timeline).as("the node history").contains("started with version " + Promised.versionOf(release));
         }
         if (parts.contains(Part.REVISIONS)) {
-            assertThat(timeline).as("the event log").containsSubsequence("revisions enable", "the cluster was restored");
+            assertThat(timeline)
+                    .as("the event log")
+                    .containsSubsequence("revisions enable", "the cluster was restored");
         }
         if (parts.contains(Part.FINAL_BACKUP)) {
             assertThat(timeline).containsSubsequence("completed", "the cluster was restored", "snapshot");
@@ -167,6 +182,22 @@ final class StoredFilesIT {
                 .isEqualTo("SUPERSEDED");
         assertThat(removed.json("/health").path("problems").findValuesAsText("code"))
                 .contains("REMOVED");
+    }
+
+    /** The archive contains a secured one-node cluster, and the secret of a token that may only read the key {@code readable}. */
+    @ParameterizedTest
+    @MethodSource("releasesWithTokens")
+    void shouldHonorTheTokensThatAReleaseStored(Path release) throws IOException {
+        extract(release.resolve("tokens.tar.gz"));
+        cluster.shell("mv node node1");
+        cluster.configureNewNodes(
+                each -> each.set("auth.enabled", "true").setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET));
+        startWithTheRecordedAddress();
+        String bearer =
+                "Bearer " + Files.readString(cluster.home().resolve("token")).strip();
+
+        assertThat(node.get("/keys/readable", "Authorization", bearer).text()).isEqualTo("1");
+        assertThat(node.put("readable", "2", "Authorization", bearer).code()).isEqualTo("FORBIDDEN");
     }
 
     /**
