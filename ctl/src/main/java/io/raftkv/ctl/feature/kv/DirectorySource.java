@@ -60,7 +60,7 @@ final class DirectorySource implements RecordSource {
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                 Path relative = root.relativize(file);
                 String name = file.getFileName().toString();
-                boolean included = include.isEmpty() || include.get().matches(relative);
+                boolean included = include.isEmpty() || include.get().matches(relative.toString());
                 // A linked directory may contain included files, even if its own name does not match.
                 if ((prune && name.equals(GIT)) || !(included || Files.isDirectory(file))) {
                     return FileVisitResult.CONTINUE;
@@ -121,7 +121,7 @@ final class DirectorySource implements RecordSource {
         if (bytes > SizeLimits.VALUE_BYTES_MAX) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    file + " is " + HumanSize.format(bytes) + ", but the maximum value size is "
+                    file + " is " + HumanSize.format(bytes) + ", but the limit for a value is "
                             + HumanSize.format(SizeLimits.VALUE_BYTES_MAX),
                     "nothing was written; move the file elsewhere, or select other files with --include");
         }

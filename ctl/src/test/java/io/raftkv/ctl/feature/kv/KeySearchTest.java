@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class KeySearchTest {
     @TempDir
@@ -42,6 +43,13 @@ final class KeySearchTest {
         "web/ --match *.yaml,web/c.yaml",
         "--grep ^host:.db1$,app/db/b.yaml",
         "--grep (?i)db --match c*,web/c.yaml",
+        "--grep \\r,app/db/b.yaml",
+        "--match [!a-b].yaml,web/c.yaml",
+        "--match [ab].????,app/a.json app/db/b.yaml",
+        "--match app[!-x]a.json,''",
+        "'--match {a,c}.*',app/a.json web/c.yaml",
+        "--match a\\.json,app/a.json",
+        "--match a.jso.,''",
         "--grep absent,''"
     })
     void shouldSearchNamesAndValues(String options, String keys) {
@@ -77,12 +85,34 @@ final class KeySearchTest {
     @CsvSource({
         "--match [,not a valid glob",
         "--grep (,not a valid expression",
-        "--grep (x|y)*z,repeats a group too often"
+        "--match {a,not a valid glob",
+        "--grep (x)\\1,invalid escape sequence: \\1",
+        "--grep (?=x),unsupported Perl syntax",
+        "--grep ((x{1000}){1000}){1000},--grep is too complex",
+        "--grep (x{1000}){9},--grep is too complex"
     })
     void shouldExplainAnUnusablePattern(String options, String cause) {
-        cluster.put("long", "x".repeat(500_000));
 
         assertThat(cluster.run("kv list " + options).err()).contains(cause);
+    }
+
+    /** A backtracking matcher overflows its stack or never finishes with most of these patterns. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--grep .*password.*",
+                "--grep (.*x){20}$",
+                "--grep (x|y)*z",
+                "--grep ^(()){990}z",
+                "--match *x*x*x*x*x*x*x*x*x*x*x*x*z"
+            })
+    void shouldSearchWithoutBacktracking(String options) {
+        cluster.put("x".repeat(200), "x".repeat(100_000) + "!");
+
+        CtlRun run = cluster.run("kv list x " + options);
+
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
+        assertThat(run.out()).isEmpty();
     }
 
     @Test
