@@ -1,7 +1,10 @@
 package io.raftkv.ctl.feature.kv;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
 import io.raftkv.api.kv.WatchChange;
+import io.raftkv.api.kv.WatchLine;
 import io.raftkv.ctl.base.client.WatchChangeBatch;
 import io.raftkv.ctl.base.client.WatchStreamQuery;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -11,8 +14,11 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.ExternalCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefixResolver;
+import io.raftkv.ctl.service.keys.KeyRecord;
+import io.raftkv.ctl.service.keys.KeyScan;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -41,6 +47,10 @@ import picocli.CommandLine.Spec;
             "raftkvctl kv watch nginx/ -- /usr/local/bin/update-nginx-config"
         })
 final class KvWatchCommand extends CtlCommand {
+    private static final String KIND = "KeysChanged";
+    /** The size above which an agent omits a value from a watch. */
+    private static final int VALUE_BYTES_MAX = 64 << 10;
+
     @Spec
     private CommandSpec spec;
 
@@ -110,8 +120,8 @@ final class KvWatchCommand extends CtlCommand {
     private void printChanges(Invocation invocation) throws IOException {
         OptionalLong start = after == null ? OptionalLong.empty() : OptionalLong.of(after);
         boolean values = invocation.output().format() != OutputFormat.NAME;
-        try (ReconnectingWatch watch = new ReconnectingWatch(
-                invocation, new WatchStreamQuery(prefix, start, initial, values, previous && values))) {
+        try (ReconnectingWatch watch =
+                watch(invocation, new WatchStreamQuery(prefix, start, initial, values, previous && values))) {
             WatchChangeBatch bookmark = watch.next();
             announce(invocation);
             for (; ; bookmark = watch.next()) {
@@ -134,8 +144,8 @@ final class KvWatchCommand extends CtlCommand {
     private void runOnChange(Invocation invocation, List<String> program) throws IOException {
         try (WatchCommandRunner watchHandler =
                         new WatchCommandRunner(invocation, new ExternalCommand(program, invocation));
-                ReconnectingWatch watch = new ReconnectingWatch(
-                        invocation, new WatchStreamQuery(prefix, OptionalLong.empty(), false, false, false))) {
+                ReconnectingWatch watch =
+                        watch(invocation, new WatchStreamQuery(prefix, OptionalLong.empty(), false, false, false))) {
             long first = watch.nextAcrossGaps().revision();
             announce(invocation);
             watchHandler.begin(first);
@@ -146,6 +156,40 @@ final class KvWatchCommand extends CtlCommand {
                 }
             }
         }
+    }
+
+    private ReconnectingWatch watch(Invocation invocation, WatchStreamQuery query) {
+        return new ReconnectingWatch(invocation, query, () -> printCurrentKeys(invocation));
+    }
+
+    /** Streams a reset of any size. As in {@code GET /watch}, only its last part has the revision, which is returned. */
+    private long printCurrentKeys(Invocation invocation) {
+        KeyScan keys = new KeyScan(invocation.client(), prefix);
+        invocation
+                .output()
+                .printStreamed(CommandReport.of(KIND, new WatchLine(null, true, List.of(), null, null))
+                        .line(keys.revision(), "  reset   current keys:"));
+        for (Optional<KeyRecord> key = keys.next(); key.isPresent(); key = keys.next()) {
+            List<WatchChange> put = List.of(asPut(key.get()));
+            invocation
+                    .output()
+                    .printStreamed(
+                            withChanges(CommandReport.of(KIND, new WatchLine(null, false, put, null, null)), put));
+        }
+        invocation.output().printStreamed(report(new WatchChangeBatch(keys.revision(), false, List.of())));
+        return keys.revision();
+    }
+
+    private static WatchChange asPut(KeyRecord key) {
+        boolean omitted = key.value().length > VALUE_BYTES_MAX;
+        ObjectNode json = (omitted ? key.withoutValue() : key).toJson().put("op", "put");
+        if (json.get("encoding").asText().equals("utf8")) {
+            json.remove("encoding");
+        }
+        if (omitted) {
+            json.put("omitted", true).remove("value");
+        }
+        return Json.mapper().convertValue(json, WatchChange.class);
     }
 
     /** Reports that the watch is established. Scripts can rely on no change being missed after this line. */
@@ -166,14 +210,18 @@ final class KvWatchCommand extends CtlCommand {
     }
 
     private static CommandReport report(WatchChangeBatch bookmark) {
-        CommandReport report = CommandReport.of("KeysChanged", bookmark);
+        CommandReport report = CommandReport.of(KIND, bookmark);
         if (bookmark.reset()) {
             report.line(
                     bookmark.revision(),
                     "  reset   current keys: ",
                     bookmark.changes().size());
         }
-        for (WatchChange change : bookmark.changes()) {
+        return withChanges(report, bookmark.changes());
+    }
+
+    private static CommandReport withChanges(CommandReport report, List<WatchChange> changes) {
+        for (WatchChange change : changes) {
             String key = change.keyEncoding() == null ? change.key() : "base64:" + change.key();
             String cause = change.cause() == null ? "" : "  " + ExpiryFormat.ofCause(change.cause());
             report.line(

@@ -1,7 +1,9 @@
 package io.raftkv.ctl.feature.kv;
 
+import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.client.NodeFailureKind;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 
 /**
  * Watches a prefix on any available node and returns its bookmarks. Before the first bookmark, it times out like any
@@ -37,13 +40,16 @@ final class ReconnectingWatch implements Closeable {
 
     private final Invocation invocation;
     private final Deadline initialDeadline;
+    private final LongSupplier listCurrentKeys;
     private List<Endpoint> endpoints;
     private WatchStreamQuery query;
     private WatchStream stream;
     private int current;
     private boolean established;
 
-    ReconnectingWatch(Invocation invocation, WatchStreamQuery query) {
+    /** @param listCurrentKeys replaces a reset that is too large for an agent, and returns the revision to resume after */
+    ReconnectingWatch(Invocation invocation, WatchStreamQuery query, LongSupplier listCurrentKeys) {
+        this.listCurrentKeys = listCurrentKeys;
         this.invocation = invocation;
         this.endpoints = invocation.client().endpoints();
         this.initialDeadline = Deadline.in(invocation.timeout());
@@ -89,11 +95,7 @@ final class ReconnectingWatch implements Closeable {
     private WatchChangeBatch nextFromCurrentNode(int round) {
         Endpoint endpoint = endpoints.get(current);
         try {
-            if (stream == null) {
-                AgentClient agent = invocation.client().at(endpoint.toString());
-                stream = agent.withTimeout(STREAM_START_TIMEOUT).watch(query);
-            }
-            WatchChangeBatch bookmark = stream.next();
+            WatchChangeBatch bookmark = readBookmark(endpoint);
             if (round > 1 && established) {
                 invocation.info("watch resumed on " + endpoint);
             }
@@ -104,6 +106,22 @@ final class ReconnectingWatch implements Closeable {
             throw new CtlException(ExitCode.TIMEOUT, endpoint + " stopped responding", null, e);
         } catch (IOException e) {
             throw new CtlException(ExitCode.FAILURE, "connection to " + endpoint + " lost", null, e);
+        }
+    }
+
+    private WatchChangeBatch readBookmark(Endpoint endpoint) throws IOException {
+        try {
+            if (stream == null) {
+                AgentClient agent = invocation.client().at(endpoint.toString());
+                stream = agent.withTimeout(STREAM_START_TIMEOUT).watch(query);
+            }
+            return stream.next();
+        } catch (AgentException e) {
+            if (!query.initial() || e.errorCode() != ErrorCode.TOO_LARGE) {
+                throw e;
+            }
+            close();
+            return new WatchChangeBatch(listCurrentKeys.getAsLong(), false, List.of());
         }
     }
 

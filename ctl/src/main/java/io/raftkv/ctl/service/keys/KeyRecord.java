@@ -125,7 +125,7 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life, lo
         return new KeyRecord(key, value, other, life, flags);
     }
 
-    KeyRecord withoutValue() {
+    public KeyRecord withoutValue() {
         return new KeyRecord(key, new byte[0], revision, KeyTtl.PERMANENT);
     }
 

@@ -62,6 +62,11 @@ public final class KeyScan implements KeyCursor {
         };
     }
 
+    /** Returns the revision of the first keys. */
+    public long revision() {
+        return revision;
+    }
+
     /** Returns whether the keys so far may come from different revisions. */
     public boolean isMixed() {
         return mixed;
