@@ -192,6 +192,7 @@ final class KvExportCommand extends CtlCommand {
      */
     public static final class DirectoryTarget {
         private static final int NAME_BYTES_MAX = 255;
+        private static final int PATH_BYTES_MAX = 4095;
         private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
@@ -235,6 +236,9 @@ final class KvExportCommand extends CtlCommand {
         }
 
         private Optional<String> writeBelow(Path file, byte[] value) throws IOException {
+            if (file.toAbsolutePath().toString().getBytes(StandardCharsets.UTF_8).length > PATH_BYTES_MAX) {
+                return Optional.of("the key is too long for a path");
+            }
             if (!file.normalize().startsWith(root.normalize())) {
                 return Optional.of("the key resolves to a path outside the directory");
             }

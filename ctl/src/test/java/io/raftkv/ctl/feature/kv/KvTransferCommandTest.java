@@ -115,6 +115,7 @@ final class KvTransferCommandTest {
         setup().run("kv", "put", "/absolute", "x");
         setup().run("kv", "put", "a", "file");
         setup().run("kv", "put", "a/b", "below it");
+        setup().run("kv", "put", "d/".repeat(2040) + "x", "too deep");
         setup().run("kv", "put", "fine/key", "x");
         Path target = home.resolve("a").resolve("out");
 
@@ -124,6 +125,7 @@ final class KvTransferCommandTest {
         assertThat(run.err())
                 .contains("../escape: the key is not a relative path")
                 .contains("/absolute: the key is not a relative path")
+                .contains("d/x: the key is too long for a path")
                 .contains("a/b: it collides with the key that was written to the file a");
         assertThat(home.resolve("a/escape")).doesNotExist();
         assertThat(target.resolve("fine/key")).hasContent("x");
