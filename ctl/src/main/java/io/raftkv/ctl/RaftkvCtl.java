@@ -7,6 +7,7 @@ import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.ctl.base.context.HomeOwnershipRestorer;
 import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HeapLimit;
 import io.raftkv.ctl.base.output.Palette;
 import io.raftkv.ctl.base.output.RemoteStorageException;
 import io.raftkv.ctl.base.output.StdoutWriteException;
@@ -59,6 +60,7 @@ public final class RaftkvCtl {
     }
 
     public static void main(String[] arguments) {
+        Thread.setDefaultUncaughtExceptionHandler(new UncaughtErrorHandler());
         DnsCache.configure();
         String zone = System.getenv("TZ");
         if (zone != null && System.getProperty("user.timezone", "").isEmpty()) {
@@ -128,10 +130,27 @@ public final class RaftkvCtl {
         ExceptionHandler exceptionHandler = new ExceptionHandler(this);
         line.setParameterExceptionHandler(exceptionHandler);
         line.setExecutionExceptionHandler(exceptionHandler);
-        int value = line.execute(arguments.toArray(new String[0]));
+        int value;
+        try {
+            value = line.execute(arguments.toArray(new String[0]));
+        } catch (OutOfMemoryError e) {
+            value = reportFailure(HeapLimit.exceeded(e));
+        }
         ((RootCommand) line.getCommandSpec().userObject()).recordExit(value);
         HomeOwnershipRestorer.restore(environment);
         return value;
+    }
+
+    /** Exits if a background thread runs out of memory, because the command might wait for that thread forever. */
+    private record UncaughtErrorHandler() implements Thread.UncaughtExceptionHandler {
+        @Override
+        public void uncaughtException(Thread thread, Throwable problem) {
+            if (problem instanceof OutOfMemoryError e) {
+                System.err.println("error: " + HeapLimit.exceeded(e).getMessage());
+                Runtime.getRuntime().halt(ExitCode.FAILURE.value()); // exit would block in a shutdown hook
+            }
+            problem.printStackTrace();
+        }
     }
 
     /** Handles Picocli's parse and execution exceptions. */
@@ -189,6 +208,9 @@ public final class RaftkvCtl {
         }
         if (problem instanceof UncheckedIOException unchecked) {
             return reportFailure(unchecked.getCause());
+        }
+        if (problem.getCause() instanceof OutOfMemoryError e) {
+            return reportFailure(HeapLimit.exceeded(e));
         }
         if (problem instanceof IOException io) {
             ExitCode code = CtlException.exitCodeOf(io);

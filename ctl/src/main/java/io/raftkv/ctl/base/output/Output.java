@@ -1,5 +1,6 @@
 package io.raftkv.ctl.base.output;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.disk.OutputFile;
 import io.raftkv.disk.OutputMode;
@@ -7,6 +8,7 @@ import io.raftkv.disk.UserPath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
@@ -111,6 +113,16 @@ public final class Output {
             case NAME -> printNames(report);
             case MARKDOWN -> console.out().println(String.join("\n", report.markdown()) + "\n");
             case TABLE, WIDE -> printText(report);
+        }
+        console.out().flush();
+    }
+
+    /** Prints one JSON or YAML result that consists of a list and its {@code count}, without holding the list in memory. */
+    public void printList(String kind, String field, Iterator<JsonNode> items) throws IOException {
+        if (format == OutputFormat.JSON) {
+            ResultSerializer.jsonList(kind, field, items, console.out()::print);
+        } else {
+            ResultSerializer.yamlList(kind, field, items, part -> console.out().print(forStdout(part)));
         }
         console.out().flush();
     }

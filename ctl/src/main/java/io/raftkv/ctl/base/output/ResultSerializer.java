@@ -1,10 +1,17 @@
 package io.raftkv.ctl.base.output;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.Json;
+import java.io.IOException;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -32,9 +39,46 @@ final class ResultSerializer {
         }
     }
 
+    /** Passes on a document with a list and its {@code count} in parts, one for each item. */
+    static void jsonList(String kind, String field, Iterator<JsonNode> items, Consumer<String> parts)
+            throws IOException {
+        StringWriter part = new StringWriter();
+        try (JsonGenerator json = Json.mapper().writerWithDefaultPrettyPrinter().createGenerator(part)) {
+            json.writeStartObject();
+            json.writeStringField("apiVersion", API_VERSION);
+            json.writeStringField("kind", kind);
+            json.writeArrayFieldStart(field);
+            long count = 0;
+            for (; items.hasNext(); count++) {
+                json.writeTree(items.next());
+                parts.accept(TerminalEscaper.escapeMessage(part.toString()));
+                part.getBuffer().setLength(0);
+            }
+            json.writeEndArray();
+            json.writeNumberField("count", count);
+            json.writeEndObject();
+        }
+        parts.accept(TerminalEscaper.escapeMessage(part + "\n"));
+    }
+
+    /** The YAML form of {@link #jsonList}. */
+    static void yamlList(String kind, String field, Iterator<JsonNode> items, Consumer<String> parts) {
+        String list = items.hasNext() ? ":\n" : ": []\n";
+        parts.accept(yaml(kind, Map.of()) + field + list);
+        long count = 0;
+        for (; items.hasNext(); count++) {
+            parts.accept(yaml(List.of(items.next())));
+        }
+        parts.accept("count: " + count + "\n");
+    }
+
     private static final Pattern VALUE = Pattern.compile("=");
 
     static String yaml(String kind, Object data) {
+        return yaml(document(kind, data));
+    }
+
+    private static String yaml(Object value) {
         DumperOptions options = new DumperOptions();
         options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
         options.setSplitLines(false);
@@ -42,7 +86,7 @@ final class ResultSerializer {
         resolver.addImplicitResolver(
                 new Tag("tag:yaml.org,2002:value"), VALUE, "="); // in YAML 1.1, "=" is a string only if quoted
         return new Yaml(new SafeConstructor(new LoaderOptions()), new Representer(options), options, resolver)
-                .dump(Json.mapper().convertValue(document(kind, data), Object.class));
+                .dump(Json.mapper().convertValue(value, Object.class));
     }
 
     private static ObjectNode document(String kind, Object data) {

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.kv;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.dataformat.csv.CsvFactory;
 import com.fasterxml.jackson.dataformat.csv.CsvParser;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
@@ -35,6 +36,7 @@ final class CsvRecordReader implements ImportRecordReader {
 
     private final String name;
     private final int linesBefore;
+    private final BoundedRecordText text;
     private final CsvParser csv;
     private final List<String> header;
     /** The file and line of the last row. */
@@ -42,9 +44,10 @@ final class CsvRecordReader implements ImportRecordReader {
 
     private Optional<String> firstPadded = Optional.empty();
 
-    CsvRecordReader(String name, BufferedReader text, int linesBefore) throws IOException {
+    CsvRecordReader(String name, BoundedRecordText text, int linesBefore) throws IOException {
         this.name = name;
         this.linesBefore = linesBefore;
+        this.text = text;
         String separator = firstSeparator(text);
         this.csv = CsvFactory.builder()
                 .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
@@ -130,18 +133,22 @@ final class CsvRecordReader implements ImportRecordReader {
 
     /** Returns the next row that is not blank, or {@code null} at the end. Spreadsheets write cleared rows as blank cells. */
     private List<String> row() throws IOException {
+        text.startRecord();
         try {
             while (csv.nextToken() == JsonToken.START_ARRAY) {
                 List<String> row = new ArrayList<>();
                 while (csv.nextToken() == JsonToken.VALUE_STRING) {
                     origin = row.isEmpty() ? cellOrigin() : origin;
                     row.add(csv.getText());
+                    BoundedRecordText.require(row.size() <= BoundedRecordText.FIELDS_MAX);
                 }
                 if (!row.stream().allMatch(String::isBlank)) {
                     return row;
                 }
             }
             return null;
+        } catch (StreamConstraintsException e) {
+            throw BoundedRecordText.tooLarge(cellOrigin(), e);
         } catch (JsonProcessingException e) {
             throw ImportRecordReader.invalidInput(cellOrigin(), "not CSV: " + e.getOriginalMessage(), e);
         }

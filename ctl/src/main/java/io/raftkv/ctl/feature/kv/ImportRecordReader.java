@@ -16,7 +16,6 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import io.raftkv.disk.TextFileReader;
 import io.raftkv.util.Check;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -50,7 +49,7 @@ interface ImportRecordReader {
 
     /** @param name the file name used in messages */
     static ImportRecordReader of(String name, InputStream in, ImportFileOptions options) throws IOException {
-        BufferedReader text = new BufferedReader(TextFileReader.reader(name, in), 1 << 16);
+        BoundedRecordText text = new BoundedRecordText(TextFileReader.reader(name, in));
         int linesBefore = 0;
         int first = ' ';
         while (first >= 0 && Character.isWhitespace(first)) {
@@ -109,6 +108,7 @@ interface ImportRecordReader {
         private static final Set<String> ETCD_RESPONSE_FIELDS = Set.of("header", "count", "more");
 
         private final String name;
+        private final BoundedRecordText text;
         private final JsonParser json;
         private final int linesBefore;
         private final ExportDecoder records;
@@ -117,9 +117,10 @@ interface ImportRecordReader {
         private long etcdRecordCount;
         private ObjectNode fieldsBeforeRecords;
 
-        private JsonRecordReader(String name, BufferedReader text, int linesBefore, ExportDecoder records)
+        private JsonRecordReader(String name, BoundedRecordText text, int linesBefore, ExportDecoder records)
                 throws IOException {
             this.name = name;
+            this.text = text;
             this.json = Json.mapper().getFactory().createParser(text).disable(JsonParser.Feature.AUTO_CLOSE_SOURCE);
             this.linesBefore = linesBefore;
             this.records = records;
@@ -133,20 +134,22 @@ interface ImportRecordReader {
                 while (true) {
                     JsonNode node = null;
                     line = 0;
+                    text.startRecord();
                     JsonToken token = json.nextToken();
                     if (token == null) {
                         records.finish();
                         return null;
                     }
                     if (token == JsonToken.END_ARRAY && inEtcdResponse) {
+                        inEtcdResponse = false;
                         records.endEtcdResponse(fieldsBeforeRecords.setAll(fields()), etcdRecordCount);
                     } else if (token == (inArray ? JsonToken.END_ARRAY : JsonToken.START_ARRAY)) {
                         inArray = !inArray;
                     } else {
                         line = linesBefore + json.currentTokenLocation().getLineNr();
-                        node = token == JsonToken.START_OBJECT && !inEtcdResponse
-                                ? readRecordOrEtcdHeader()
-                                : TREE.readTree(json);
+                        node = token != JsonToken.START_OBJECT
+                                ? flatValue()
+                                : inEtcdResponse ? fields() : readRecordOrEtcdHeader();
                     }
                     if (node == null) {
                         continue;
@@ -160,13 +163,8 @@ interface ImportRecordReader {
                     }
                 }
             } catch (StreamConstraintsException e) {
-                throw new CtlException(
-                        ExitCode.USAGE,
-                        name + ":" + (linesBefore + json.currentLocation().getLineNr())
-                                + ": the record is too large or too deeply nested; a JSON string is limited to "
-                                + json.streamReadConstraints().getMaxStringLength() + " characters",
-                        "write a larger value with raftkvctl kv put KEY --file FILE",
-                        e);
+                throw BoundedRecordText.tooLarge(
+                        name + ":" + (linesBefore + json.currentLocation().getLineNr()), e);
             } catch (JsonProcessingException e) {
                 throw notJson(e, line);
             } catch (IllegalArgumentException e) {
@@ -188,21 +186,31 @@ interface ImportRecordReader {
 
         /** Reads fields up to the end of the object or the start of an etcd response's records. */
         private ObjectNode fields() throws IOException {
-            inEtcdResponse = false;
             ObjectNode fields = Json.mapper().createObjectNode();
             while (json.nextToken() == JsonToken.FIELD_NAME) {
                 String field = json.currentName();
                 if (json.nextToken() == JsonToken.START_ARRAY
                         && field.equals("kvs")
+                        && !inEtcdResponse
                         && !normalized(fields).has("key")
                         && !normalized(fields).has("value")) {
                     inEtcdResponse = true;
                     etcdRecordCount = 0;
                     break;
                 }
-                fields.set(field, TREE.readTree(json));
+                fields.set(field, flatValue());
+                BoundedRecordText.require(fields.size() <= BoundedRecordText.FIELDS_MAX);
             }
             return normalized(fields);
+        }
+
+        /** Reads a value without the content of an array or object, which no field needs and which can be huge as a tree. */
+        private JsonNode flatValue() throws IOException {
+            if (json.currentToken().isScalarValue()) {
+                return TREE.readTree(json);
+            }
+            json.skipChildren();
+            return Json.mapper().createArrayNode();
         }
 
         /** Normalizes field names, which Consul's HTTP API and PowerShell capitalize. */

@@ -4,6 +4,7 @@ import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
 import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.HeapLimit;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.Table;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 
 /** Collects and formats the output of {@code kv diff}. All keys are counted, but the listed keys are bounded. */
 final class KeyDiffReport {
-    private static final long BYTES_MAX = 64L << 20;
+    private static final long BYTES_MAX = Math.min(64L << 20, HeapLimit.BUFFER_BYTES_MAX);
     private static final long KEY_OVERHEAD_BYTES = 400;
     private static final long LINE_OVERHEAD_BYTES = 100;
 

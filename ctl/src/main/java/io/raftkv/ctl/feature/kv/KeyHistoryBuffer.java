@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.kv;
 
+import io.raftkv.ctl.base.output.HeapLimit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -11,8 +12,7 @@ import java.util.Optional;
  * memory.
  */
 final class KeyHistoryBuffer implements KeyHistoryVisitor {
-    private static final long BYTES_MAX = 64L << 20;
-    private static final long EVENT_OVERHEAD_BYTES = 160;
+    private static final long EVENT_OVERHEAD_BYTES = 400;
 
     private final int limit;
     private final Deque<KeyHistoryItem> items = new ArrayDeque<>();
@@ -45,7 +45,7 @@ final class KeyHistoryBuffer implements KeyHistoryVisitor {
         items.add(event);
         count++;
         bytes += size(event);
-        while (count > limit || bytes > BYTES_MAX && count > 1) {
+        while (count > limit || bytes > HeapLimit.BUFFER_BYTES_MAX && count > 1) {
             if (items.remove() instanceof KeyEvent oldest) {
                 count--;
                 bytes -= size(oldest);

@@ -7,6 +7,7 @@ import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HeapLimit;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.service.keys.KeyPair;
 import io.raftkv.ctl.service.keys.KeyRecord;
@@ -150,14 +151,18 @@ final class KeyImporter implements Closeable {
         if (batch.isEmpty() || isStopped()) {
             return;
         }
-        inFlight.acquireUninterruptibly();
+        // A batch with a huge value is sent alone, so that several such values cannot fill the heap.
+        int permits = batch.get(0).value().length > SizeLimits.VALUE_BYTES_MAX / 4 ? BATCHES_IN_FLIGHT_MAX : 1;
+        inFlight.acquireUninterruptibly(permits);
         threads.execute(() -> {
             try {
                 write(batch, 1);
             } catch (RuntimeException e) {
                 stop(batch, new CtlException(ExitCode.FAILURE, ErrorMessages.of(e), null, e));
+            } catch (OutOfMemoryError e) {
+                stop(batch, HeapLimit.exceeded(e));
             } finally {
-                inFlight.release();
+                inFlight.release(permits);
             }
         });
     }

@@ -40,9 +40,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -205,6 +205,7 @@ public final class KvCommand extends GroupCommand {
             name = "put",
             description = {
                 "Set a key's value from an argument, a file or stdin.",
+                SizeLimits.HELP,
                 "Without --ttl, the key does not expire, even if it previously had a TTL or a session."
                         + " The write also clears the key's flags and lock holder.",
                 "Exits with code 6 if the --if-revision or --if-absent condition is not met, and with code 8 if"
@@ -306,7 +307,8 @@ public final class KvCommand extends GroupCommand {
                         + " --consistent or --revision.",
                 "In a pipe or file, a name that is binary or has a line break is omitted, with exit code 3. Use"
                         + " '--values -o json' to get every name.",
-                "--match and --grep print keys as they are found, so JSON and YAML have one document per key."
+                "With --match or --grep, JSON and YAML have one document per key. A table repeats its header after 20,000"
+                        + " rows."
             },
             footer = {
                 "raftkvctl kv list config/",
@@ -314,7 +316,11 @@ public final class KvCommand extends GroupCommand {
                 "raftkvctl kv list jobs/ --reverse --limit 10 --values"
             })
     static final class KvListCommand extends CtlCommand {
-        private static final int SEARCH_TABLE_CHARS_MAX = 1 << 20;
+        private static final String KIND = "KeyList";
+        /** A table's column widths depend on all of its rows, so a long list is printed in groups. */
+        private static final int GROUP_KEYS_MAX = 20_000;
+
+        private static final int GROUP_NAME_CHARS_MAX = 4 << 20;
 
         @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "List only keys with this prefix.")
         private String prefix;
@@ -363,7 +369,7 @@ public final class KvCommand extends GroupCommand {
         private record Keys(List<JsonNode> keys, int count) {}
 
         @Override
-        protected ExitCode run(Invocation invocation) {
+        protected ExitCode run(Invocation invocation) throws IOException {
             if (limit < 0) {
                 throw new CtlException(ExitCode.USAGE, "--limit must not be negative: " + limit);
             }
@@ -381,78 +387,56 @@ public final class KvCommand extends GroupCommand {
                     revision.value()
                             .<ReadRevision>map(ReadRevision.Exact::new)
                             .orElse(consistent ? new ReadRevision.FirstPage() : ReadRevision.LATEST));
-            if (search.isGiven()) {
-                printMatches(invocation.output(), new KeyPager(invocation.client()::keys, query, 0), withValues);
+            Iterator<JsonNode> keys = new KeyPager(invocation.client()::keys, query, search.isGiven() ? 0 : limit)
+                    .stream()
+                            .filter(search.filter())
+                            .limit(limit > 0 ? limit : Long.MAX_VALUE)
+                            .map(key -> withValues ? key : nameOf(key))
+                            .iterator();
+            Output output = invocation.output();
+            boolean structured = output.format() == OutputFormat.JSON || output.format() == OutputFormat.YAML;
+            if (structured && !search.isGiven()) {
+                output.printList(KIND, "keys", keys);
                 return ExitCode.OK;
             }
-            KeyPager pages = new KeyPager(invocation.client()::keys, query, limit);
-            List<JsonNode> keys = new ArrayList<>();
-            for (Optional<JsonNode> next = pages.next(); next.isPresent(); next = pages.next()) {
-                keys.add(next.get());
-            }
-            invocation.print(report(keys, withValues));
+            int groupSize = search.isGiven() && (structured || !withValues) ? 1 : GROUP_KEYS_MAX;
+            do {
+                output.printStreamed(nextGroup(keys, groupSize, withValues));
+            } while (keys.hasNext());
+            output.requireAllNames();
             return ExitCode.OK;
         }
 
-        /** A table's column widths depend on all of its rows, so a long result is printed as several tables. */
-        private void printMatches(Output output, KeyPager pages, boolean withValues) {
-            Predicate<JsonNode> filter = search.filter();
-            boolean tabular =
-                    withValues && output.format() != OutputFormat.JSON && output.format() != OutputFormat.YAML;
-            List<JsonNode> pending = new ArrayList<>();
-            long found = 0;
-            long pendingChars = 0;
-            for (Optional<JsonNode> next = pages.next(); next.isPresent(); next = pages.next()) {
-                if (!filter.test(next.get())) {
-                    continue;
-                }
-                pending.add(search.needsValues() && !withValues ? nameOf(next.get()) : next.get());
-                if (++found == limit) {
-                    break;
-                }
-                pendingChars += next.get().toString().length();
-                if (!tabular || pendingChars > SEARCH_TABLE_CHARS_MAX) {
-                    output.printStreamed(report(pending, withValues));
-                    pending.clear();
-                    pendingChars = 0;
+        /** Only a group of one key has structured output, so a larger group holds no values. */
+        private static CommandReport nextGroup(Iterator<JsonNode> keys, int size, boolean withValues) {
+            List<JsonNode> group = new ArrayList<>();
+            KeyTable table = new KeyTable();
+            long nameChars = 0;
+            while (group.size() < size && nameChars < GROUP_NAME_CHARS_MAX && keys.hasNext()) {
+                JsonNode key = keys.next();
+                group.add(size == 1 ? key : nameOf(key));
+                nameChars += nameOf(key).asText().length();
+                if (withValues) {
+                    KeyRecord item = KeyRecord.parse(key);
+                    String valueSize = HumanSize.format(item.value().length);
+                    table.add(KeyRecord.text(item.key()), item.revision(), valueSize, item.life(), item.flags());
                 }
             }
-            if (found == 0 || !pending.isEmpty()) {
-                output.printStreamed(report(pending, withValues));
+            CommandReport report = CommandReport.of(KIND, new Keys(group, group.size()));
+            for (JsonNode key : group) {
+                JsonNode name = nameOf(key);
+                report.name(name.asText(), name instanceof EncodedName);
             }
-            output.requireAllNames();
+            if (withValues) {
+                return report.table(table.build(Column.right("REVISION"), Column.right("SIZE")));
+            }
+            group.forEach(name -> report.line(name.asText()));
+            return report.asNameList();
         }
 
         private static JsonNode nameOf(JsonNode key) {
             JsonNode name = key.isTextual() ? key : key.path("key");
             return key.has("key_encoding") ? new EncodedName(name.asText()) : name;
-        }
-
-        private static CommandReport report(List<JsonNode> keys, boolean withValues) {
-            CommandReport report = CommandReport.of("KeyList", new Keys(keys, keys.size()));
-            if (withValues) {
-                report.table(table(keys));
-            } else {
-                report.asNameList();
-            }
-            for (JsonNode key : keys) {
-                JsonNode name = nameOf(key);
-                report.name(name.asText(), name instanceof EncodedName);
-                if (!withValues) {
-                    report.line(name.asText());
-                }
-            }
-            return report;
-        }
-
-        private static Table table(List<JsonNode> keys) {
-            KeyTable table = new KeyTable();
-            for (JsonNode each : keys) {
-                KeyRecord item = KeyRecord.parse(each);
-                String size = HumanSize.format(item.value().length);
-                table.add(KeyRecord.text(item.key()), item.revision(), size, item.life(), item.flags());
-            }
-            return table.build(Column.right("REVISION"), Column.right("SIZE"));
         }
     }
 

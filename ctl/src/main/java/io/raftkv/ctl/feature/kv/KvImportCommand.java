@@ -54,6 +54,7 @@ import picocli.CommandLine.Parameters;
                     + " only if its value, flags or presence of a TTL differ. Keys that a session holds, or that"
                     + " --include does not match, are never deleted. With --dir, '.git' and editors' backup files are"
                     + " skipped.",
+            SizeLimits.HELP + " A JSON or CSV record is limited to half of that, and to 20 million characters.",
             KeyUpdate.HELP,
             "Exits with code 3 if only some keys were imported."
         },

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.kv;
 import io.raftkv.api.ExitCode;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HeapLimit;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.keys.AgentKeyState;
 import io.raftkv.ctl.service.keys.KeyCursor;
@@ -32,7 +33,7 @@ record PruningImport(Invocation invocation, String prefix, Optional<KeyGlob> inc
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the source does not fit in memory, which --prune requires",
-                    "import smaller prefixes, or raise the limit, as in RAFTKVCTL_JAVA_OPTS=-Xmx8g");
+                    "import smaller prefixes, or " + HeapLimit.REMEDY);
         }
         Map<Bytes, KeyRecord> wanted = new LinkedHashMap<>();
         SizeLimits limits = SizeLimits.of(invocation);

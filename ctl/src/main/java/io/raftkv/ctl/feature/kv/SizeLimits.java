@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.kv;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.config.ValueParsers;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HeapLimit;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import java.util.Optional;
@@ -13,8 +14,10 @@ import java.util.Optional;
  * @param confirmed false if the defaults are assumed, because the agent's configuration could not be read
  */
 record SizeLimits(long keyBytes, long valueBytes, boolean confirmed) {
-    /** The largest {@code limits.max_request_size} that an agent can have. */
-    static final int VALUE_BYTES_MAX = 64 << 20;
+    /** The largest value that this process reads. An agent's {@code limits.max_request_size} is at most 64 MiB. */
+    static final int VALUE_BYTES_MAX = (int) Math.min(64 << 20, HeapLimit.BUFFER_BYTES_MAX);
+
+    static final String HELP = "A value is limited to 64 MiB, and to an eighth of the heap (see RAFTKVCTL_JAVA_OPTS).";
 
     private static final String KEY_SETTING = "limits.max_key_size";
     private static final String VALUE_SETTING = "limits.max_request_size";

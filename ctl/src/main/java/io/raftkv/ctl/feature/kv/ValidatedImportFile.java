@@ -6,9 +6,11 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Hazard;
+import io.raftkv.ctl.base.output.HeapLimit;
 import io.raftkv.disk.TextEncodingException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +58,8 @@ final class ValidatedImportFile implements RecordSource {
             throw new CtlException(ExitCode.USAGE, path + " is a directory", command("--dir %s", path));
         }
         if (Files.isRegularFile(path)) {
-            return validate(path.toString(), FileChannel.open(path, StandardOpenOption.READ), options);
+            FileChannel file = FileChannel.open(path, StandardOpenOption.READ);
+            return validate(path.toString(), Channels.newInputStream(file), file, options);
         }
         try (InputStream in = Files.newInputStream(path)) {
             return spool(path.toString(), in, options);
@@ -64,7 +67,7 @@ final class ValidatedImportFile implements RecordSource {
     }
 
     /**
-     * Spools and validates input that can be read only once.
+     * Validates input that can be read only once while spooling it, so that an invalid stream is not read to its end.
      *
      * @param name the name used in messages
      */
@@ -72,24 +75,34 @@ final class ValidatedImportFile implements RecordSource {
         Path temporary = Files.createTempFile("raftkvctl-import", null);
         FileChannel file = FileChannel.open(
                 temporary, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
-        try {
-            in.transferTo(Channels.newOutputStream(file));
-        } catch (IOException e) {
-            file.close();
-            throw e;
-        }
-        return validate(name, file, options);
+        OutputStream copy = Channels.newOutputStream(file);
+        InputStream copying = new InputStream() {
+            @Override
+            public int read(byte[] target, int offset, int length) throws IOException {
+                int count = in.read(target, offset, length);
+                copy.write(target, offset, Math.max(count, 0));
+                return count;
+            }
+
+            @Override
+            public int read() throws IOException {
+                byte[] one = readNBytes(1);
+                return one.length == 0 ? -1 : Byte.toUnsignedInt(one[0]);
+            }
+        };
+        return validate(name, copying, file, options);
     }
 
-    private static ValidatedImportFile validate(String name, FileChannel file, ImportFileOptions options)
-            throws IOException {
+    /** @param file has the whole content once the stream has been read */
+    private static ValidatedImportFile validate(
+            String name, InputStream content, FileChannel file, ImportFileOptions options) throws IOException {
         try {
             long count = 0;
             long bytes = 0;
             long flaggedKeys = 0;
             long ttlKeys = 0;
             DuplicateKeyDetector repeated = new DuplicateKeyDetector();
-            ImportRecordReader all = fromStart(name, file, options);
+            ImportRecordReader all = reader(name, content, options);
             for (TransferRecord next = all.next(); next != null; next = all.next()) {
                 count++;
                 bytes += next.value().length;
@@ -106,7 +119,13 @@ final class ValidatedImportFile implements RecordSource {
             List<String> warnings = new ArrayList<>(all.warnings());
             warnings.addAll(repeated.describe());
             return new ValidatedImportFile(
-                    file, fromStart(name, file, options), count, bytes, warnings, ttlKeys, flaggedKeys);
+                    file,
+                    reader(name, Channels.newInputStream(file.position(0)), options),
+                    count,
+                    bytes,
+                    warnings,
+                    ttlKeys,
+                    flaggedKeys);
         } catch (TextEncodingException e) {
             file.close();
             throw new CtlException(ExitCode.USAGE, e.getMessage(), ImportRecordReader.EXPECTED_FORMAT, e);
@@ -116,9 +135,9 @@ final class ValidatedImportFile implements RecordSource {
         }
     }
 
-    private static ImportRecordReader fromStart(String name, FileChannel file, ImportFileOptions options)
+    private static ImportRecordReader reader(String name, InputStream content, ImportFileOptions options)
             throws IOException {
-        ImportRecordReader records = ImportRecordReader.of(name, Channels.newInputStream(file.position(0)), options);
+        ImportRecordReader records = ImportRecordReader.of(name, content, options);
         return options.stripPrefix().isEmpty() ? records : new PrefixStrippingReader(records, options);
     }
 
@@ -126,7 +145,7 @@ final class ValidatedImportFile implements RecordSource {
      * Detects duplicate keys in a file, of which only one value survives the import. Detection stops at a memory limit.
      */
     private static final class DuplicateKeyDetector {
-        private static final long BYTES_MAX = 32L << 20;
+        private static final long BYTES_MAX = Math.min(32L << 20, HeapLimit.BUFFER_BYTES_MAX);
         private static final int ENTRY_OVERHEAD_BYTES = 100;
         private static final int SHOWN_MAX = 5;
 

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Iterates over a key range one page at a time. The next page is prefetched while the current page is consumed, so at
@@ -64,6 +65,11 @@ public final class KeyPager {
         }
         returned++;
         return Optional.ofNullable(page.poll());
+    }
+
+    /** Returns the remaining keys. Pages are fetched as the stream is consumed. */
+    public Stream<JsonNode> stream() {
+        return Stream.generate(this::next).takeWhile(Optional::isPresent).map(Optional::get);
     }
 
     private void load() {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.Yaml;
 
 final class KvCommandTest {
     @TempDir
@@ -249,6 +250,24 @@ final class KvCommandTest {
             cluster.put(Bytes.utf8("z" + i), new byte[0]);
         }
         assertThat(setup().run("kv", "list").outLines()).hasSize(1025).isSorted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"list", "list --values", "list absent"})
+    void shouldListAsOneDocumentInJsonAndYaml(String command) throws Exception {
+        cluster.put(Bytes.utf8("a\n\n"), Bytes.utf8("x: 1\n\n").unsafeArray());
+        cluster.put(Bytes.utf8("b"), new byte[] {'='});
+
+        JsonNode json = Json.mapper()
+                .readTree(setup().run(("kv " + command + " -o json").split(" ")).out());
+        Object yaml = new Yaml()
+                .load(setup().run(("kv " + command + " -o yaml").split(" ")).out());
+
+        assertThat(json.path("kind").asText()).isEqualTo("KeyList");
+        assertThat(json.path("keys"))
+                .hasSize(command.endsWith("absent") ? 0 : 2)
+                .hasSize(json.get("count").asInt());
+        assertThat(Json.text(yaml)).isEqualTo(json.toString());
     }
 
     @Test
