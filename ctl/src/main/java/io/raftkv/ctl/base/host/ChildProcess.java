@@ -1,5 +1,6 @@
 package io.raftkv.ctl.base.host;
 
+import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,21 +37,10 @@ public final class ChildProcess {
         ProcessBuilder builder = new ProcessBuilder(SetsidCommandWrapper.of(arguments));
         CommandLocale.applyTo(builder.environment());
         ChildProcess child = new ChildProcess(builder.start());
-        Thread shutdownHook = new Thread(child::kill, "stop child process");
-        Runtime.getRuntime().addShutdownHook(shutdownHook);
-        try {
+        try (InterruptHook ignored = InterruptHook.run(child::kill)) {
             return child.awaitExit(input, output, timeout);
         } finally {
             child.kill();
-            removeShutdownHook(shutdownHook);
-        }
-    }
-
-    private static void removeShutdownHook(Thread hook) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException shuttingDown) {
-            // The hook is already running.
         }
     }
 

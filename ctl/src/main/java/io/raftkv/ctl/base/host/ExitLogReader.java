@@ -2,6 +2,7 @@ package io.raftkv.ctl.base.host;
 
 import io.raftkv.api.StopCause;
 import io.raftkv.ctl.base.client.ExitReason;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.List;
 import java.util.Optional;
@@ -62,11 +63,7 @@ public final class ExitLogReader {
 
     /** Returns empty if the log shows no exit since the last start, or cannot be read. */
     public static Optional<ExitReason> find(HostService service) {
-        try {
-            return read(service);
-        } catch (CtlException notAllowed) {
-            return Optional.empty();
-        }
+        return BestEffort.find(() -> read(service));
     }
 
     /** @throws CtlException if the log cannot be read */

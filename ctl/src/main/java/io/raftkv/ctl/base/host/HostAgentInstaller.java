@@ -1,22 +1,23 @@
 package io.raftkv.ctl.base.host;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.Json;
 import io.raftkv.api.node.ConfigResponse;
+import io.raftkv.ctl.base.output.UncheckedIo;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Manages the agent installed on a host, whether from a package, as a single file, or as a directory tree. Uploaded and replaced packages are kept on the host, each in a directory named after its checksum.
+ *
+ * @param unit the systemd unit, which determines the binary that is started
  */
-final class HostAgentInstaller implements AgentInstaller {
+record HostAgentInstaller(Host host, String unit) implements AgentInstaller {
     private static final String HOME = "/var/lib/raftkvctl";
     private static final String INCOMING = HOME + "/incoming";
     /** Allows for a slow disk or a busy package manager. */
@@ -26,15 +27,6 @@ final class HostAgentInstaller implements AgentInstaller {
      * The exit status of the script's {@code refuse} function. The last two error lines are the reason and the remedy.
      */
     private static final int REFUSED_STATUS = 65;
-
-    private final Host host;
-    private final String unit;
-
-    /** @param unit the systemd unit, which determines the binary that is started */
-    HostAgentInstaller(Host host, String unit) {
-        this.host = host;
-        this.unit = unit;
-    }
 
     @Override
     public Optional<String> installed() {
@@ -53,11 +45,8 @@ final class HostAgentInstaller implements AgentInstaller {
     @Override
     public String stage(AgentPackage agentPackage, Duration timeout) {
         run("preflight", List.of(agentPackage.kind().label(), agentPackage.name()), TIMEOUT);
-        try {
-            host.copy(agentPackage.source(), agentPackage.name(), HostFileSpec.of(INCOMING, "600"), timeout);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        UncheckedIo.run(
+                () -> host.copy(agentPackage.source(), agentPackage.name(), HostFileSpec.of(INCOMING, "600"), timeout));
         return run("take_in", List.of(agentPackage.kind().label(), agentPackage.name()), timeout)
                 .text()
                 .strip();
@@ -86,12 +75,9 @@ final class HostAgentInstaller implements AgentInstaller {
 
     @Override
     public Optional<ConfigResponse> settings(String configuration) {
-        try {
-            String json = run("settings", List.of(configuration), TIMEOUT).text();
-            return json.isBlank() ? Optional.empty() : Optional.of(Json.mapper().readValue(json, ConfigResponse.class));
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Optional.of(run("settings", List.of(configuration), TIMEOUT).text())
+                .filter(json -> !json.isBlank())
+                .map(json -> UncheckedIo.get(() -> Json.mapper().readValue(json, ConfigResponse.class)));
     }
 
     @Override
@@ -125,8 +111,7 @@ final class HostAgentInstaller implements AgentInstaller {
     private AgentPackage download(String checksum, Path directory) {
         Path file = directory.resolve("raftkv-agent");
         try (OutputStream out = Files.newOutputStream(file)) {
-            HostCommand command = HostCommand.of("cat", "--", HOME + "/" + checksum + "/package")
-                    .asRoot(host.usesSudo())
+            HostCommand command = host.privileged("cat", "--", HOME + "/" + checksum + "/package")
                     .withTimeout(TIMEOUT);
             if (!host.pipe(command, out).isSuccess()) {
                 throw new HostException(
@@ -151,11 +136,9 @@ final class HostAgentInstaller implements AgentInstaller {
     }
 
     private CommandOutcome run(String function, List<String> arguments, Duration timeout) {
-        List<String> commandLine = new ArrayList<>(
-                List.of("sh", "-c", ShellScript.load("agent-installer.sh"), "agent software", unit, function));
-        commandLine.addAll(arguments);
-        CommandOutcome outcome = host.run(HostCommand.of(commandLine.toArray(String[]::new))
-                .asRoot(host.usesSudo())
+        String script = ShellScript.load("agent-installer.sh");
+        CommandOutcome outcome = host.run(host.privileged("sh", "-c", script, "agent software", unit, function)
+                .append(arguments)
                 .withTimeout(timeout));
         if (outcome.exitStatus() == REFUSED_STATUS) {
             List<String> errorLines = outcome.errors().lines().toList();

@@ -4,9 +4,10 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.Check;
 import io.raftkv.util.InvalidUtf8Detector;
-import io.raftkv.util.ShellCommand;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A program and its arguments to run on a host. A command is never a shell command line.
@@ -38,6 +39,11 @@ public record HostCommand(List<String> arguments, boolean asRoot, CommandInput i
         return new HostCommand(List.of(arguments), false, CommandInput.EMPTY, TIMEOUT);
     }
 
+    /** Returns a copy with further arguments. */
+    public HostCommand append(Collection<String> more) {
+        return new HostCommand(Stream.concat(arguments.stream(), more.stream()).toList(), asRoot, input, timeout);
+    }
+
     public HostCommand asRoot(boolean root) {
         return new HostCommand(arguments, root, input, timeout);
     }
@@ -48,11 +54,6 @@ public record HostCommand(List<String> arguments, boolean asRoot, CommandInput i
 
     public HostCommand withTimeout(Duration time) {
         return new HostCommand(arguments, asRoot, input, time);
-    }
-
-    /** Returns a quoted command line that can be pasted into a shell. */
-    public String toShellLine() {
-        return ShellCommand.line(arguments);
     }
 
     /** Returns a readable, redacted form of the command for messages. */

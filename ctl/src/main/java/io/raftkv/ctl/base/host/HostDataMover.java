@@ -57,9 +57,9 @@ public final class HostDataMover implements DataMover {
             if (e.problem() != HostProblem.COMMAND_NOT_FOUND) {
                 throw e;
             }
-            arguments.addAll(0, List.of("sh", "-c", ShellScript.load("move-data.sh")));
             agent.run(
-                    host.privileged(arguments.toArray(String[]::new))
+                    host.privileged("sh", "-c", ShellScript.load("move-data.sh"))
+                            .append(arguments)
                             .withInput(HostDataMover::writeJar)
                             .withTimeout(HostCommand.NO_LIMIT),
                     kept::add);

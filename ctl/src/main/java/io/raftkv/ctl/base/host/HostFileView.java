@@ -5,8 +5,6 @@ import io.raftkv.datadir.MountPoints;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -74,10 +72,8 @@ public final class HostFileView implements FileView {
 
     /** @return the script's output, or empty if the script reports "not found" */
     private Optional<String> runScript(String script, Path path, Set<String> names) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of("sh", "-c", script, "look at", path.toString()));
-        arguments.addAll(names);
-        CommandOutcome outcome = host.run(HostCommand.of(arguments.toArray(String[]::new))
-                .asRoot(host.usesSudo())
+        CommandOutcome outcome = host.run(host.privileged("sh", "-c", script, "look at", path.toString())
+                .append(names)
                 .withTimeout(TIMEOUT));
         if (outcome.exitStatus() == ABSENT) {
             return Optional.empty();

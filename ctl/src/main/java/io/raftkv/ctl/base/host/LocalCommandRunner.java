@@ -5,14 +5,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/** Runs commands on this machine. */
-final class LocalCommandRunner implements CommandRunner {
-    private final String node;
-
-    /** @param node the name used in messages */
-    LocalCommandRunner(String node) {
-        this.node = node;
-    }
+/**
+ * Runs commands on this machine.
+ *
+ * @param node the name used in messages
+ */
+record LocalCommandRunner(String node) implements CommandRunner {
 
     @Override
     public CommandExit run(HostCommand command, OutputStream output) {

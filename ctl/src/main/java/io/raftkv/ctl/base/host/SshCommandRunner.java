@@ -18,8 +18,15 @@ import java.util.regex.Pattern;
  * Runs commands on a remote machine through the system's {@code ssh}, so the user's configuration, agent, certificates
  * and jump hosts apply. Regardless of that configuration, prompts and forwarding are disabled and unknown host keys are
  * rejected.
+ *
+ * @param node the name used in messages
+ * @param host the name, {@code user@name} or {@code ssh://} address from the inventory
+ * @param configuration an optional SSH configuration file that replaces the user and system files
+ * @param identity if present, the only key to offer
  */
-final class SshCommandRunner implements CommandRunner {
+record SshCommandRunner(
+        String node, String host, Optional<Path> configuration, Optional<Path> identity, SshConnectionPool connections)
+        implements CommandRunner {
     private static final Pattern IPV6_URL = Pattern.compile("ssh://([^/]+@)?\\[([^\\]/]+)](?::(\\d+))?/?");
 
     private static final int CONNECT_SECONDS_MAX = 10;
@@ -28,31 +35,6 @@ final class SshCommandRunner implements CommandRunner {
 
     private static final int CONTROL_PERSIST_SECONDS = 60;
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
-
-    private final String node;
-    private final String host;
-    private final Optional<Path> configuration;
-    private final Optional<Path> identity;
-    private final SshConnectionPool connections;
-
-    /**
-     * @param node the name used in messages
-     * @param host the name, {@code user@name} or {@code ssh://} address from the inventory
-     * @param configuration an optional SSH configuration file that replaces the user and system files
-     * @param identity if present, the only key to offer
-     */
-    SshCommandRunner(
-            String node,
-            String host,
-            Optional<Path> configuration,
-            Optional<Path> identity,
-            SshConnectionPool connections) {
-        this.node = node;
-        this.host = host;
-        this.configuration = configuration;
-        this.identity = identity;
-        this.connections = connections;
-    }
 
     @Override
     public CommandExit run(HostCommand command, OutputStream output) {

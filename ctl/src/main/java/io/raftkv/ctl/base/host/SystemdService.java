@@ -6,7 +6,6 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,13 +93,7 @@ public final class SystemdService implements HostService {
     public ServiceStatus status() {
         CommandOutcome outcome = host.require(HostCommand.of(
                 "systemctl", "show", "--no-pager", "--property=LoadState,ActiveState,SubState,MainPID", "--", unit));
-        Map<String, String> properties = new HashMap<>();
-        for (String line : outcome.lines()) {
-            int equals = line.indexOf('=');
-            if (equals > 0) {
-                properties.put(line.substring(0, equals), line.substring(equals + 1));
-            }
-        }
+        Map<String, String> properties = outcome.properties();
         if ("not-found".equals(properties.get("LoadState"))) {
             throw unknownUnit();
         }
@@ -190,14 +183,14 @@ public final class SystemdService implements HostService {
     }
 
     private void journal(LogQuery query, Consumer<String> lines) {
-        List<String> arguments = new ArrayList<>(List.of(
-                "journalctl", "--no-pager", "--output=short-iso", "--unit=" + unit, "--lines=" + query.linesMax()));
+        List<String> arguments = new ArrayList<>(List.of("--unit=" + unit, "--lines=" + query.linesMax()));
         query.since().ifPresent(age -> arguments.add("--since=-" + Math.max(1, age.toSeconds()) + "s"));
         query.until().ifPresent(age -> arguments.add("--until=-" + age.toSeconds() + "s"));
         if (query.follow()) {
             arguments.add("--follow");
         }
-        HostCommand command = host.privileged(arguments.toArray(String[]::new));
+        HostCommand command = host.privileged("journalctl", "--no-pager", "--output=short-iso")
+                .append(arguments);
         CommandOutcome outcome =
                 host.stream(query.follow() ? command.withTimeout(HostCommand.NO_LIMIT) : command, line -> {
                     // Skip journalctl's own notices, such as the journal's start or "No entries".

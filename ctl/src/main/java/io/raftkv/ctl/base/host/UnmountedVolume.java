@@ -16,10 +16,8 @@ import java.util.Optional;
 public record UnmountedVolume(String node, Path declaration, String mountPoint) {
     static Optional<UnmountedVolume> find(Host host, Path data) {
         String script = ShellScript.load("unmounted-volume.sh");
-        return host.require(host.privileged("sh", "-c", script, "find the volume", data.toString())).lines().stream()
-                .filter(line -> line.startsWith("unmounted="))
-                .findFirst()
-                .map(line -> parse(host.node(), line.substring(line.indexOf('=') + 1)));
+        CommandOutcome outcome = host.require(host.privileged("sh", "-c", script, "find the volume", data.toString()));
+        return Optional.ofNullable(outcome.properties().get("unmounted")).map(fact -> parse(host.node(), fact));
     }
 
     /** @param fact the value that {@code unmounted-volume.sh} prints */

@@ -23,6 +23,7 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.diagnosis.Expiry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,7 +48,6 @@ final class AgentChecks {
     private static final double SLOW_FSYNC_SECONDS = 0.1;
     private static final int HEARTBEATS_MIN = 3;
     private static final double SLOW_ROUND_TRIP_SECONDS = 0.15;
-    private static final Duration TOKEN_EXPIRY_WARNING = Duration.ofDays(14);
 
     private final Invocation invocation;
     private final NodeFacts node;
@@ -73,6 +73,10 @@ final class AgentChecks {
         return checks.findings;
     }
 
+    private void warn(FindingCode code, String evidence, String meaning, Remedy remedy) {
+        findings.add(DoctorFinding.warning(code, id, evidence, meaning, remedy));
+    }
+
     private void checkPerformance(MetricsSample recent) {
         Stream.of("operation=\"put\"", "operation=\"cas\"")
                 .flatMap(label ->
@@ -80,13 +84,12 @@ final class AgentChecks {
                 .max(Double::compare)
                 .filter(seconds -> seconds > SLOW_SECONDS
                         && node.host().flatMap(host -> host.overload("load")).isEmpty())
-                .ifPresent(seconds -> findings.add(DoctorFinding.warning(
+                .ifPresent(seconds -> warn(
                         FindingCode.WRITE_LATENCY,
-                        id,
                         "p99 write latency is up to " + formatSeconds(seconds),
                         "clients see slow writes",
                         LOGS.on(id, " --since 10m")
-                                .comment("the 'slow operation' lines show where the time is spent"))));
+                                .comment("the 'slow operation' lines show where the time is spent")));
         double reads = recent.sum("kvstore_storage_operations_total", "operation=\"get\"");
         double hits = recent.sum("kvstore_storage_operations_total", "operation=\"get\"", "status=\"cache_hit\"");
         boolean cached = node.metrics()
@@ -94,22 +97,20 @@ final class AgentChecks {
                 .filter(entries -> entries > 0)
                 .isPresent();
         if (cached && reads >= READS_MIN && hits < HIT_RATE_MIN * reads) {
-            findings.add(DoctorFinding.warning(
+            warn(
                     FindingCode.CACHE_HIT_RATE,
-                    id,
                     "the cache hit rate is " + Math.round(100 * hits / reads) + "%",
                     "each cache miss requires a database read",
-                    ROLLING.run("raftkvctl config apply --set cache.max_size=100000")));
+                    ROLLING.run("raftkvctl config apply --set cache.max_size=100000"));
         }
         double forwarded = recent.sum("raftkv_raft_proposals_failed_total", "reason=\"not_leader\"");
         double failed = recent.sum("raftkv_raft_proposals_failed_total") - forwarded;
         if (failed > 0) {
-            findings.add(DoctorFinding.warning(
+            warn(
                     FindingCode.WRITES_FAIL,
-                    id,
                     Math.round(failed) + " writes failed in the last few seconds",
                     "the writes timed out or were rejected",
-                    INSPECT.run("raftkvctl status")));
+                    INSPECT.run("raftkvctl status"));
         }
     }
 
@@ -128,14 +129,13 @@ final class AgentChecks {
             return;
         }
         boolean isLeader = "leader".equals(node.status().role());
-        findings.add(DoctorFinding.warning(
+        warn(
                 FindingCode.SLOW_DISK,
-                id,
                 "mean fsync latency is " + formatSeconds(mean),
                 isLeader
                         ? "this node is the leader, so writes may be delayed"
                         : "writes are delayed whenever this node is needed for quorum",
-                isLeader ? COMMAND.run("raftkvctl leader transfer") : node.diskLoadRemedy()));
+                isLeader ? COMMAND.run("raftkvctl leader transfer") : node.diskLoadRemedy());
     }
 
     /**
@@ -157,13 +157,12 @@ final class AgentChecks {
             return;
         }
         if (respondingPeers > 1 && roundTrips.size() == respondingPeers) {
-            findings.add(DoctorFinding.warning(
+            warn(
                     FindingCode.SLOW_NETWORK,
-                    id,
                     "the round-trip time to every other node is at least "
                             + formatSeconds(Collections.min(roundTrips.values())),
                     "this node is the leader, so writes may be delayed",
-                    COMMAND.run("raftkvctl leader transfer")));
+                    COMMAND.run("raftkvctl leader transfer"));
             return;
         }
         roundTrips.forEach((peer, mean) -> findings.add(DoctorFinding.warning(
@@ -192,15 +191,14 @@ final class AgentChecks {
 
     private void checkSettings(ConfigResponse config) {
         config.doubts()
-                .forEach(warning -> findings.add(DoctorFinding.warning(
+                .forEach(warning -> warn(
                         FindingCode.DOUBTFUL_SETTING,
-                        id,
                         warning,
                         "the node behaves as it did in version 1.1, but an upgrade or a new node will"
                                 + " reject this setting",
                         FIX_CONFIG
                                 .instruct("correct the setting on the node's host")
-                                .then(RESTART.on(id)))));
+                                .then(RESTART.on(id))));
     }
 
     private static String formatSeconds(double seconds) {
@@ -237,27 +235,25 @@ final class AgentChecks {
         }
         double failure = metrics.sum("raftkv_snapshot_last_failure_timestamp_seconds");
         if (failure > metrics.sum("raftkv_snapshot_last_success_timestamp_seconds")) {
-            findings.add(DoctorFinding.warning(
+            warn(
                     FindingCode.SNAPSHOTS_FAIL,
-                    id,
                     "the last snapshot failed "
                             + HumanDuration.format(
                                     Duration.between(Instant.ofEpochSecond((long) failure), Instant.now()))
                             + " ago",
                     "the WAL grows until a snapshot succeeds",
-                    snapshot()));
+                    snapshot());
         }
     }
 
     private void checkThrottling(MetricsSample metrics) {
         Instant last = Instant.ofEpochSecond((long) metrics.sum("raftkv_snapshot_last_throttle_timestamp_seconds"));
         if (last.plus(THROTTLE_REPORT_WINDOW).isAfter(Instant.now())) {
-            findings.add(DoctorFinding.warning(
+            warn(
                     FindingCode.WRITES_THROTTLED,
-                    id,
                     "writes were throttled in the last five minutes, because snapshots could not keep up",
                     "data writes are delayed or rejected during a snapshot, so that a restart stays short",
-                    MANUAL.instruct("lower the write rate, or give the node a faster disk or more CPUs")));
+                    MANUAL.instruct("lower the write rate, or give the node a faster disk or more CPUs"));
         }
     }
 
@@ -286,46 +282,36 @@ final class AgentChecks {
         Duration sinceHang = Duration.between(
                 Instant.ofEpochSecond((long) metrics.sum("raftkv_hang_timestamp_seconds")), Instant.now());
         if (sinceHang.compareTo(HANG_REPORT_WINDOW) < 0) {
-            findings.add(DoctorFinding.warning(
+            warn(
                     FindingCode.HUNG,
-                    id,
                     "the agent hung " + HumanDuration.format(sinceHang) + " ago and exited with code 75",
                     "the service was restarted automatically; this is a bug in raftkv-agent",
                     LOGS.on(id, command(" --since %sm", sinceHang.toMinutes() + 2))
-                            .comment("please include the 'thread' lines in a bug report")));
+                            .comment("please include the 'thread' lines in a bug report"));
         }
         CertificateExpiry.of(metrics).forEach(this::checkCertificate);
-        long tokenExpiry = Math.round(metrics.sum("raftkv_token_expiry_timestamp_seconds"));
-        Duration remaining = Duration.between(Instant.now(), Instant.ofEpochSecond(tokenExpiry));
-        if (tokenExpiry > 0 && remaining.compareTo(TOKEN_EXPIRY_WARNING) < 0) {
-            findings.add(DoctorFinding.warning(
-                    FindingCode.TOKEN_EXPIRY,
-                    id,
-                    "a token that is in use "
-                            + (remaining.isNegative()
-                                    ? "has expired"
-                                    : "expires in " + HumanDuration.format(remaining)),
-                    "requests with an expired token are rejected",
-                    INSPECT.run("raftkvctl token list").then(COMMAND.run("raftkvctl token rotate NAME"))));
-        }
+        Expiry.ofTokenInUse(metrics)
+                .ifPresent(expiry -> warn(
+                        FindingCode.TOKEN_EXPIRY,
+                        expiry.describe("a token that is in use"),
+                        "requests with an expired token are rejected",
+                        Expiry.ROTATE_TOKEN));
     }
 
     private void checkCertificate(CertificateExpiry expiry) {
         Instant now = Instant.now();
-        Duration remaining = expiry.remaining(now);
         if (!expiry.isWithin(CertificateExpiryThreshold.WARNING, now)) {
             return;
         }
-        String state = remaining.isNegative() ? " has expired" : " expires in " + HumanDuration.format(remaining);
+        Expiry remaining = new Expiry(expiry.remaining(now));
         if (expiry.etcdKind().isPresent()) {
             // A failure would rank before the cluster's own faults, which a client's certificate cannot cause.
             EtcdCertificateKind kind = expiry.etcdKind().get();
-            findings.add(DoctorFinding.warning(
+            warn(
                     FindingCode.CERTIFICATE,
-                    id,
-                    kind.description() + state,
+                    remaining.describe(kind.description()),
                     kind.consequence(),
-                    MANUAL.instruct(kind.remedy())));
+                    MANUAL.instruct(kind.remedy()));
         } else {
             findings.add(DoctorFinding.of(
                     expiry.isWithin(CertificateExpiryThreshold.CRITICAL, now)
@@ -333,7 +319,7 @@ final class AgentChecks {
                             : FindingSeverity.WARNING,
                     FindingCode.CERTIFICATE,
                     id,
-                    "the certificate " + expiry.file() + state,
+                    remaining.describe("the certificate " + expiry.file()),
                     "clients and members reject a chain once any certificate in it expires; this is the"
                             + " earliest expiry",
                     INSPECT.run("raftkvctl tls show")

@@ -101,12 +101,11 @@ record AvailabilityChecks(ClusterFacts facts) {
         return facts.node(facts.status().leader())
                 .flatMap(NodeFacts::host)
                 .map(leader -> CHECK_NETWORK
-                        .run(leader.byHand()
-                                .apply(command(
-                                        "timeout 5 bash -c %s && echo reached || echo not reached",
-                                        command(
-                                                ": </dev/tcp/%s",
-                                                node.status().address().replaceFirst(":(\\d+)$", "/$1")))))
+                        .run(leader.command(
+                                "timeout 5 bash -c %s && echo reached || echo not reached",
+                                command(
+                                        ": </dev/tcp/%s",
+                                        node.status().address().replaceFirst(":(\\d+)$", "/$1"))))
                         .comment("tests whether the leader can reach this node's Raft port"));
     }
 }

@@ -3,10 +3,9 @@ package io.raftkv.ctl.feature.doctor;
 import static io.raftkv.ctl.base.remedy.ActionKind.ROLLING;
 
 import io.raftkv.ctl.base.cluster.FindingCode;
+import io.raftkv.ctl.base.output.UncheckedIo;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 
 /** Reports a CA rotation that is paused or was abandoned. Only the machine that began it has the new CA's key. */
@@ -14,13 +13,9 @@ final class CaRotationCheck {
     private CaRotationCheck() {}
 
     static List<DoctorFinding> of(Invocation invocation) {
-        try {
-            if (!invocation.context().hasHostAccess()
-                    || !invocation.certificates().isRotating()) {
-                return List.of();
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        if (!invocation.context().hasHostAccess()
+                || !UncheckedIo.get(() -> invocation.certificates().isRotating())) {
+            return List.of();
         }
         return List.of(DoctorFinding.warning(
                         FindingCode.ROTATION_UNFINISHED,

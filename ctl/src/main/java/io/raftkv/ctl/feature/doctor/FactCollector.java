@@ -13,7 +13,7 @@ import io.raftkv.ctl.base.cluster.SharedOperations;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.journal.OperationState;
-import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationCatalog;
 import io.raftkv.ctl.service.diagnosis.HostAccess;
@@ -75,8 +75,7 @@ record FactCollector(Invocation invocation, TimedCollector collector, Optional<S
         Supplier<Optional<LeaseResponse>> lease = collector.start(
                 "the operation lease",
                 Optional.empty(),
-                () -> tryGet(() -> LeaseAdminClient.readActive(invocation.client()))
-                        .flatMap(active -> active));
+                () -> BestEffort.find(() -> LeaseAdminClient.readActive(invocation.client())));
         OperationCatalog catalog = new OperationCatalog(invocation);
         SharedOperations shared = collector
                 .start("the cluster's operation records", Optional.<SharedOperations>empty(), catalog::readCluster)
@@ -162,24 +161,17 @@ record FactCollector(Invocation invocation, TimedCollector collector, Optional<S
             return AgentFacts.NONE;
         }
         AgentClient agent = invocation.agentOf(node).withTimeout(RESPONSE_TIMEOUT);
-        Optional<MetricsSample> first = tryGet(() -> MetricsSample.parse(agent.metrics()));
+        Optional<MetricsSample> first = BestEffort.get(() -> MetricsSample.parse(agent.metrics()));
         Deadline next = Deadline.in(first.isPresent() ? SAMPLE_INTERVAL : Duration.ZERO);
-        Optional<ConfigResponse> config = tryGet(agent::config);
+        Optional<ConfigResponse> config = BestEffort.get(agent::config);
         next.pause(SAMPLE_INTERVAL);
-        Optional<MetricsSample> second = first.flatMap(earlier -> tryGet(() -> MetricsSample.parse(agent.metrics())));
+        Optional<MetricsSample> second =
+                first.flatMap(earlier -> BestEffort.get(() -> MetricsSample.parse(agent.metrics())));
         return new AgentFacts(second.or(() -> first), second.map(now -> now.since(first.orElseThrow())), config);
     }
 
     private AgentFacts lateAgent(NodeStatus node) {
         collector.skip(node.id() + ": its metrics and settings are unknown, because it did not respond in time");
         return AgentFacts.NONE;
-    }
-
-    private static <T> Optional<T> tryGet(Supplier<T> request) {
-        try {
-            return Optional.of(request.get());
-        } catch (CtlException unavailable) {
-            return Optional.empty();
-        }
     }
 }

@@ -145,32 +145,19 @@ final class HistoryChecks {
     }
 
     private DoctorFinding finding(Degradation degradation) {
-        return switch (degradation.indicator()) {
-            case PUTS ->
-                anomalyFinding(
-                        FindingCode.PUTS_SLOWER, degradation, "latency is much higher than usual for this time of day");
-            case GETS ->
-                anomalyFinding(
-                        FindingCode.GETS_SLOWER, degradation, "latency is much higher than usual for this time of day");
-            case DISK ->
-                anomalyFinding(
-                        FindingCode.DISK_SLOWER,
-                        degradation,
-                        "writes are delayed whenever this node is the leader or is needed for quorum");
-            case NETWORK ->
-                anomalyFinding(
-                        FindingCode.NETWORK_SLOWER,
-                        degradation,
-                        "writes are delayed whenever that member is needed for quorum");
-            case FAILURES ->
-                anomalyFinding(
-                        FindingCode.MORE_FAILURES,
-                        degradation,
-                        "the failure rate is much higher than usual for this time of day");
+        FindingCode code = switch (degradation.indicator()) {
+            case PUTS -> FindingCode.PUTS_SLOWER;
+            case GETS -> FindingCode.GETS_SLOWER;
+            case DISK -> FindingCode.DISK_SLOWER;
+            case NETWORK -> FindingCode.NETWORK_SLOWER;
+            case FAILURES -> FindingCode.MORE_FAILURES;
         };
-    }
-
-    private DoctorFinding anomalyFinding(FindingCode code, Degradation degradation, String meaning) {
+        String meaning = switch (degradation.indicator()) {
+            case PUTS, GETS -> "latency is much higher than usual for this time of day";
+            case DISK -> "writes are delayed whenever this node is the leader or is needed for quorum";
+            case NETWORK -> "writes are delayed whenever that member is needed for quorum";
+            case FAILURES -> "the failure rate is much higher than usual for this time of day";
+        };
         return DoctorFinding.warning(code, degradation.node(), describe(degradation), meaning, remedy(degradation));
     }
 

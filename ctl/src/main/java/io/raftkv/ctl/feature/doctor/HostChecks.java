@@ -3,7 +3,6 @@ package io.raftkv.ctl.feature.doctor;
 import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
 import static io.raftkv.ctl.base.remedy.ActionKind.LOGS;
-import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
 import static io.raftkv.ctl.base.remedy.ActionKind.RESTART;
 import static io.raftkv.ctl.base.remedy.ActionKind.ROLLING;
 import static io.raftkv.util.ShellCommand.command;
@@ -103,16 +102,13 @@ final class HostChecks {
                         id,
                         "systemd limits the service to " + limit + " " + resource,
                         "at that limit, the agent cannot start or accept connections",
-                        REPAIR_HOST
-                                .run(host.byHand().apply(command("systemctl cat %s", entry().serviceName())))
+                        host.repair("systemctl cat %s", entry().serviceName())
                                 .labeled("remove the " + property + " override that this command shows")
-                                .then(REPAIR_HOST.run(host.byHand().apply("systemctl daemon-reload")))
+                                .then(host.repair("systemctl daemon-reload"))
                                 .then(
                                         node.status().isUp()
                                                 ? RESTART.on(id)
-                                                : REPAIR_HOST.run(host.byHand()
-                                                        .apply(command(
-                                                                "systemctl restart %s", entry().serviceName())))))));
+                                                : host.repair("systemctl restart %s", entry().serviceName())))));
     }
 
     private void checkOldData(HostFacts host) {
@@ -135,8 +131,7 @@ final class HostChecks {
                         "the disk is filling up and contains data that was set aside: " + each,
                         "operations keep a node's previous data, and it is not deleted automatically",
                         FREE_SPACE
-                                .run(host.byHand()
-                                                .apply(command("raftkv-agent offline backup --whole-log %s -", oldest))
+                                .run(host.command("raftkv-agent offline backup --whole-log %s -", oldest)
                                         + " >set-aside.tar.gz && raftkvctl backup verify set-aside.tar.gz")
                                 .comment(
                                         "the oldest copy may hold writes that are in no backup; delete it only after this has succeeded")));
@@ -145,9 +140,9 @@ final class HostChecks {
     private void diskError(HostFacts host, String line) {
         Matcher device = DEVICE.matcher(line);
         Remedy remedy = device.find()
-                ? INSPECT.run(host.byHand().apply(command("smartctl -a /dev/%s", device.group(1))))
+                ? INSPECT.run(host.command("smartctl -a /dev/%s", device.group(1)))
                         .comment("requires the smartmontools package")
-                : INSPECT.run(host.byHand().apply("dmesg"));
+                : INSPECT.run(host.command("dmesg"));
         String age = host.number("disk_error_age")
                 .map(seconds -> HumanDuration.format(Duration.ofSeconds(seconds)) + " ago ")
                 .orElse("");
@@ -161,10 +156,8 @@ final class HostChecks {
 
     private DoctorFinding inodes(HostFacts host, long percent) {
         Remedy remedy = FREE_SPACE
-                .run(host.byHand()
-                        .apply(command(
-                                "du -x --inodes %s | sort -n | tail",
-                                host.fact("mount").orElse("/"))))
+                .run(host.command(
+                        "du -x --inodes %s | sort -n | tail", host.fact("mount").orElse("/")))
                 .comment("shows the directories with the most files");
         return percent < 100
                 ? DoctorFinding.warning(
@@ -197,7 +190,7 @@ final class HostChecks {
                         node.status().isUp()
                                 ? "the agent may not be able to start again"
                                 : "the agent cannot use its data",
-                        REPAIR_HOST.run(host.byHand().apply(command("chown -R %s: %s", user, directory))))
+                        host.repair("chown -R %s: %s", user, directory))
                 .withFix("change the owner of " + directory + " on the host of " + id + " to " + user, () -> {
                     Host machine = invocation.hosts().host(entry);
                     machine.require(HostCommand.of("chown", "-R", user + ":", "--", directory)
@@ -267,7 +260,7 @@ final class HostChecks {
                 "the clock on " + fast.id() + " is " + HumanDuration.format(Duration.ofMillis(Math.round(skew * 1000)))
                         + " ahead of the clock on " + slow.id(),
                 "tokens expire too early, and log timestamps cannot be compared",
-                REPAIR_HOST.run(outlier.host().orElseThrow().byHand().apply("timedatectl set-ntp true"))));
+                outlier.host().orElseThrow().repair("timedatectl set-ntp true")));
     }
 
     private static double clockOffset(NodeFacts node) {

@@ -6,9 +6,11 @@ import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.ShellScript;
+import io.raftkv.ctl.base.remedy.ActionKind;
+import io.raftkv.ctl.base.remedy.Remedy;
+import io.raftkv.util.ShellCommand;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,27 +32,25 @@ record HostFacts(
     static HostFacts collect(HostConnector hosts, NodeEntry node, Path dataDirectory, List<Integer> ports) {
         Host host = hosts.host(node);
         ClockOffset clock = host.clock();
-        List<String> arguments =
-                new ArrayList<>(List.of("inspect the host", dataDirectory.toString(), node.serviceName()));
-        ports.forEach(port -> arguments.add(port.toString()));
-        Map<String, String> facts = new HashMap<>();
-        for (String line : run(host, arguments).lines().toList()) {
-            int equals = line.indexOf('=');
-            if (equals > 0 && equals < line.length() - 1) {
-                facts.put(line.substring(0, equals), line.substring(equals + 1).strip());
-            }
-        }
+        String script = ShellScript.load("host-facts.sh");
+        HostCommand inspection = host.privileged(
+                        "sh", "-c", script, "inspect the host", dataDirectory.toString(), node.serviceName())
+                .append(ports.stream().map(String::valueOf).toList())
+                .withTimeout(TIMEOUT);
         return new HostFacts(
-                facts, clock.millis() / 1e3, clock.errorMillis() / 1e3, line -> hosts.manualCommand(node, line));
+                host.run(inspection).properties(),
+                clock.millis() / 1e3,
+                clock.errorMillis() / 1e3,
+                line -> hosts.manualCommand(node, line));
     }
 
-    private static String run(Host host, List<String> arguments) {
-        List<String> command = new ArrayList<>(List.of("sh", "-c", ShellScript.load("host-facts.sh")));
-        command.addAll(arguments);
-        return host.run(HostCommand.of(command.toArray(String[]::new))
-                        .asRoot(host.usesSudo())
-                        .withTimeout(TIMEOUT))
-                .text();
+    /** Returns the command that an operator types here to run a {@link ShellCommand#command} on the host. */
+    String command(String template, Object... arguments) {
+        return byHand.apply(ShellCommand.command(template, arguments));
+    }
+
+    Remedy repair(String template, Object... arguments) {
+        return ActionKind.REPAIR_HOST.run(command(template, arguments));
     }
 
     /** Returns a copy with a fact that was not collected by the script. */

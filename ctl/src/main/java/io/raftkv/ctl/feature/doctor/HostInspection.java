@@ -18,6 +18,7 @@ import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.host.StartGuard;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.diagnosis.HostAccess;
@@ -67,7 +68,8 @@ record HostInspection(
                     Optional.of(facts(invocation, entry, node, status.get())),
                     Optional.empty());
         } catch (CtlException e) {
-            return new HostInspection(guard, status, exitReason, withoutAgent(invocation, entry, e), Optional.of(e));
+            Optional<HostFacts> facts = BestEffort.find(() -> withoutAgent(invocation, entry, e));
+            return new HostInspection(guard, status, exitReason, facts, Optional.of(e));
         }
     }
 
@@ -125,20 +127,13 @@ record HostInspection(
 
     /** Distinguishes a missing package from a wrong service name in the context. */
     private static Optional<HostFacts> withoutAgent(Invocation invocation, NodeEntry entry, CtlException failure) {
-        try {
-            return has(failure, HostProblem.SERVICE_UNKNOWN)
-                            && invocation
-                                    .hosts()
-                                    .service(entry)
-                                    .software()
-                                    .installed()
-                                    .isEmpty()
-                    ? Optional.of(HostFacts.collect(invocation.hosts(), entry, entry.dataDirectory(), List.of())
-                            .with("no_agent", true))
-                    : Optional.empty();
-        } catch (CtlException unknown) {
+        HostConnector hosts = invocation.hosts();
+        if (!has(failure, HostProblem.SERVICE_UNKNOWN)
+                || hosts.service(entry).software().installed().isPresent()) {
             return Optional.empty();
         }
+        return Optional.of(HostFacts.collect(hosts, entry, entry.dataDirectory(), List.of())
+                .with("no_agent", true));
     }
 
     Optional<CtlException> changedKey() {

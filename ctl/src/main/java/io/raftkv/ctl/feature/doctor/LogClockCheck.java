@@ -7,6 +7,7 @@ import static io.raftkv.util.ShellCommand.command;
 import io.raftkv.backup.TimeCoverage;
 import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LiveHistory;
@@ -49,7 +50,9 @@ final class LogClockCheck {
                         .ifPresent(fault -> findings.add(finding(fault, command(" --repo %s", location.name()))));
             }
         }
-        long stampMillis = lastStampMillis(invocation);
+        long stampMillis = BestEffort.get(
+                        () -> invocation.client().stats().store().lastStampMillis())
+                .orElse(0L);
         if (findings.isEmpty()
                 && stampMillis > backedUpStampMillis
                 && TimeCoverage.isAhead(stampMillis, System.currentTimeMillis())) {
@@ -75,13 +78,5 @@ final class LogClockCheck {
                 .protecting(clusterId, LiveHistory.find(invocation))
                 .branches();
         return branches.isEmpty() ? List.of() : branches.get(0).entries();
-    }
-
-    private static long lastStampMillis(Invocation invocation) {
-        try {
-            return invocation.client().stats().store().lastStampMillis();
-        } catch (CtlException unavailable) {
-            return 0;
-        }
     }
 }

@@ -76,7 +76,8 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
                 .filter(fact -> lacksData())
                 .map(fact -> {
                     UnmountedVolume volume = UnmountedVolume.parse(node.id(), fact);
-                    Remedy mount = onHost(volume.mountCommand())
+                    Remedy mount = REPAIR_HOST
+                            .run(node.host().get().byHand().apply(volume.mountCommand()))
                             .then(START.on(node.id()))
                             .or(volume.remedyIfLost());
                     // An agent that is waiting to join would keep using the directory under the mount.
@@ -88,9 +89,9 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
                             volume.describe(),
                             "the node's data may be intact, and a rebuild would write to the wrong disk",
                             runs
-                                    ? onHost(command(
+                                    ? onHost(
                                                     "systemctl stop %s",
-                                                    node.host().get().unit()))
+                                                    node.host().get().unit())
                                             .then(mount)
                                     : mount);
                 });
@@ -141,9 +142,9 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
                                 "port " + process.group(1) + " is used by another program: " + process.group(3)
                                         + ", process " + process.group(2),
                                 "the agent cannot start",
-                                onHost(host.fact("listener_unit")
-                                                .map(unit -> command("systemctl stop %s", unit))
-                                                .orElse(command("kill %s", process.group(2))))
+                                host.fact("listener_unit")
+                                        .map(unit -> onHost("systemctl stop %s", unit))
+                                        .orElse(onHost("kill %s", process.group(2)))
                                         .labeled("stop that program")
                                         .then(START.on(node.id())))));
     }
@@ -194,8 +195,7 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
                     yield logs;
                 }
                 yield node.host().get().isMasked()
-                        ? onHost(command(
-                                        "systemctl unmask %s", node.host().get().unit()))
+                        ? onHost("systemctl unmask %s", node.host().get().unit())
                                 .labeled("unmask the service")
                                 .then(start)
                         : start;
@@ -251,12 +251,12 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
      */
     private Remedy grantAccess(String group, String file, Remedy start) {
         if (file.startsWith(TLS_DIRECTORY + "/")) {
-            return onHost(command("chgrp -R %s %s", group, TLS_DIRECTORY))
-                    .then(onHost(command("chmod -R g+rX %s", TLS_DIRECTORY)))
+            return onHost("chgrp -R %s %s", group, TLS_DIRECTORY)
+                    .then(onHost("chmod -R g+rX %s", TLS_DIRECTORY))
                     .then(start);
         }
-        return onHost(command("chgrp %s %s", group, file))
-                .then(onHost(command("chmod g+r %s", file)))
+        return onHost("chgrp %s %s", group, file)
+                .then(onHost("chmod g+r %s", file))
                 .then(start)
                 .or("the user " + group + " also needs access to the file's directories and the other TLS files");
     }
@@ -292,8 +292,8 @@ record NodeCheck(NodeFacts node, ClusterFacts facts) {
         return facts.status().nodes().stream().filter(NodeStatus::hasId).count() < 2;
     }
 
-    private Remedy onHost(String command) {
-        return REPAIR_HOST.run(node.host().orElseThrow().byHand().apply(command));
+    private Remedy onHost(String template, Object... arguments) {
+        return node.host().orElseThrow().repair(template, arguments);
     }
 
     private String describe(ServiceStatus status) {

@@ -3,7 +3,6 @@ package io.raftkv.ctl.feature.doctor;
 import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
 import static io.raftkv.ctl.base.remedy.ActionKind.STOP_SERVICE;
-import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.ctl.base.client.ExitReason;
@@ -45,11 +44,11 @@ record NodeFacts(
         List<String> remarks = new ArrayList<>();
         host.filter(facts -> status.isUp() && facts.fact("UnitFileState").equals(Optional.of("disabled")))
                 .ifPresent(facts -> remarks.add(id() + ": the service does not start at boot; to enable it: "
-                        + facts.byHand().apply(command("systemctl enable %s", facts.unit()))));
+                        + facts.command("systemctl enable %s", facts.unit())));
         host.filter(facts -> status.isUp() && facts.isMasked())
                 .ifPresent(facts -> remarks.add(id()
                         + ": the service is masked, so it cannot be restarted; to unmask it: "
-                        + facts.byHand().apply(command("systemctl unmask %s", facts.unit()))));
+                        + facts.command("systemctl unmask %s", facts.unit())));
         metrics.map(sample -> Instant.ofEpochSecond((long) sample.sum("raftkv_disk_failure_timestamp_seconds")))
                 .map(exit -> Duration.between(exit, Instant.now()))
                 .filter(age -> !age.isNegative() && age.toDays() == 0)
@@ -68,7 +67,7 @@ record NodeFacts(
 
     /** Returns a remedy that helps to find the source of the disk load. */
     Remedy diskLoadRemedy() {
-        return host.map(facts -> INSPECT.run(facts.byHand().apply("iostat -x 1 10"))
+        return host.map(facts -> INSPECT.run(facts.command("iostat -x 1 10"))
                         .comment("shows the disk load; requires the sysstat package"))
                 .orElse(INSPECT.instruct("check which other processes use the disk of " + id()));
     }
@@ -77,7 +76,7 @@ record NodeFacts(
         Optional<Long> holder = host.flatMap(facts -> facts.number("deleted_by"));
         if (holder.isPresent()) {
             return FREE_SPACE
-                    .run(host.get().byHand().apply(command("ps -o unit,args -p %s", holder.get())))
+                    .run(host.get().command("ps -o unit,args -p %s", holder.get()))
                     .labeled("free "
                             + HumanSize.format(
                                     512 * host.get().number("deleted_blocks").orElse(0L))
@@ -85,17 +84,15 @@ record NodeFacts(
                             + ", which holds a deleted file open; to identify it");
         }
         return host.map(facts -> FREE_SPACE
-                        .run(facts.byHand()
-                                .apply(command(
-                                        "du -axh %s | sort -h | tail",
-                                        facts.fact("mount").orElse("/"))))
+                        .run(facts.command(
+                                "du -axh %s | sort -h | tail",
+                                facts.fact("mount").orElse("/")))
                         .comment("shows the largest files and directories"))
                 .orElse(FREE_SPACE.instruct("free disk space on " + id()));
     }
 
     Remedy disableService() {
-        return host.map(facts ->
-                        STOP_SERVICE.run(facts.byHand().apply(command("systemctl disable --now %s", facts.unit()))))
+        return host.map(facts -> STOP_SERVICE.run(facts.command("systemctl disable --now %s", facts.unit())))
                 .orElse(STOP_SERVICE.run("systemctl disable --now raftkv").labeled("on the node's host"));
     }
 

@@ -38,22 +38,31 @@ final class RepositoryChecks {
     private static final Duration BACKUP_AGE_MAX = Duration.ofHours(26);
     private static final Duration DRILL_AGE_MAX = Duration.ofDays(35);
 
-    private RepositoryChecks() {}
+    private final Invocation invocation;
+    private final String clusterId;
+    private final Consumer<String> skipped;
+    private final List<DoctorFinding> findings = new ArrayList<>();
+
+    private RepositoryChecks(Invocation invocation, String clusterId, Consumer<String> skipped) {
+        this.invocation = invocation;
+        this.clusterId = clusterId;
+        this.skipped = skipped;
+    }
 
     /**
      * Checks the backups in the repositories that this machine has configured or copies to. Other backups may exist
      * elsewhere.
      */
     static List<DoctorFinding> of(Invocation invocation, ClusterStatus status, Consumer<String> skipped) {
-        List<DoctorFinding> findings = new ArrayList<>();
         if (status.clusterId() == null) {
-            return findings;
+            return List.of();
         }
+        RepositoryChecks checks = new RepositoryChecks(invocation, status.clusterId(), skipped);
         Set<String> checked = new HashSet<>();
         Map<String, NamedRepository> copies = new LinkedHashMap<>();
         for (NamedRepository location : invocation.contextStore().repositories()) {
             String remedy = command("raftkvctl backup create --repo %s", location.name());
-            if (checkRepository(invocation, location, status.clusterId(), false, remedy, findings, skipped)) {
+            if (checks.checkRepository(location, false, remedy)) {
                 checked.add(location.address().key());
                 ScheduleCoverage.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))
                         .forEach(copy -> copies.put(
@@ -63,35 +72,27 @@ final class RepositoryChecks {
         }
         copies.forEach((remedy, copy) -> {
             if (checked.add(copy.address().key())) {
-                checkRepository(invocation, copy, status.clusterId(), true, remedy, findings, skipped);
+                checks.checkRepository(copy, true, remedy);
             }
         });
-        return findings;
+        return checks.findings;
     }
 
     /**
      * @param expected whether the repository is expected to contain backups of this cluster
      * @return whether the repository contains such backups or is expected to
      */
-    private static boolean checkRepository(
-            Invocation invocation,
-            NamedRepository location,
-            String clusterId,
-            boolean expected,
-            String remedy,
-            List<DoctorFinding> findings,
-            Consumer<String> skipped) {
+    private boolean checkRepository(NamedRepository location, boolean expected, String remedy) {
         try {
             Repository repository = RepositoryOption.open(invocation, location);
             if (repository.ofCluster(clusterId).isEmpty() && !expected) {
                 return false;
             }
-            checkRepository(
-                    location.name(), repository, LiveHistory.find(invocation), clusterId, expected, remedy, findings);
+            checkBackups(location.name(), repository, expected, remedy);
         } catch (IOException | CtlException e) {
             if (CtlException.exitCodeOf(e) == ExitCode.NOT_FOUND
                     && location.address().directory().isPresent()) {
-                return checkMissingDirectory(invocation, location, expected, findings, skipped);
+                return checkMissingDirectory(location, expected);
             }
             findings.add(DoctorFinding.failure(
                     FindingCode.REPOSITORY,
@@ -107,12 +108,7 @@ final class RepositoryChecks {
     }
 
     /** A context is shared between workstations, so a directory is expected only on the machine that backs up to it. */
-    private static boolean checkMissingDirectory(
-            Invocation invocation,
-            NamedRepository location,
-            boolean isCopy,
-            List<DoctorFinding> findings,
-            Consumer<String> skipped) {
+    private boolean checkMissingDirectory(NamedRepository location, boolean isCopy) {
         String absent = "the repository " + location.name() + " is not in "
                 + location.address().text();
         if (isCopy
@@ -137,15 +133,8 @@ final class RepositoryChecks {
         return failure instanceof CtlException known ? known.remedy() : Optional.empty();
     }
 
-    private static void checkRepository(
-            String name,
-            Repository repository,
-            Optional<HistoryPoint> live,
-            String clusterId,
-            boolean isCopy,
-            String remedy,
-            List<DoctorFinding> findings)
-            throws IOException {
+    private void checkBackups(String name, Repository repository, boolean isCopy, String remedy) throws IOException {
+        Optional<HistoryPoint> live = LiveHistory.find(invocation);
         BranchTree tree = BranchTree.read(repository);
         if (tree.hasFork(Set.of(clusterId))) {
             findings.add(DoctorFinding.warning(

@@ -11,8 +11,8 @@ import io.raftkv.ctl.base.client.ClockCheck;
 import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.diagnosis.Expiry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,7 +23,6 @@ import java.util.stream.Stream;
 
 /** Checks that the operator's own JWT is not about to expire, and that the members agree on its validity. */
 final class TokenCheck {
-    private static final Duration TOKEN_EXPIRY_WARNING = Duration.ofDays(14);
 
     /** A token with a TTL up to this value was issued for one task, so scheduled jobs cannot depend on it. */
     private static final Duration SHORT_TTL = Duration.ofHours(1);
@@ -43,15 +42,11 @@ final class TokenCheck {
                 .globalOptions()
                 .token(invocation.context(), invocation.environment())
                 .flatMap(TokenCheck::expiry)
-                .map(expiry -> Duration.between(Instant.now(), expiry))
-                .filter(remaining -> remaining.compareTo(TOKEN_EXPIRY_WARNING) < 0)
-                .map(remaining -> DoctorFinding.warning(
+                .flatMap(Expiry::ofToken)
+                .map(expiry -> DoctorFinding.warning(
                                 FindingCode.TOKEN,
                                 null,
-                                "your token "
-                                        + (remaining.isNegative()
-                                                ? "has expired"
-                                                : "expires in " + HumanDuration.format(remaining)),
+                                expiry.describe("your token"),
                                 "scheduled jobs on this machine that use the token will fail",
                                 MANUAL.instruct("put a new token in the context's token file or in RAFTKVCTL_TOKEN"))
                         .withPage("health"));

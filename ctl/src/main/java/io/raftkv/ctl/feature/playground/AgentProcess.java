@@ -1,9 +1,12 @@
 package io.raftkv.ctl.feature.playground;
 
+import io.raftkv.api.ExitCode;
 import io.raftkv.config.EnvironmentFileReader;
+import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.host.LiveProcessState;
 import io.raftkv.ctl.base.host.ProcessIdentity;
 import io.raftkv.ctl.base.host.SetsidCommandWrapper;
+import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,8 +18,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Starts and signals a playground node's process, and finds the process again in later {@code raftkvctl} runs. */
-final class AgentProcess {
-    private static final long POLL_MILLIS = 20;
+record AgentProcess(NodeDirectory directory) {
+    private static final long POLL_MILLIS = 30;
     /**
      * Several short-lived agents share one machine, so they use only the first JIT tier and no GC threads, which halves
      * the startup cost. The user's JAVA_OPTS come later on the command line and take precedence.
@@ -26,12 +29,6 @@ final class AgentProcess {
     private static final String SKIP_BOOTSTRAP_CHECK = " -Draftkv.foundingMillis=0";
 
     private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w+GC\\b");
-
-    private final NodeDirectory directory;
-
-    AgentProcess(NodeDirectory directory) {
-        this.directory = directory;
-    }
 
     /** @return the state, or empty if the process is not running */
     Optional<LiveProcessState> state() throws IOException {
@@ -126,16 +123,27 @@ final class AgentProcess {
     }
 
     /** @return whether the process exited within the timeout */
-    boolean awaitExit(Duration timeout) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
+    boolean awaitExit(Duration timeout) throws IOException {
+        Deadline deadline = Deadline.in(timeout);
         while (state().isPresent()) {
-            if (System.nanoTime() > deadline) {
+            if (deadline.isExpired()) {
                 return false;
             }
-            Thread.sleep(POLL_MILLIS);
+            awaitNextPoll();
         }
         directory.recordExit();
         return true;
+    }
+
+    /** @throws CtlException if the thread is interrupted */
+    static void awaitNextPoll() {
+        try {
+            Thread.sleep(POLL_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CtlException(
+                    ExitCode.INTERRUPTED, "interrupted: some agents may still be running", "raftkvctl playground list");
+        }
     }
 
     private void signal(String name) throws IOException {

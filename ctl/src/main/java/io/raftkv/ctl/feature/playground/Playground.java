@@ -91,6 +91,11 @@ final class Playground {
                                 plan.nodes().stream().map(PlaygroundNode::id).toList())));
     }
 
+    /** Returns the given nodes, or all nodes if there are no IDs. */
+    List<PlaygroundNode> select(List<String> ids) {
+        return ids.isEmpty() ? nodes() : ids.stream().map(this::node).toList();
+    }
+
     public List<PlaygroundNodeStatus> nodeStatuses() throws IOException {
         List<PlaygroundNodeStatus> views = new ArrayList<>();
         for (PlaygroundNode node : plan.nodes()) {
@@ -120,12 +125,7 @@ final class Playground {
             throw new PlaygroundException("interrupted: " + node.id() + " was not started");
         }
         if (filesOf(node).isStopping()) {
-            try {
-                stop(List.of(node));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IOException("interrupted while " + node.id() + " was stopping", e);
-            }
+            stop(List.of(node));
         }
         if (stateOf(node) == PlaygroundNodeState.DOWN) {
             filesOf(node).startGuard().ifPresent(guard -> {
@@ -147,7 +147,7 @@ final class Playground {
     }
 
     /** Kills a node with SIGKILL to simulate a crash. */
-    synchronized void kill(PlaygroundNode node) throws IOException, InterruptedException {
+    synchronized void kill(PlaygroundNode node) throws IOException {
         AgentProcess process = processOf(node);
         process.kill();
         process.awaitExit(KILL_TIMEOUT);
@@ -162,7 +162,7 @@ final class Playground {
     }
 
     /** Stops the nodes gracefully and concurrently, killing any that do not exit in time. */
-    synchronized void stop(List<PlaygroundNode> nodes) throws IOException, InterruptedException {
+    synchronized void stop(List<PlaygroundNode> nodes) throws IOException {
         for (PlaygroundNode node : nodes) {
             processOf(node).terminate();
         }
@@ -174,7 +174,7 @@ final class Playground {
     }
 
     /** Kills all nodes and deletes all files. No node can be started afterward. */
-    synchronized void remove() throws IOException, InterruptedException {
+    synchronized void remove() throws IOException {
         closing = true;
         for (PlaygroundNode node : plan.nodes()) {
             processOf(node).kill();

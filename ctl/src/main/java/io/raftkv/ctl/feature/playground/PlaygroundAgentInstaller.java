@@ -6,8 +6,7 @@ import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.host.ShellScript;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.raftkv.ctl.base.output.UncheckedIo;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -17,17 +16,9 @@ import java.util.Optional;
  * Manages the agent binary of a playground node. The binary runs in place on this machine, so its path is its
  * identifier.
  */
-final class PlaygroundAgentInstaller implements AgentInstaller {
+record PlaygroundAgentInstaller(Playground playground, PlaygroundNode node) implements AgentInstaller {
     /** Allows for a busy machine, on which all nodes are checked at once and each check starts several JVMs. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
-
-    private final Playground playground;
-    private final PlaygroundNode node;
-
-    PlaygroundAgentInstaller(Playground playground, PlaygroundNode node) {
-        this.playground = playground;
-        this.node = node;
-    }
 
     @Override
     public Optional<String> installed() {
@@ -35,24 +26,14 @@ final class PlaygroundAgentInstaller implements AgentInstaller {
     }
 
     private Path currentBinary() {
-        try {
-            return playground.binaryOf(node);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return UncheckedIo.get(() -> playground.binaryOf(node));
     }
 
     @Override
     public Optional<String> previous() {
-        try {
-            return playground
-                    .filesOf(node)
-                    .previousBinary()
-                    .filter(before -> !before.equals(currentBinary()))
-                    .map(Path::toString);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return UncheckedIo.get(playground.filesOf(node)::previousBinary)
+                .filter(before -> !before.equals(currentBinary()))
+                .map(Path::toString);
     }
 
     @Override
@@ -109,23 +90,15 @@ final class PlaygroundAgentInstaller implements AgentInstaller {
 
     @Override
     public void install(String mark, Duration timeout) {
-        try {
-            Path next = Path.of(mark);
-            if (!next.equals(currentBinary())) {
-                playground.filesOf(node).switchBinary(currentBinary(), next);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        Path next = Path.of(mark);
+        if (!next.equals(currentBinary())) {
+            UncheckedIo.run(() -> playground.filesOf(node).switchBinary(currentBinary(), next));
         }
     }
 
     @Override
     public AgentPackage fetch(Path directory) {
-        try {
-            return AgentPackage.of(currentBinary().getParent().getParent());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return UncheckedIo.get(() -> AgentPackage.of(currentBinary().getParent().getParent()));
     }
 
     @Override

@@ -72,42 +72,22 @@ public final class PlaygroundCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             Map<String, String> environment = invocation.environment();
-            Optional<Playground> existing = location.find(environment);
-            if (existing.isEmpty() && only.isEmpty() && !keep) {
-                location.unregister(environment);
-                invocation.success("there is no playground '" + location.name() + "': nothing to stop");
+            if (keep || !only.isEmpty()) {
+                Playground playground = location.require(environment);
+                List<PlaygroundNode> nodes = playground.select(only);
+                playground.stop(nodes);
+                nodes.forEach(node -> invocation.success(node.id() + " was stopped"));
                 return ExitCode.OK;
             }
-            Playground playground = location.require(environment);
-            try {
-                if (only.isEmpty() && !keep) {
-                    remove(playground, invocation);
-                } else {
-                    stop(playground, invocation);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new CtlException(
-                        ExitCode.INTERRUPTED,
-                        "interrupted: some agents may still be running",
-                        "raftkvctl playground list");
+            Optional<Playground> existing = location.find(environment);
+            if (existing.isPresent()) {
+                PlaygroundContextUpdater.remove(existing.get(), invocation.contextStore());
+                existing.get().remove();
             }
+            location.unregister(environment);
+            invocation.success(existing.map(removed -> "playground '" + removed.name() + "' was removed")
+                    .orElseGet(() -> "there is no playground '" + location.name() + "': nothing to stop"));
             return ExitCode.OK;
-        }
-
-        private void remove(Playground playground, Invocation invocation) throws IOException, InterruptedException {
-            PlaygroundContextUpdater.remove(playground, invocation.contextStore());
-            playground.remove();
-            location.unregister(invocation.environment());
-            invocation.success("playground '" + playground.name() + "' was removed");
-        }
-
-        private void stop(Playground playground, Invocation invocation) throws IOException, InterruptedException {
-            List<PlaygroundNode> nodes = only.isEmpty()
-                    ? playground.nodes()
-                    : only.stream().map(playground::node).toList();
-            playground.stop(nodes);
-            nodes.forEach(node -> invocation.success(node.id() + " was stopped"));
         }
     }
 
@@ -117,7 +97,7 @@ public final class PlaygroundCommand extends GroupCommand {
             footer = {"raftkvctl playground kill node2"})
     static final class PlaygroundKillCommand extends NodeSignalCommand {
         @Override
-        String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {
+        String signal(Playground playground, PlaygroundNode node) throws IOException {
             playground.kill(node);
             return "was killed";
         }
@@ -129,7 +109,7 @@ public final class PlaygroundCommand extends GroupCommand {
             footer = {"raftkvctl playground pause node2"})
     static final class PlaygroundPauseCommand extends NodeSignalCommand {
         @Override
-        String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {
+        String signal(Playground playground, PlaygroundNode node) throws IOException {
             playground.pause(node);
             return "was paused";
         }
@@ -141,7 +121,7 @@ public final class PlaygroundCommand extends GroupCommand {
             footer = {"raftkvctl playground resume node2"})
     static final class PlaygroundResumeCommand extends NodeSignalCommand {
         @Override
-        String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {
+        String signal(Playground playground, PlaygroundNode node) throws IOException {
             playground.resume(node);
             return "was resumed";
         }
@@ -158,25 +138,19 @@ public final class PlaygroundCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             Playground playground = location.require(invocation.environment());
-            List<PlaygroundNode> nodes = ids.stream().map(playground::node).toList();
-            for (PlaygroundNode node : nodes) {
+            for (PlaygroundNode node : playground.select(ids)) {
                 if (playground.stateOf(node) == PlaygroundNodeState.DOWN) {
                     throw new CtlException(
                             ExitCode.REFUSED,
                             node.id() + " is not running",
                             command("raftkvctl playground start %s --name %s", node.id(), playground.name()));
                 }
-                try {
-                    invocation.success(node.id() + " " + signal(playground, node));
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                    throw new CtlException(ExitCode.INTERRUPTED, "interrupted before " + node.id() + " had exited");
-                }
+                invocation.success(node.id() + " " + signal(playground, node));
             }
             return ExitCode.OK;
         }
 
         /** @return a description of the action, such as "was killed" */
-        abstract String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException;
+        abstract String signal(Playground playground, PlaygroundNode node) throws IOException;
     }
 }

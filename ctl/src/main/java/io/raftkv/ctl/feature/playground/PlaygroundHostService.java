@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.playground;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.host.Host;
@@ -11,15 +10,12 @@ import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.host.StartGuard;
-import io.raftkv.ctl.base.output.CtlException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.raftkv.ctl.base.output.UncheckedIo;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -36,87 +32,53 @@ public final class PlaygroundHostService implements HostService {
 
     /** @return the service, or empty if the node is not part of a playground */
     public static Optional<HostService> of(NodeEntry entry) {
-        Optional<Path> data = entry.isLocal() ? entry.dataDir() : Optional.empty();
-        if (data.isEmpty()) {
-            return Optional.empty();
-        }
-        try {
-            Optional<Playground> owner = Playground.findByDataDirectory(data.get());
-            return owner.flatMap(playground -> playground.nodes().stream()
-                    .filter(node -> node.id().equals(entry.id()))
-                    .findFirst()
-                    .map(node -> new PlaygroundHostService(playground, node)));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return entry.dataDir()
+                .filter(data -> entry.isLocal())
+                .flatMap(data -> UncheckedIo.get(() -> Playground.findByDataDirectory(data)))
+                .flatMap(playground -> playground.nodes().stream()
+                        .filter(node -> node.id().equals(entry.id()))
+                        .findFirst()
+                        .map(node -> new PlaygroundHostService(playground, node)));
     }
 
     @Override
     public void start(Duration timeout) {
-        try {
+        UncheckedIo.run(() -> {
             playground.start(node);
             new ReadinessWaiter(playground, timeout).awaitResponse(node);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        });
     }
 
     /** Stops the node using the playground's fixed timeout, and then kills it, as systemd would. */
     @Override
     public void stop(Duration timeout) {
-        try {
-            playground.stop(List.of(node));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CtlException(ExitCode.INTERRUPTED, "interrupted while " + node.id() + " was stopping", null, e);
-        }
+        UncheckedIo.run(() -> playground.stop(List.of(node)));
     }
 
     @Override
     public ServiceStatus status() {
-        try {
-            Optional<Long> pid = new AgentProcess(playground.filesOf(node)).pid();
-            return switch (playground.stateOf(node)) {
-                case RUNNING -> new ServiceStatus(ServiceState.RUNNING, pid, "a process of " + owner());
-                case PAUSED -> new ServiceStatus(ServiceState.PAUSED, pid, "stopped by a signal");
-                case DOWN -> new ServiceStatus(ServiceState.STOPPED, Optional.empty(), "no process");
-            };
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Optional<Long> pid = UncheckedIo.get(new AgentProcess(playground.filesOf(node))::pid);
+        return switch (UncheckedIo.get(() -> playground.stateOf(node))) {
+            case RUNNING ->
+                new ServiceStatus(ServiceState.RUNNING, pid, "a process of playground " + playground.name());
+            case PAUSED -> new ServiceStatus(ServiceState.PAUSED, pid, "stopped by a signal");
+            case DOWN -> new ServiceStatus(ServiceState.STOPPED, Optional.empty(), "no process");
+        };
     }
 
     @Override
     public Optional<StartGuard> startGuard() {
-        try {
-            return playground.filesOf(node).startGuard();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return UncheckedIo.get(playground.filesOf(node)::startGuard);
     }
 
     @Override
     public void setStartGuard(StartGuard guard) {
-        try {
-            playground.filesOf(node).setStartGuard(guard);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        UncheckedIo.run(() -> playground.filesOf(node).setStartGuard(guard));
     }
 
     @Override
     public void liftStartGuard() {
-        try {
-            playground.filesOf(node).liftStartGuard();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private String owner() {
-        return "playground " + playground.name();
+        UncheckedIo.run(playground.filesOf(node)::liftStartGuard);
     }
 
     @Override
@@ -150,12 +112,9 @@ public final class PlaygroundHostService implements HostService {
             boolean[] recent = {oldest.isEmpty()};
             Optional<Instant> end = query.until().map(age -> Instant.now().minus(age));
             boolean[] pastEnd = {false};
-            List<String> arguments = new ArrayList<>(List.of("tail", "--lines=" + query.linesMax()));
-            if (query.follow()) {
-                arguments.add("--follow=name");
-            }
-            arguments.addAll(List.of("--", file.toString()));
-            HostCommand command = HostCommand.of(arguments.toArray(new String[0]));
+            HostCommand command = HostCommand.of("tail", "--lines=" + query.linesMax())
+                    .append(query.follow() ? List.of("--follow=name") : List.of())
+                    .append(List.of("--", file.toString()));
             Host.local(nodeId).read(query.follow() ? command.withTimeout(HostCommand.NO_LIMIT) : command, line -> {
                 recent[0] = recent[0] || isNotBefore(line, oldest.orElseThrow());
                 pastEnd[0] = pastEnd[0] || (end.isPresent() && isNotBefore(line, end.get()));

@@ -79,7 +79,7 @@ final class PlaygroundSelectionOptions {
     void unregister(Map<String, String> environment) throws IOException {
         Path link = registeredPath(environment);
         if (Files.isSymbolicLink(link) && Playground.find(link).isEmpty()) {
-            Files.delete(link);
+            Files.deleteIfExists(link);
         }
     }
 

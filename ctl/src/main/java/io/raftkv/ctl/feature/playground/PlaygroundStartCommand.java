@@ -6,6 +6,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.LearnedClusterIds;
 import io.raftkv.ctl.base.host.AgentBinaryLocator;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.InitialAccessCompletions;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -74,15 +74,10 @@ final class PlaygroundStartCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         Map<String, String> environment = invocation.environment();
-        Optional<Playground> existing = location.find(environment);
-        Playground playground;
-        if (existing.isPresent()) {
-            playground = existing.get();
+        boolean isNew = only.isEmpty() && location.find(environment).isEmpty();
+        Playground playground = isNew ? startNew(invocation) : location.require(environment);
+        if (!isNew) {
             startExisting(playground, invocation);
-        } else if (only.isEmpty()) {
-            playground = startNew(invocation);
-        } else {
-            playground = location.require(environment);
         }
         invocation.print(PlaygroundStatusFormatter.of(
                 playground,
@@ -100,7 +95,7 @@ final class PlaygroundStartCommand extends CtlCommand {
         PlaygroundContextUpdater.requireNameAvailable(location.name(), invocation.contextStore());
         Path agent = AgentBinaryLocator.find(environment);
         Playground playground = Playground.create(location.directory(environment), location.name(), agent, count);
-        try (FailedStartCleanup guard = new FailedStartCleanup(playground, location, environment)) {
+        try (InterruptHook ignored = InterruptHook.run(() -> discard(playground, environment))) {
             location.register(environment);
             invocation.output().verbose("its files are in " + playground.directory());
             SecuredPlaygroundSetup securedSetup = new SecuredPlaygroundSetup(invocation, playground);
@@ -118,11 +113,23 @@ final class PlaygroundStartCommand extends CtlCommand {
             if (access != null && access.isSecured()) {
                 logIn(securedSetup);
             }
-            guard.finished();
-            invocation.success("playground '" + playground.name()
-                    + "' is running; to use it with any command, add --context " + playground.name());
+        } catch (IOException | RuntimeException e) {
+            discard(playground, environment);
+            throw e;
         }
+        invocation.success("playground '" + playground.name()
+                + "' is running; to use it with any command, add --context " + playground.name());
         return playground;
+    }
+
+    /** Removes a playground whose startup did not complete because an agent failed or the user pressed Ctrl-C. */
+    private void discard(Playground playground, Map<String, String> environment) {
+        try {
+            playground.remove();
+            location.unregister(environment);
+        } catch (IOException e) {
+            System.err.println("cannot remove all of " + playground.directory() + ": " + ErrorMessages.of(e));
+        }
     }
 
     private static void logIn(SecuredPlaygroundSetup securedSetup) throws IOException {
@@ -137,27 +144,25 @@ final class PlaygroundStartCommand extends CtlCommand {
 
     private void startExisting(Playground playground, Invocation invocation) throws IOException {
         if (access != null && playground.hasTls() != access.isSecured()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    "playground '" + playground.name() + "' already exists and is not " + access,
-                    command("raftkvctl playground stop --name %s", playground.name()) + ", or choose another --name");
+            throw conflict(playground, "is not " + access);
         }
         if (nodes != null && nodes != playground.nodes().size()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    "playground '" + playground.name() + "' already exists and has "
-                            + playground.nodes().size() + " nodes",
-                    command("raftkvctl playground stop --name %s", playground.name()) + ", or choose another --name");
+            throw conflict(playground, "has " + playground.nodes().size() + " nodes");
         }
-        List<PlaygroundNode> selected = only.isEmpty()
-                ? playground.nodes()
-                : only.stream().map(playground::node).toList();
+        List<PlaygroundNode> selected = playground.select(only);
         try {
             startAndAwait(playground, selected, invocation);
         } finally {
             // A fenced node never becomes ready, and replacing the node requires its inventory entry.
             PlaygroundContextUpdater.add(playground, invocation);
         }
+    }
+
+    private static CtlException conflict(Playground playground, String difference) {
+        return new CtlException(
+                ExitCode.REFUSED,
+                "playground '" + playground.name() + "' already exists and " + difference,
+                command("raftkvctl playground stop --name %s", playground.name()) + ", or choose another --name");
     }
 
     private static ReadinessWaiter startAndAwait(
@@ -171,51 +176,5 @@ final class PlaygroundStartCommand extends CtlCommand {
             readiness.await(node);
         }
         return readiness;
-    }
-
-    /** Removes a playground whose startup did not complete because an agent failed or the user pressed Ctrl-C. */
-    static final class FailedStartCleanup implements AutoCloseable {
-        private final Playground playground;
-        private final PlaygroundSelectionOptions location;
-        private final Map<String, String> environment;
-        private final Thread shutdownHook;
-        private volatile boolean finished;
-
-        FailedStartCleanup(
-                Playground playground, PlaygroundSelectionOptions location, Map<String, String> environment) {
-            this.playground = playground;
-            this.location = location;
-            this.environment = environment;
-            this.shutdownHook = new Thread(this::removeUnlessFinished, "playground-removal");
-            Runtime.getRuntime().addShutdownHook(shutdownHook);
-        }
-
-        void finished() {
-            finished = true;
-        }
-
-        @Override
-        public void close() {
-            try {
-                Runtime.getRuntime().removeShutdownHook(shutdownHook);
-            } catch (IllegalStateException exiting) {
-                return; // the hook is already running
-            }
-            removeUnlessFinished();
-        }
-
-        private void removeUnlessFinished() {
-            if (finished) {
-                return;
-            }
-            try {
-                playground.remove();
-                location.unregister(environment);
-            } catch (IOException e) {
-                System.err.println("cannot remove all of " + playground.directory() + ": " + ErrorMessages.of(e));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
     }
 }

@@ -17,7 +17,6 @@ import java.util.function.Predicate;
 /** Waits until playground agents report readiness on {@code /ready}. */
 final class ReadinessWaiter {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
-    private static final long POLL_MILLIS = 50;
 
     private final Playground playground;
     private final Duration timeout;
@@ -71,7 +70,7 @@ final class ReadinessWaiter {
                         ExitCode.TIMEOUT,
                         node.id() + " is not ready after " + timeout.toSeconds() + "s" + logTail(node));
             }
-            pause();
+            AgentProcess.awaitNextPoll();
         }
     }
 
@@ -110,14 +109,5 @@ final class ReadinessWaiter {
                 .filter(member -> "Voter".equals(member.suffrage()))
                 .count();
         return voting == playground.nodes().size();
-    }
-
-    private static void pause() {
-        try {
-            Thread.sleep(POLL_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CtlException(ExitCode.INTERRUPTED, "interrupted while waiting for an agent");
-        }
     }
 }

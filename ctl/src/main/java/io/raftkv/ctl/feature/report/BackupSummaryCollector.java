@@ -24,16 +24,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Summarizes one cluster's backups in a repository and in the repositories that receive its copies. */
-final class BackupSummaryCollector {
-    private final Invocation invocation;
-    private final Optional<String> cluster;
-    private final Duration maxAge;
-
-    BackupSummaryCollector(Invocation invocation, Optional<String> cluster, Duration maxAge) {
-        this.invocation = invocation;
-        this.cluster = cluster;
-        this.maxAge = maxAge;
-    }
+record BackupSummaryCollector(Invocation invocation, Optional<String> cluster, Duration maxAge) {
 
     /**
      * Reads the repositories.

@@ -27,11 +27,13 @@ final class DailyChecks extends MaintenanceChecks {
 
     @Override
     List<ChecklistResult> items() {
-        return List.of(alerts(), errors(), disk());
+        return List.of(
+                check(ChecklistItem.ALERTS, this::alerts),
+                check(ChecklistItem.ERRORS, this::errors),
+                check(ChecklistItem.DISK, this::disk));
     }
 
-    private ChecklistResult alerts() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.ALERTS);
+    private void alerts(ChecklistResultBuilder item) {
         item.summary("the cluster is currently "
                 + reportData.status().verdict().name().toLowerCase(Locale.ROOT));
         reportData.status().findings().stream()
@@ -39,7 +41,7 @@ final class DailyChecks extends MaintenanceChecks {
                 .forEach(finding -> item.due(describe(finding), "raftkvctl doctor"));
         item.unchecked(reportData.alerts().gaps());
         if (reportData.alerts().isBlind()) {
-            return item.build();
+            return;
         }
         List<FiredAlert> all = reportData.alerts().found();
         List<FiredAlert> fired = firedSince(reportData.period().since());
@@ -62,7 +64,6 @@ final class DailyChecks extends MaintenanceChecks {
                         last.until(),
                         last.name() + " fired until " + reportData.minute(last.until()),
                         timelineCommand(last.since())));
-        return item.build();
     }
 
     private List<FiredAlert> firedSince(Instant time) {
@@ -71,8 +72,7 @@ final class DailyChecks extends MaintenanceChecks {
                 .toList();
     }
 
-    private ChecklistResult errors() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.ERRORS);
+    private void errors(ChecklistResultBuilder item) {
         long faults = reportData.events(lookbackStart(ChecklistItem.ERRORS)).stream()
                 .filter(event -> event.kind() == ReportEventKind.FAULT || event.kind() == ReportEventKind.COLD_RESTORE)
                 .count();
@@ -92,7 +92,7 @@ final class DailyChecks extends MaintenanceChecks {
                         + reportData.status().require(nodeHistory.id()).describeOutage())
                 .toList());
         if (!hasHistory(item)) {
-            return item.build();
+            return;
         }
         ClusterMetricsHistory current = reportData.current();
         item.summary(failures(current) + (reportData.lostRecords().isEmpty() ? "" : " counted by the current members"));
@@ -111,7 +111,6 @@ final class DailyChecks extends MaintenanceChecks {
                                 + " requests failed or were rejected in the hour starting "
                                 + reportData.minute(hour.getKey()),
                         timelineCommand(hour.getKey())));
-        return item.build();
     }
 
     private static String failures(ClusterMetricsHistory history) {
@@ -119,8 +118,7 @@ final class DailyChecks extends MaintenanceChecks {
                 + ReportValueFormat.count(history.sum(List.of(HistoryMetric.ERRORS)), "error");
     }
 
-    private ChecklistResult disk() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.DISK);
+    private void disk(ChecklistResultBuilder item) {
         List<NodeStatus> nodes = reportData.status().nodes();
         item.unchecked(nodes.stream()
                 .filter(node -> node.diskFreeBytes() == null)
@@ -149,14 +147,13 @@ final class DailyChecks extends MaintenanceChecks {
             }
         }
         reportEvent(item, ReportEventKind.ROOM);
-        return item.build();
     }
 
     /** Shows the reserve that a node fell below, because the current usage does not explain that verdict. */
     private void summarizeShortages(ChecklistResultBuilder item) {
         Map<String, String> shortages = new TreeMap<>();
-        reportData.events(lookbackStart(ChecklistItem.DISK)).stream()
-                .filter(event -> event.kind() == ReportEventKind.ROOM)
+        reportData
+                .events(ReportEventKind.ROOM, lookbackStart(ChecklistItem.DISK))
                 .forEach(event -> shortages.put(
                         event.node(), " fell below its disk reserve on " + reportData.minute(event.time())));
         reportData.status().nodes().stream()

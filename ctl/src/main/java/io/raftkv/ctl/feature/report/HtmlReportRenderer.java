@@ -132,10 +132,7 @@ final class HtmlReportRenderer {
         add("""
                 <p class="faint">Charts preserve peak values. Gaps indicate downtime or missing samples.<br>
                 <span class="trouble">●</span> incident &ensp; ○ node start or leader change</p><div class="plots">""");
-        html.append(new ReportChartRenderer(reportData)
-                .html(events.stream()
-                        .map(each -> new ChartMarker(each.time(), each.isTrouble(), each.words()))
-                        .toList()));
+        html.append(new ReportChartRenderer(reportData).html(events));
         add("</div>");
     }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,6 +27,12 @@ abstract class MaintenanceChecks {
 
     /** Returns the results in {@link ChecklistItem} order. */
     abstract List<ChecklistResult> items();
+
+    static ChecklistResult check(ChecklistItem checklistItem, Consumer<ChecklistResultBuilder> check) {
+        ChecklistResultBuilder item = new ChecklistResultBuilder(checklistItem);
+        check.accept(item);
+        return item.build();
+    }
 
     static String signOffCommand(ChecklistItem checklistItem) {
         return command("raftkvctl report --done %s", checklistItem);
@@ -61,8 +68,7 @@ abstract class MaintenanceChecks {
 
     /** Reports each distinct event once per node, with its most recent time. */
     void reportEvent(ChecklistResultBuilder item, ReportEventKind kind) {
-        Map<String, List<ReportEvent>> groups = reportData.events(lookbackStart(item.checklistItem())).stream()
-                .filter(each -> each.kind() == kind)
+        Map<String, List<ReportEvent>> groups = reportData.events(kind, lookbackStart(item.checklistItem())).stream()
                 .collect(Collectors.groupingBy(ReportEvent::words, LinkedHashMap::new, Collectors.toList()));
         groups.forEach((description, all) -> {
             Instant last = all.get(all.size() - 1).time();
@@ -74,8 +80,7 @@ abstract class MaintenanceChecks {
 
     /** Notes each distinct event of the report period, without making the item due. */
     void noteEvents(ChecklistResultBuilder item, ReportEventKind kind) {
-        reportData.events(reportData.period().since()).stream()
-                .filter(event -> event.kind() == kind)
+        reportData.events(kind, reportData.period().since()).stream()
                 .collect(Collectors.toMap(
                         ReportEvent::words, ReportEvent::time, (earlier, later) -> later, TreeMap::new))
                 .forEach((description, last) -> item.note(

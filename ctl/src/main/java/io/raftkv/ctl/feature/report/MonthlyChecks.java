@@ -40,15 +40,19 @@ final class MonthlyChecks extends MaintenanceChecks {
 
     @Override
     List<ChecklistResult> items() {
-        return List.of(audit(), tokens(), docs(), restore(), capacity());
+        return List.of(
+                check(ChecklistItem.AUDIT, this::audit),
+                check(ChecklistItem.TOKENS, this::tokens),
+                check(ChecklistItem.DOCS, this::docs),
+                check(ChecklistItem.RESTORE, this::restore),
+                check(ChecklistItem.CAPACITY, this::capacity));
     }
 
-    private ChecklistResult audit() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.AUDIT);
+    private void audit(ChecklistResultBuilder item) {
         item.unchecked(reportData.requests().gaps());
         item.unchecked(reportData.lostRecords());
         if (reportData.requests().isBlind()) {
-            return item.build();
+            return;
         }
         List<ReportedAuditEntry> done = reportData.requests().found().stream()
                 .filter(ReportedAuditEntry::succeeded)
@@ -109,7 +113,6 @@ final class MonthlyChecks extends MaintenanceChecks {
         if (!known.isEmpty() && !unknown.isEmpty()) {
             item.note("new identities in this period: " + ReportValueFormat.truncatedList(unknown), list);
         }
-        return item.build();
     }
 
     private void reportAggregatedRequests(ChecklistResultBuilder item) {
@@ -149,11 +152,10 @@ final class MonthlyChecks extends MaintenanceChecks {
                 requests.stream().map(ReportedAuditEntry::address).distinct().toList());
     }
 
-    private ChecklistResult tokens() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.TOKENS);
+    private void tokens(ChecklistResultBuilder item) {
         item.unchecked(reportData.tokens().gaps());
         if (reportData.tokens().isBlind()) {
-            return item.build();
+            return;
         }
         List<TokenUsageSummary> tokens = reportData.tokens().found();
         item.summary(ReportValueFormat.count(tokens.size(), "token"));
@@ -187,7 +189,6 @@ final class MonthlyChecks extends MaintenanceChecks {
                 .ifPresent(names ->
                         item.note("expiring within two weeks, with no recorded use: " + names, "raftkvctl token list"));
         names(expired).ifPresent(names -> item.note("expired: " + names, "raftkvctl token revoke NAME"));
-        return item.build();
     }
 
     private Optional<String> names(Predicate<TokenUsageSummary> filter) {
@@ -198,15 +199,14 @@ final class MonthlyChecks extends MaintenanceChecks {
         return names.isEmpty() ? Optional.empty() : Optional.of(ReportValueFormat.truncatedList(names));
     }
 
-    private ChecklistResult docs() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.DOCS);
+    private void docs(ChecklistResultBuilder item) {
         item.unchecked(reportData.histories().gaps());
         item.unchecked(reportData.requests().gaps());
         item.unchecked(reportData.commands().gaps());
         List<MaintenanceCause> changes =
                 new ArrayList<>(reportData.aggregatedRequests().membershipChanges());
-        reportData.events(Instant.EPOCH).stream()
-                .filter(each -> each.kind() == ReportEventKind.UPGRADE)
+        reportData
+                .events(ReportEventKind.UPGRADE, Instant.EPOCH)
                 .forEach(each -> changes.add(new MaintenanceCause(each.time(), "a node's version changed")));
         reportData.commands().found().stream()
                 .filter(completedCommand ->
@@ -214,17 +214,15 @@ final class MonthlyChecks extends MaintenanceChecks {
                 .forEach(completedCommand ->
                         changes.add(new MaintenanceCause(completedCommand.time(), completedCommand.name())));
         scheduleTriggered(item, "cluster change", changes, "update your cluster documentation");
-        return item.build();
     }
 
-    private ChecklistResult restore() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.RESTORE);
+    private void restore(ChecklistResultBuilder item) {
         Optional<ClusterBackupSummary> first = reportData.repositories().found().stream()
                 .filter(clusterBackupSummary -> !clusterBackupSummary.copy())
                 .findFirst();
         if (first.isEmpty()) {
             item.unchecked(reportData.repositories().gaps());
-            return item.build();
+            return;
         }
         ClusterBackupSummary clusterBackupSummary = first.get();
         String drill = "raftkvctl backup drill" + clusterBackupSummary.option();
@@ -252,13 +250,11 @@ final class MonthlyChecks extends MaintenanceChecks {
             item.next("run " + drill + " (due " + reportData.day(next) + ")");
             item.later();
         }
-        return item.build();
     }
 
-    private ChecklistResult capacity() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.CAPACITY);
+    private void capacity(ChecklistResultBuilder item) {
         if (!hasHistory(item)) {
-            return item.build();
+            return;
         }
         ClusterMetricsHistory current = reportData.current();
         item.summary(ReportValueFormat.count(
@@ -277,7 +273,6 @@ final class MonthlyChecks extends MaintenanceChecks {
                 .forEach(nodeHistory -> memory.put(nodeHistory.id(), CapacityForecast.ofMemory(nodeHistory.samples())));
         forecast(item, "disk", reportData.diskForecasts());
         forecast(item, "memory", memory);
-        return item.build();
     }
 
     private void forecast(ChecklistResultBuilder item, String resource, SortedMap<String, CapacityForecast> nodes) {

@@ -24,11 +24,14 @@ final class QuarterlyChecks extends MaintenanceChecks {
 
     @Override
     List<ChecklistResult> items() {
-        return List.of(security(), performance(), recovery(), runbooks());
+        return List.of(
+                check(ChecklistItem.SECURITY, this::security),
+                check(ChecklistItem.PERFORMANCE, this::performance),
+                check(ChecklistItem.RECOVERY, this::recovery),
+                check(ChecklistItem.RUNBOOKS, this::runbooks));
     }
 
-    private ChecklistResult security() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.SECURITY);
+    private void security(ChecklistResultBuilder item) {
         item.unchecked(reportData.security().gaps());
         item.unchecked(reportData.tokens().gaps());
         List<String> unauthenticated = nodes(securityMode -> securityMode.tokens() != SecurityStage.CLOSED);
@@ -67,7 +70,6 @@ final class QuarterlyChecks extends MaintenanceChecks {
                 lastDone(item, Optional.empty()),
                 "check who has access, and whether they still need it",
                 "raftkvctl token list");
-        return item.build();
     }
 
     private List<String> nodes(Predicate<SecurityMode> filter) {
@@ -103,8 +105,7 @@ final class QuarterlyChecks extends MaintenanceChecks {
         }
     }
 
-    private ChecklistResult performance() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.PERFORMANCE);
+    private void performance(ChecklistResultBuilder item) {
         if (hasHistory(item)) {
             ClusterMetricsHistory current = reportData.current();
             long busiest = busiest(current);
@@ -126,7 +127,6 @@ final class QuarterlyChecks extends MaintenanceChecks {
                 lastDone(item, measured),
                 "benchmark the cluster and compare the result with its peak load",
                 "raftkvctl bench run");
-        return item.build();
     }
 
     private static long busiest(ClusterMetricsHistory history) {
@@ -138,8 +138,7 @@ final class QuarterlyChecks extends MaintenanceChecks {
     /**
      * Checks for a recovery rehearsal. Only other clusters count, because a recovery of this cluster is an incident.
      */
-    private ChecklistResult recovery() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.RECOVERY);
+    private void recovery(ChecklistResultBuilder item) {
         Optional<Instant> rehearsed = lastRun(
                 item,
                 completedCommand ->
@@ -148,7 +147,6 @@ final class QuarterlyChecks extends MaintenanceChecks {
                 .map(time -> "the last restore or quorum recovery of another cluster was on " + reportData.day(time))
                 .orElse("no restore or quorum recovery has been rehearsed from this machine"));
         scheduleRecurring(item, lastDone(item, rehearsed), "rehearse a cluster restore, for example in a playground");
-        return item.build();
     }
 
     private Optional<Instant> lastRun(ChecklistResultBuilder item, Predicate<CompletedCommand> filter) {
@@ -159,8 +157,7 @@ final class QuarterlyChecks extends MaintenanceChecks {
                 .max(Comparator.naturalOrder());
     }
 
-    private ChecklistResult runbooks() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.RUNBOOKS);
+    private void runbooks(ChecklistResultBuilder item) {
         item.unchecked(reportData.histories().gaps());
         item.unchecked(reportData.lostRecords());
         List<MaintenanceCause> incidents = reportData.events(Instant.EPOCH).stream()
@@ -176,7 +173,6 @@ final class QuarterlyChecks extends MaintenanceChecks {
         scheduleTriggered(item, "incident", incidents, "update your runbooks with the lessons learned");
         addTrend(
                 item, "incident", incidents.stream().map(MaintenanceCause::time).toList());
-        return item.build();
     }
 
     /** Returns whether the command belongs to an incident that the node history already contains. */

@@ -28,7 +28,7 @@ final class ReportChartRenderer {
     }
 
     /** Renders the charts. The axis starts with the first sample, so that a new cluster's data fills the width. */
-    String html(List<ChartMarker> marks) {
+    String html(List<ReportEvent> marks) {
         Instant start = history.highest(HistoryMetric.SECONDS).firstKey();
         Instant end = Collections.max(
                 List.of(reportData.now(), history.highest(HistoryMetric.SECONDS).lastKey()));

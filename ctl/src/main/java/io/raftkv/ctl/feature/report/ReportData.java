@@ -115,6 +115,10 @@ record ReportData(
                 .toList();
     }
 
+    List<ReportEvent> events(ReportEventKind kind, Instant since) {
+        return events(since).stream().filter(event -> event.kind() == kind).toList();
+    }
+
     /** Returns the times at which the nodes recorded a restore or the end of a quorum loss. */
     List<Instant> recoveries() {
         return Stream.concat(

@@ -40,7 +40,7 @@ record SvgChart(String title, String about, ChartScale scale, List<ChartSeries> 
         return series.stream().allMatch(each -> each.values().isEmpty());
     }
 
-    String html(TimeAxis axis, HistoryResolution historyResolution, List<ChartMarker> marks) {
+    String html(TimeAxis axis, HistoryResolution historyResolution, List<ReportEvent> marks) {
         DoubleSummaryStatistics range = series.stream()
                 .flatMap(each -> each.values().values().stream())
                 .mapToDouble(Double::doubleValue)
@@ -75,17 +75,17 @@ record SvgChart(String title, String about, ChartScale scale, List<ChartSeries> 
     }
 
     /** Renders the event markers. Overlapping markers are merged, and problems take precedence. */
-    private static String marks(TimeAxis axis, List<ChartMarker> marks) {
-        Map<Long, ChartMarker> byPosition = new TreeMap<>();
+    private static String marks(TimeAxis axis, List<ReportEvent> marks) {
+        Map<Long, ReportEvent> byPosition = new TreeMap<>();
         marks.forEach(mark -> byPosition.merge(
-                Math.round(60 * axis.position(mark.time())), mark, (one, other) -> one.trouble() ? one : other));
+                Math.round(60 * axis.position(mark.time())), mark, (one, other) -> one.isTrouble() ? one : other));
         return byPosition.values().stream()
                 .map(mark -> HtmlFormat.format(
                         "<g class=\"%1$s\"><title>%3$s</title><line x1=\"%2$.1f%%\" x2=\"%2$.1f%%\" y1=\"-6\" y2=\"%4$d\"/>"
                                 + "<circle cx=\"%2$.1f%%\" cy=\"-9\" r=\"3\"/></g>\n",
-                        mark.trouble() ? "trouble" : "change",
+                        mark.isTrouble() ? "trouble" : "change",
                         100 * axis.position(mark.time()),
-                        HtmlFormat.text(ReportValueFormat.minute(mark.time(), axis.zone()) + " " + mark.label()),
+                        HtmlFormat.text(ReportValueFormat.minute(mark.time(), axis.zone()) + " " + mark.words()),
                         HEIGHT))
                 .collect(Collectors.joining());
     }

@@ -29,13 +29,15 @@ final class WeeklyChecks extends MaintenanceChecks {
 
     @Override
     List<ChecklistResult> items() {
-        return List.of(latency(), backups(), snapshots());
+        return List.of(
+                check(ChecklistItem.SPEED, this::latency),
+                check(ChecklistItem.BACKUPS, this::backups),
+                check(ChecklistItem.SNAPSHOTS, this::snapshots));
     }
 
-    private ChecklistResult latency() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.SPEED);
+    private void latency(ChecklistResultBuilder item) {
         if (!hasHistory(item)) {
-            return item.build();
+            return;
         }
         item.unchecked(reportData.lostRecords());
         noteEvents(item, ReportEventKind.SLOW_DISK);
@@ -55,13 +57,13 @@ final class WeeklyChecks extends MaintenanceChecks {
         }
         item.summary(
                 ReportValueFormat.count(Math.max(current.leaderChanges(), loggedLeaderChanges()), "leader change"));
-        return item.build();
     }
 
     /** Counts the changes in the event log, which outlives the counters of a restored or replaced node. */
     private long loggedLeaderChanges() {
-        List<String> leaders = reportData.events(reportData.period().since()).stream()
-                .filter(event -> event.kind() == ReportEventKind.LEADER)
+        List<String> leaders = reportData
+                .events(ReportEventKind.LEADER, reportData.period().since())
+                .stream()
                 .map(ReportEvent::node)
                 .toList();
         return IntStream.range(1, leaders.size())
@@ -106,8 +108,7 @@ final class WeeklyChecks extends MaintenanceChecks {
         }
     }
 
-    private ChecklistResult backups() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.BACKUPS);
+    private void backups(ChecklistResultBuilder item) {
         item.unchecked(reportData.repositories().gaps());
         reportData.repositories().found().forEach(clusterBackupSummary -> backups(item, clusterBackupSummary));
         item.unchecked(reportData.stalledBackups().gaps());
@@ -120,7 +121,6 @@ final class WeeklyChecks extends MaintenanceChecks {
             case OUTDATED -> item.due(kit, KitStatus.REMEDY);
             case UNKNOWN -> item.unchecked(List.of(kit));
         }
-        return item.build();
     }
 
     private void backups(ChecklistResultBuilder item, ClusterBackupSummary clusterBackupSummary) {
@@ -167,8 +167,7 @@ final class WeeklyChecks extends MaintenanceChecks {
         }
     }
 
-    private ChecklistResult snapshots() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.SNAPSHOTS);
+    private void snapshots(ChecklistResultBuilder item) {
         item.unchecked(reportData.snapshots().gaps());
         if (hasHistory(item)) {
             long taken = reportData.current().sum(List.of(HistoryMetric.SNAPSHOTS));
@@ -187,11 +186,8 @@ final class WeeklyChecks extends MaintenanceChecks {
                                 .map(time -> " has a snapshot from " + reportData.ago(time))
                                 .orElse(" has no snapshot yet")
                         + " (log entries not covered: " + ReportValueFormat.number(furthest.logEntries()) + ")"));
-        List<ReportEvent> problems = reportData.events(Instant.EPOCH).stream()
-                .filter(each -> each.kind() == ReportEventKind.SNAPSHOT)
-                .toList();
+        List<ReportEvent> problems = reportData.events(ReportEventKind.SNAPSHOT, Instant.EPOCH);
         nodes.forEach(node -> snapshots(item, node, problems));
-        return item.build();
     }
 
     /** Checks one node's snapshots. A new snapshot resolves all earlier snapshot problems. */

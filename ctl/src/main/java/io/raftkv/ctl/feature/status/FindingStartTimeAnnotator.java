@@ -8,7 +8,6 @@ import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.diagnosis.ResponsiveAgent;
-import io.raftkv.ctl.service.diagnosis.ResponsiveAgentSelector;
 import io.raftkv.ctl.service.history.FindingStartTimeEstimator;
 import io.raftkv.ctl.service.history.NodeHistory;
 import java.time.Duration;
@@ -77,7 +76,7 @@ final class FindingStartTimeAnnotator {
                         .anyMatch(finding -> FindingStartTimeEstimator.requiredResolutions(finding)
                                 .contains(historyResolution))
                 ? Parallel.map(
-                        ResponsiveAgentSelector.of(invocation::agentOf, status),
+                        ResponsiveAgent.select(invocation::agentOf, status),
                         agent -> fetchHistory(agent, historyResolution, now))
                 : List.of();
     }

@@ -1,8 +1,7 @@
 package io.raftkv.ctl.feature.status;
 
-import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.cli.OptionValueParser;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
@@ -24,11 +23,7 @@ final class RefreshOptions {
     }
 
     Duration interval() {
-        try {
-            return HumanDuration.parse(interval);
-        } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, "--interval: " + e.getMessage(), null, e);
-        }
+        return OptionValueParser.parse("--interval", () -> HumanDuration.parse(interval));
     }
 
     /** Waits until the next refresh. */

@@ -1,7 +1,5 @@
 package io.raftkv.ctl.feature.status;
 
-import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
-import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
 import static io.raftkv.ctl.base.remedy.ActionKind.MANUAL;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
 
@@ -14,14 +12,12 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
 import io.raftkv.ctl.base.cluster.Parallel;
-import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.diagnosis.Expiry;
 import io.raftkv.ctl.service.diagnosis.ResponsiveAgent;
-import io.raftkv.ctl.service.diagnosis.ResponsiveAgentSelector;
 import io.raftkv.ctl.service.diagnosis.StalledBackup;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,51 +31,40 @@ import java.util.Set;
  * warnings do not affect the health verdict.
  */
 final class StatusReminders {
-    private static final String TOKEN_EXPIRY_METRIC = "raftkv_token_expiry_timestamp_seconds";
-    private static final Duration TOKEN_WARNING_PERIOD = Duration.ofDays(14);
     private static final Remedy RENEW_NODE_CERTIFICATE = REPAIR_HOST
             .run("raftkvctl tls renew")
             .comment("if an external CA issued the certificate, renew it with that CA");
 
     private StatusReminders() {}
 
-    private record NodeReminders(
-            String node, List<ClusterFinding> certificates, Optional<Duration> token, Optional<StalledBackup> backup) {}
+    private record NodeMetrics(String id, MetricsSample metrics) {}
 
     static List<ClusterFinding> of(Invocation invocation, ClusterStatus status) {
-        List<NodeReminders> reminders =
-                Parallel.map(ResponsiveAgentSelector.of(invocation::agentOf, status), StatusReminders::reminders);
+        List<NodeMetrics> nodes =
+                Parallel.map(ResponsiveAgent.select(invocation::agentOf, status), StatusReminders::read).stream()
+                        .flatMap(Optional::stream)
+                        .toList();
         List<ClusterFinding> findings = new ArrayList<>();
-        reminders.forEach(each -> findings.addAll(each.certificates()));
-        reminders.stream()
-                .flatMap(each -> each.token().stream())
-                .min(Comparator.naturalOrder())
-                .filter(remaining -> remaining.compareTo(TOKEN_WARNING_PERIOD) < 0)
-                .ifPresent(remaining -> findings.add(warning(
+        nodes.forEach(node -> findings.addAll(expiringCertificates(node.id(), node.metrics())));
+        nodes.stream()
+                .flatMap(node -> Expiry.ofTokenInUse(node.metrics()).stream())
+                .min(Comparator.comparing(Expiry::remaining))
+                .ifPresent(token -> findings.add(warning(
                         FindingCode.TOKEN_EXPIRY,
                         null,
-                        "a token that is in use " + describe(remaining),
-                        INSPECT.run("raftkvctl token list").then(COMMAND.run("raftkvctl token rotate NAME")))));
-        reminders.stream()
-                .filter(each -> each.node().equals(status.leader()))
-                .flatMap(each -> each.backup().stream())
+                        token.describe("a token that is in use"),
+                        Expiry.ROTATE_TOKEN)));
+        nodes.stream()
+                .filter(node -> node.id().equals(status.leader()))
+                .flatMap(node -> StalledBackup.of(node.metrics()).stream())
                 .forEach(backup -> findings.add(
                         warning(FindingCode.BACKUP_LAGGING, null, backup.describe(), StalledBackup.REMEDY)));
         return findings;
     }
 
-    private static NodeReminders reminders(ResponsiveAgent agent) {
-        String node = agent.node().id();
-        try {
-            MetricsSample metrics = MetricsSample.parse(agent.client().metrics());
-            return new NodeReminders(
-                    node,
-                    expiringCertificates(node, metrics),
-                    remaining(metrics, TOKEN_EXPIRY_METRIC),
-                    StalledBackup.of(metrics));
-        } catch (CtlException unavailable) {
-            return new NodeReminders(node, List.of(), Optional.empty(), Optional.empty());
-        }
+    private static Optional<NodeMetrics> read(ResponsiveAgent agent) {
+        return BestEffort.get(() -> new NodeMetrics(
+                agent.node().id(), MetricsSample.parse(agent.client().metrics())));
     }
 
     /** Returns one warning for each kind of certificate, because each kind has its own remedy. */
@@ -95,20 +80,10 @@ final class StatusReminders {
                     .orElse(RENEW_NODE_CERTIFICATE);
             if (expiry.isWithin(CertificateExpiryThreshold.NOTICE, now) && reported.add(subject)) {
                 findings.add(warning(
-                        FindingCode.CERTIFICATE, node, subject + " " + describe(expiry.remaining(now)), remedy));
+                        FindingCode.CERTIFICATE, node, new Expiry(expiry.remaining(now)).describe(subject), remedy));
             }
         }
         return findings;
-    }
-
-    private static Optional<Duration> remaining(MetricsSample metrics, String metric) {
-        return metrics.min(metric)
-                .filter(seconds -> seconds > 0)
-                .map(seconds -> Duration.between(Instant.now(), Instant.ofEpochSecond(Math.round(seconds))));
-    }
-
-    private static String describe(Duration remaining) {
-        return remaining.isNegative() ? "has expired" : "expires in " + HumanDuration.format(remaining);
     }
 
     private static ClusterFinding warning(FindingCode code, String node, String evidence, Remedy remedy) {

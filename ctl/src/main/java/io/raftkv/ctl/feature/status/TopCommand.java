@@ -6,16 +6,17 @@ import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.client.MetricsSample;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
 import io.raftkv.ctl.base.output.CommandReport;
-import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OptionValueParser;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -94,7 +95,7 @@ public final class TopCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) {
-        Duration refreshInterval = interval();
+        Duration refreshInterval = OptionValueParser.parse("--interval", () -> HumanDuration.parse(interval));
         Comparator<NodeActivity> order = Comparator.comparing(NodeActivity::id);
         String selectedId = null;
         ClusterActivity last = sample(invocation);
@@ -137,14 +138,6 @@ public final class TopCommand extends CtlCommand {
         }
         invocation.output().printRefreshed(report);
         return rows;
-    }
-
-    private Duration interval() {
-        try {
-            return HumanDuration.parse(interval);
-        } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, "--interval: " + e.getMessage(), null, e);
-        }
     }
 
     private static Optional<Comparator<NodeActivity>> order(int key) {
@@ -201,12 +194,8 @@ public final class TopCommand extends CtlCommand {
         if (!node.isUp() || node.http() == null) {
             return Optional.empty();
         }
-        try {
-            MetricsSample metrics = MetricsSample.parse(invocation.agentOf(node).metrics());
-            return Optional.of(new Sample(metrics, System.nanoTime()));
-        } catch (CtlException unavailable) {
-            return Optional.empty();
-        }
+        return BestEffort.get(() -> MetricsSample.parse(invocation.agentOf(node).metrics()))
+                .map(metrics -> new Sample(metrics, System.nanoTime()));
     }
 
     private static Double millis(Optional<Double> seconds) {

@@ -15,6 +15,7 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.LogQuery;
 import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.Invocation;
@@ -136,18 +137,14 @@ final class NodeBundleParts {
 
     /** Returns the active settings or, if the node is down, the settings for its next start. */
     private ConfigResponse settings() {
-        return (node.isUp() ? Optional.<ConfigResponse>empty() : settingsOnHost())
+        return (node.isUp() ? Optional.<ConfigResponse>empty() : BestEffort.find(this::settingsOnHost))
                 .orElseGet(() -> query(AgentClient::config));
     }
 
     private Optional<ConfigResponse> settingsOnHost() {
-        try {
-            HostService service = service();
-            return service.software()
-                    .settings(service.configDirectory().resolve("config.yaml").toString());
-        } catch (CtlException unreachable) {
-            return Optional.empty();
-        }
+        HostService service = service();
+        return service.software()
+                .settings(service.configDirectory().resolve("config.yaml").toString());
     }
 
     private void audit(PartBuffer partBuffer) {

@@ -5,7 +5,6 @@ import static io.raftkv.util.ShellCommand.command;
 import io.raftkv.api.cluster.Placement;
 import io.raftkv.api.cluster.PlacementAction;
 import io.raftkv.api.cluster.PlacementReason;
-import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.AgentClientProvider;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -13,9 +12,9 @@ import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.PlacementStepText;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.host.HostConnector;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
-import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.TextStyle;
 import java.util.List;
 import java.util.Optional;
@@ -70,23 +69,16 @@ public record ClusterNote(String code, String evidence, String remedy) {
         if (context.tls().certificate().isPresent() || context.nodes().stream().anyMatch(hosts::isPlayground)) {
             return List.of();
         }
-        return ResponsiveAgentSelector.of(agents, status).stream()
+        return ResponsiveAgent.select(agents, status).stream()
                 .limit(1)
-                .filter(agent -> allowsAnonymous(agent.client()))
+                .filter(agent -> BestEffort.get(() -> agent.client().whoAmI().isAnybody())
+                        .orElse(false))
                 .map(agent -> new ClusterNote(
                         "OPEN",
                         "unsecured: anyone who can reach port "
                                 + Endpoint.parse(agent.node().http()).port() + " can read and write",
                         "raftkvctl access enable"))
                 .toList();
-    }
-
-    private static boolean allowsAnonymous(AgentClient agent) {
-        try {
-            return agent.whoAmI().kind().equals("none");
-        } catch (CtlException secured) {
-            return false;
-        }
     }
 
     public void addTo(CommandReport report) {

@@ -18,21 +18,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Fetches node histories: from the agent if a node is running, and otherwise from the files on its host. */
-public final class HistoryClient {
-    private final ClusterStatus status;
-    private final AgentClientProvider agents;
-    private final Context context;
-    private final Optional<HostConnector> readFromHosts;
-
-    /** @param readFromHosts gives access to the files of nodes that are down; if empty, those nodes are skipped */
-    public HistoryClient(
-            ClusterStatus status, AgentClientProvider agents, Context context, Optional<HostConnector> readFromHosts) {
-        this.status = status;
-        this.agents = agents;
-        this.context = context;
-        this.readFromHosts = readFromHosts;
-    }
+/**
+ * Fetches node histories: from the agent if a node is running, and otherwise from the files on its host.
+ *
+ * @param readFromHosts gives access to the files of nodes that are down; if empty, those nodes are skipped
+ */
+public record HistoryClient(
+        ClusterStatus status, AgentClientProvider agents, Context context, Optional<HostConnector> readFromHosts) {
 
     /**
      * Queries the nodes in parallel. An unavailable history is not an error; {@link NodeHistory#missing} gives the
