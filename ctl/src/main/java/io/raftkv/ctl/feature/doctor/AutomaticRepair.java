@@ -10,8 +10,8 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.remedy.Action;
 import io.raftkv.ctl.base.remedy.ActionKind;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationCatalog;
 import java.io.IOException;
@@ -30,7 +30,7 @@ record AutomaticRepair(Invocation invocation, ClusterFacts facts, List<DoctorFin
         return !fixes(facts.status().hasLeader() ? nodeActions() : List.of()).isEmpty();
     }
 
-    void run(ChangeOptions change) throws IOException {
+    void run() throws IOException {
         List<Action> actions = nodeActions();
         if (fixes(actions).isEmpty()
                 && findings.stream().noneMatch(finding -> finding.kind() == FindingCode.OPERATION_RUNNING)) {
@@ -39,12 +39,23 @@ record AutomaticRepair(Invocation invocation, ClusterFacts facts, List<DoctorFin
         }
         boolean idle = isKnownToBeIdle();
         Map<String, Runnable> fixes = fixes(idle ? actions : List.of());
-        Plan plan = new Plan("Repair " + invocation.context().name(), List.copyOf(fixes.keySet()), List.of());
-        if (!fixes.isEmpty() && new ConfirmationPrompt(invocation, change).confirm(plan)) {
-            idle = isKnownToBeIdle() && idle; // an operation may have started during the prompt
-            fixes(idle ? actions : List.of()).forEach(this::apply);
-            invocation.info("to check again: raftkvctl doctor");
+        if (!fixes.isEmpty()) {
+            Plan plan = new Plan("Repair " + invocation.context().name(), List.copyOf(fixes.keySet()), List.of());
+            Change.printing(invocation, plan, Consent.ALWAYS, () -> repair(actions, idle))
+                    .run();
         }
+        requireIdle(idle, actions);
+    }
+
+    private ExitCode repair(List<Action> actions, boolean wasIdle) {
+        boolean idle = isKnownToBeIdle() && wasIdle; // an operation may have started during the prompt
+        fixes(idle ? actions : List.of()).forEach(this::apply);
+        invocation.info("to check again: raftkvctl doctor");
+        requireIdle(idle, actions);
+        return ExitCode.OK;
+    }
+
+    private static void requireIdle(boolean idle, List<Action> actions) {
         if (!idle && !actions.isEmpty()) {
             throw new CtlException(
                     ExitCode.UNHEALTHY,

@@ -132,7 +132,8 @@ public final class DoctorCommand extends CtlCommand {
         invocation.client().failFast(false);
         AutomaticRepair repair = new AutomaticRepair(invocation, examination.facts(), findings);
         if (fix && !findings.isEmpty()) {
-            repair.run(change);
+            invocation.changeOptions(change);
+            repair.run();
         } else if (repair.isPossible()) {
             invocation.info("raftkvctl doctor --fix can repair some of these problems; it shows its plan first");
         }
