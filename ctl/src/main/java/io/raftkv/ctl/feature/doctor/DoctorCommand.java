@@ -123,12 +123,7 @@ public final class DoctorCommand extends CtlCommand {
             examination = examine(invocation, collector, time);
         }
         List<DoctorFinding> findings = examination.diagnosis().findings();
-        invocation.print(report(
-                invocation.context(),
-                examination.facts(),
-                examination.diagnosis(),
-                examination.remarks(),
-                examination.notes()));
+        invocation.print(examination.report(invocation.context()));
         invocation.client().failFast(false);
         AutomaticRepair repair = new AutomaticRepair(invocation, examination.facts(), findings);
         if (fix && !findings.isEmpty()) {
@@ -146,7 +141,40 @@ public final class DoctorCommand extends CtlCommand {
     }
 
     private record Examination(
-            ClusterFacts facts, DoctorDiagnosis diagnosis, List<String> remarks, List<ClusterNote> notes) {}
+            ClusterFacts facts, DoctorDiagnosis diagnosis, List<String> remarks, List<ClusterNote> notes) {
+        CommandReport report(Context context) {
+            boolean healthy = diagnosis.findings().isEmpty();
+            CommandReport report = CommandReport.of(
+                    "DoctorReport",
+                    new DoctorReport(
+                            healthy, facts.nodes().size(), diagnosis.findings(), remarks, facts.silences(), notes));
+            diagnosis.findings().forEach(finding -> report.name(finding.code()));
+            FindingPrinter printer = new FindingPrinter(report);
+            Set<String> printed = new HashSet<>();
+            for (DoctorFinding finding : diagnosis.problems()) {
+                printer.print(finding.finding(), printed.add(finding.meaning()) ? finding.meaning() : null);
+                if (printed.add(finding.page())) {
+                    report.line(
+                            Cell.of("     more: ", TextStyle.FAINT),
+                            command("raftkvctl runbook show %s", finding.page()));
+                }
+            }
+            printer.printContainerAdvice(context);
+            notes.forEach(note -> note.addTo(report));
+            remarks.forEach(line -> report.wrappedLine(INDENT, Cell.of("NOTE ", TextStyle.STRONG), line));
+            facts.silences().forEach(line -> report.wrappedLine(INDENT, Cell.of("SKIP ", TextStyle.STRONG), line));
+            String nodes = facts.nodes().size() + (facts.nodes().size() == 1 ? " node" : " nodes");
+            return report.line(
+                    healthy ? health() : diagnosis.problems().size() + " found",
+                    "  " + nodes + " of " + facts.status().name() + " examined");
+        }
+
+        private Cell health() {
+            return facts.silences().isEmpty()
+                    ? Cell.of("no problems found", TextStyle.GOOD)
+                    : Cell.of("no problems found, but some checks were skipped", TextStyle.WARNING);
+        }
+    }
 
     private Examination examine(Invocation invocation, TimedCollector collector, Duration time) {
         Deadline lastRecheck = Deadline.in(time.dividedBy(3));
@@ -234,42 +262,5 @@ public final class DoctorCommand extends CtlCommand {
         List<Supplier<List<DoctorFinding>>> pending = new ArrayList<>();
         checks.forEach((subject, check) -> pending.add(collector.start(subject, List.of(), check)));
         return pending;
-    }
-
-    private static CommandReport report(
-            Context context,
-            ClusterFacts facts,
-            DoctorDiagnosis diagnosis,
-            List<String> remarks,
-            List<ClusterNote> notes) {
-        boolean healthy = diagnosis.findings().isEmpty();
-        CommandReport report = CommandReport.of(
-                "DoctorReport",
-                new DoctorReport(
-                        healthy, facts.nodes().size(), diagnosis.findings(), remarks, facts.silences(), notes));
-        diagnosis.findings().forEach(finding -> report.name(finding.code()));
-        FindingPrinter printer = new FindingPrinter(report);
-        Set<String> printed = new HashSet<>();
-        for (DoctorFinding finding : diagnosis.problems()) {
-            printer.print(finding.finding(), printed.add(finding.meaning()) ? finding.meaning() : null);
-            if (printed.add(finding.page())) {
-                report.line(
-                        Cell.of("     more: ", TextStyle.FAINT), command("raftkvctl runbook show %s", finding.page()));
-            }
-        }
-        printer.printContainerAdvice(context);
-        notes.forEach(note -> note.addTo(report));
-        remarks.forEach(line -> report.wrappedLine(INDENT, Cell.of("NOTE ", TextStyle.STRONG), line));
-        facts.silences().forEach(line -> report.wrappedLine(INDENT, Cell.of("SKIP ", TextStyle.STRONG), line));
-        String nodes = facts.nodes().size() + (facts.nodes().size() == 1 ? " node" : " nodes");
-        return report.line(
-                healthy ? health(facts) : diagnosis.problems().size() + " found",
-                "  " + nodes + " of " + facts.status().name() + " examined");
-    }
-
-    private static Cell health(ClusterFacts facts) {
-        return facts.silences().isEmpty()
-                ? Cell.of("no problems found", TextStyle.GOOD)
-                : Cell.of("no problems found, but some checks were skipped", TextStyle.WARNING);
     }
 }

@@ -80,10 +80,6 @@ record DoctorFinding(
                 automaticFix.filter(fix -> diagnosed.role() == FindingRole.ACTIONABLE));
     }
 
-    FindingSeverity severity() {
-        return finding.severity();
-    }
-
     FindingCode kind() {
         return finding.kind();
     }

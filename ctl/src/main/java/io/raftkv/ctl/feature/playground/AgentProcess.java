@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** Starts and signals a playground node's process, and finds the process again in later {@code raftkvctl} runs. */
 record AgentProcess(NodeDirectory directory) {
-    private static final long POLL_MILLIS = 30;
+    private static final long POLL_MILLIS = 20;
     /**
      * Several short-lived agents share one machine, so they use only the first JIT tier and no GC threads, which halves
      * the startup cost. The user's JAVA_OPTS come later on the command line and take precedence.
@@ -129,16 +129,16 @@ record AgentProcess(NodeDirectory directory) {
             if (deadline.isExpired()) {
                 return false;
             }
-            awaitNextPoll();
+            sleep(POLL_MILLIS);
         }
         directory.recordExit();
         return true;
     }
 
     /** @throws CtlException if the thread is interrupted */
-    static void awaitNextPoll() {
+    static void sleep(long millis) {
         try {
-            Thread.sleep(POLL_MILLIS);
+            Thread.sleep(millis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CtlException(

@@ -17,6 +17,7 @@ import java.util.function.Predicate;
 /** Waits until playground agents report readiness on {@code /ready}. */
 final class ReadinessWaiter {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
+    private static final long POLL_MILLIS = 50;
 
     private final Playground playground;
     private final Duration timeout;
@@ -70,7 +71,7 @@ final class ReadinessWaiter {
                         ExitCode.TIMEOUT,
                         node.id() + " is not ready after " + timeout.toSeconds() + "s" + logTail(node));
             }
-            AgentProcess.awaitNextPoll();
+            AgentProcess.sleep(POLL_MILLIS);
         }
     }
 

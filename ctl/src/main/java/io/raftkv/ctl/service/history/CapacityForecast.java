@@ -25,29 +25,15 @@ public sealed interface CapacityForecast {
     /** The minimum number of days, so that a full week separates the first and the last. */
     int DAYS_NEEDED = GrowthRate.WEEK + 1;
 
-    /** Returns a phrase that follows "the disk" or "the memory" in a sentence. */
-    String describe(ZoneId zone);
-
     /**
      * There is too little history for a forecast.
      *
      * @param days the number of days on which the node has run
      */
-    record TooFewDays(int days) implements CapacityForecast {
-        @Override
-        public String describe(ZoneId zone) {
-            return "has no forecast yet: " + DAYS_NEEDED + " days of history are required, and there "
-                    + (days == 1 ? "is 1" : "are " + days);
-        }
-    }
+    record TooFewDays(int days) implements CapacityForecast {}
 
     /** Usage is shrinking, fluctuating, or growing too slowly to reach the limit within the {@link #HORIZON}. */
-    record NotFilling(long bytesPerDay) implements CapacityForecast {
-        @Override
-        public String describe(ZoneId zone) {
-            return "is not filling up";
-        }
-    }
+    record NotFilling(long bytesPerDay) implements CapacityForecast {}
 
     /**
      * The resource is expected to fill up.
@@ -60,7 +46,7 @@ public sealed interface CapacityForecast {
             return likely.isBefore(now.plus(SOON));
         }
 
-        @Override
+        /** Returns a phrase that follows "the disk" or "the memory" in a sentence. */
         public String describe(ZoneId zone) {
             LocalDate first = LocalDate.ofInstant(earliest, zone);
             String range = latest.map(time -> LocalDate.ofInstant(time, zone))
