@@ -58,6 +58,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 
 /** One agent of a {@link FakeCluster}. */
 public final class FakeAgent {
@@ -71,7 +72,7 @@ public final class FakeAgent {
     private volatile String configFile;
     private volatile String advertised;
     private volatile List<String> reasons = List.of();
-    private volatile List<HealthProblem> problems;
+    private volatile List<HealthProblem> problems = List.of();
     private volatile NodesResponse frozenMembers;
     private volatile List<AuditEntry> audit = List.of();
     private volatile long applied = 1000;
@@ -132,8 +133,17 @@ public final class FakeAgent {
         dropsConnections = true;
     }
 
+    /** Reports problems. A reason that begins with {@code superseded:} or {@code removed:} gets that code. */
     public void degrade(String... newReasons) {
+        problems = Stream.of(newReasons).map(FakeAgent::problem).toList();
         reasons = List.of(newReasons);
+    }
+
+    private static HealthProblem problem(String reason) {
+        String[] parts = reason.split("\\. (Remedy|To let it in again): ", 2);
+        String code = Map.of("superseded", HealthProblem.SUPERSEDED, "removed", HealthProblem.REMOVED)
+                .getOrDefault(reason.split(":", 2)[0], "OTHER");
+        return new HealthProblem(code, parts[0], parts.length > 1 ? parts[1] : null, Map.of());
     }
 
     /** Reports a {@link HealthProblem} and stops applying membership changes. */
@@ -317,11 +327,7 @@ public final class FakeAgent {
         return switch (path) {
             case "/health" ->
                 new HealthResponse(
-                        reasons.isEmpty() ? "healthy" : "degraded",
-                        id,
-                        reasons,
-                        vote.of(suffrage),
-                        reasons.isEmpty() ? List.of() : problems);
+                        reasons.isEmpty() ? "healthy" : "degraded", id, reasons, vote.of(suffrage), problems);
             case "/stats" -> stats();
             case "/admin/revisions" -> revisions(body);
             case "/admin/consul" -> {
