@@ -279,9 +279,10 @@ final class CommandTree {
         line.registerConverter(Path.class, TildeExpander::of);
         line.registerConverter(OutputFormat.class, new EnumConverter<>(OutputFormat.class));
         line.registerConverter(CompletionScript.class, new EnumConverter<>(CompletionScript.class));
+        line.registerConverter(InitialAccess.class, new EnumConverter<>(InitialAccess.class));
         line.registerConverter(WaitCondition.class, new EnumConverter<>(WaitCondition.class));
         line.registerConverter(SourceStoreKind.class, new EnumConverter<>(SourceStoreKind.class));
-        line.registerConverter(InitialAccess.class, InitialAccess::parse);
+
         WholeNumberConverter<Long> longs = new WholeNumberConverter<>(Long::valueOf);
         line.registerConverter(long.class, longs);
         line.registerConverter(Long.class, longs);

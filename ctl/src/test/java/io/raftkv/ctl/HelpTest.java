@@ -118,21 +118,11 @@ final class HelpTest {
         "member add node4 host4,join node4 host4",
         "member remove node4,remove node4",
         "auth enable,access enable",
-        "auth disable,access disable",
-        "access close,access enable",
-        "access open,access disable"
+        "auth disable,access disable"
     })
     void shouldResolveAliasToSameCommand(String other, String original) {
         assertThat(parse(other).userObject())
                 .isInstanceOf(parse(original).userObject().getClass());
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"access --help", "access", "__complete -- access "})
-    void shouldHideLegacyCommandNames(String typed) {
-        CtlRun run = run(typed);
-
-        assertThat(run.out() + run.err()).contains("enable").doesNotContain("close");
     }
 
     private CtlRun run(String arguments) {

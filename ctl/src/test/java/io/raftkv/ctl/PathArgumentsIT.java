@@ -123,7 +123,7 @@ final class PathArgumentsIT {
         Files.writeString(home.resolve("passphrase"), "six random words are enough\n");
         Files.writeString(home.resolve("login"), "user:password\n");
         Files.writeString(home.resolve("config.yaml"), "log:\n  level: debug\n");
-        ctl.succeed("playground", "start", "--nodes", "1", "--access", "closed");
+        ctl.succeed("playground", "start", "--nodes", "1", "--access", "secured");
         for (String setup : List.of(
                 "kv put key value",
                 "kv export ~/keys",

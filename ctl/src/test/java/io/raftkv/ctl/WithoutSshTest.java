@@ -30,7 +30,6 @@ final class WithoutSshTest {
     @BeforeEach
     void start() throws IOException {
         cluster = FakeCluster.of(3);
-        cluster.supportRevisions();
         assertThat(run("context add test --endpoints " + cluster.endpoints()).code())
                 .isEqualTo(ExitCode.OK);
     }

@@ -1,7 +1,6 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.cluster.BackupPositionsResponse;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.BackupPositionClient;
@@ -42,12 +41,12 @@ public final class LiveHistory {
                 .latest(Optional.empty());
     }
 
-    /** Returns empty if the agent is too old, or the token lacks the backup role. */
+    /** Returns empty if the token lacks the backup role. */
     private static Optional<HistoryPoint> exactPoint(Invocation invocation) {
         AgentClient client =
                 invocation.client().withTimeout(invocation.explicitTimeout().orElse(TIMEOUT));
         try {
-            return new BackupPositionClient(client).read().map(BackupPositionsResponse::history);
+            return Optional.ofNullable(new BackupPositionClient(client).read().history());
         } catch (CtlException e) {
             if (e.exitCode() != ExitCode.ACCESS_DENIED) {
                 throw e;

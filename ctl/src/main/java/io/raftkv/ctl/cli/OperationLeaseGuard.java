@@ -14,7 +14,6 @@ import io.raftkv.ctl.base.journal.StepGuard;
 import io.raftkv.ctl.base.output.CtlException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Holds the operation lease while a journaled operation changes its cluster. The lease is checked before each step, and
@@ -48,8 +47,8 @@ final class OperationLeaseGuard implements StepGuard, AutoCloseable {
     }
 
     /** Returns the number of the lease, if it is held. */
-    OptionalLong number() {
-        return held.map(HeldLease::number).orElse(OptionalLong.empty());
+    Optional<Long> number() {
+        return held.map(HeldLease::number);
     }
 
     /** Returns whether the cluster is expected to accept writes at this point of the operation. */

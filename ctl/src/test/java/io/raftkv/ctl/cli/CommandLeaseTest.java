@@ -98,12 +98,6 @@ final class CommandLeaseTest {
         assertThat(cluster.lease().isHeld()).isFalse();
     }
 
-    @Test
-    void shouldWorkWithAgentsWithoutLeaseSupport() {
-        cluster.lease().unknown();
-        assertThat(run("remove node3 --yes").code()).isEqualTo(ExitCode.OK);
-    }
-
     private List<String> changeRequests() {
         return java.util.stream.IntStream.rangeClosed(1, 3)
                 .boxed()

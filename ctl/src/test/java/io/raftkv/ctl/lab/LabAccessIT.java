@@ -44,8 +44,8 @@ final class LabAccessIT {
             FutureTask<List<String>> written = new FutureTask<>(() -> write(operator, stopWriting));
             new Thread(written, "client").start();
             try {
-                operator.expect(ExitCode.PARTIAL, "access", "close", "--yes");
-                operator.succeed("access", "close", "--anyway", "--yes");
+                operator.expect(ExitCode.PARTIAL, "access", "enable", "--yes");
+                operator.succeed("access", "enable", "--anyway", "--yes");
                 assertThat(lab.require("exec", "lan", "curl", "-sk", "https://node2:8080/keys"))
                         .contains("UNAUTHENTICATED");
                 verifyGrantAndRevocation(operator);
@@ -53,7 +53,7 @@ final class LabAccessIT {
                 operator.succeed("tls", "renew", "--new-ca", "--yes");
                 operator.succeed("access", "rotate", "--finish", "--yes");
                 verifyCredentialsOfJoiningHost(operator);
-                operator.succeed("access", "open", "--yes");
+                operator.succeed("access", "disable", "--yes");
             } finally {
                 stopWriting.countDown();
             }
@@ -79,12 +79,12 @@ final class LabAccessIT {
             String asUser = "runuser -u deploy -- env HOME=/home/deploy raftkvctl ";
             lab.require("exec", "node1", asUser + "kv put before 1");
 
-            lab.require("exec", "node1", asUser + "access close --anyway --confirm local");
+            lab.require("exec", "node1", asUser + "access enable --anyway --confirm local");
 
             assertThat(lab.require("exec", "node1", asUser + "kv get before")).startsWith("1");
             assertThat(lab.require("exec", "node1", "curl -sk https://localhost:8080/keys/before"))
                     .contains("UNAUTHENTICATED");
-            lab.require("exec", "node1", asUser + "access open --confirm local");
+            lab.require("exec", "node1", asUser + "access disable --confirm local");
             assertThat(lab.require("exec", "node1", "curl -s http://localhost:8080/keys/before"))
                     .isEqualTo("1");
         }

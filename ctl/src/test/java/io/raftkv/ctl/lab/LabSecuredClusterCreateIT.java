@@ -2,7 +2,6 @@ package io.raftkv.ctl.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,8 +16,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Creates secured clusters on bare hosts. {@code --access closed} and {@code open} are aliases of {@code secured} and
- * {@code unsecured}. Each test continues from the previous test's state.
+ * Creates secured clusters on bare hosts.   Each test continues from the previous test's state.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("weekly-hosts")
@@ -52,23 +50,10 @@ final class LabSecuredClusterCreateIT {
     }
 
     @Test
-    @Order(1)
-    void shouldRefuseAnAgentThatIsTooOldBeforeAnythingIsInstalled() throws Exception {
-        Path old = Files.writeString(
-                directory.resolve("kvstore"), "#!/bin/sh\necho raftkv-agent 1.0.0 revision=3b9aaa9c5ae4 java=17\n");
-
-        String shown = operator.expect(ExitCode.REFUSED, create(old.toString(), "node1 --name lab --access closed"));
-
-        assertThat(shown).contains("1.0.0 is too old", "--access unsecured");
-        assertThat(directory.resolve("ca")).doesNotExist();
-        assertThat(on("node1", "ls -A /usr/local/bin /var/lib/raftkvctl")).doesNotContain("kvstore", "incoming");
-    }
-
-    @Test
     @Order(2)
     void shouldCreateClusterSecuredFromFirstStartAndAddNode() throws Exception {
         operator.killAfterOutput(
-                "start node1", create(agent, "node1 node2 --name lab --access closed --tls-name kv.example.com"));
+                "start node1", create(agent, "node1 node2 --name lab --access secured --tls-name kv.example.com"));
         String shown = operator.succeed("op", "resume", operator.unfinished(), "--yes");
         operator.succeed("join", "node3", "node3", "--install", "--yes");
 
@@ -103,7 +88,8 @@ final class LabSecuredClusterCreateIT {
         String files = "cd /etc/raftkv; ls -A tls; cat tls/*.pem config.yaml | sha256sum";
         String before = on("node1", files);
 
-        operator.killAfterOutput("node1: write the configuration", create(agent, "node1 --name other --access closed"));
+        operator.killAfterOutput(
+                "node1: write the configuration", create(agent, "node1 --name other --access secured"));
         assertThat(on("node1", "cat /etc/raftkv/tls/ca.pem"))
                 .isEqualTo(Files.readString(directory.resolve("ca/other/ca.pem")));
         operator.succeed("op", "abort", operator.unfinished(), "--yes");

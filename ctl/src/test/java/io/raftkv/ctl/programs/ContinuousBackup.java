@@ -62,7 +62,7 @@ final class ContinuousBackup {
     /** Waits until the running process has stored every write that has been acknowledged so far. */
     void awaitCaughtUp() throws Exception {
         try (AgentClient client = cluster.connect()) {
-            long index = new BackupPositionClient(client).read().orElseThrow().appliedIndex();
+            long index = new BackupPositionClient(client).read().appliedIndex();
             process.await(
                     "index " + index + " is stored",
                     () -> STORED.matcher(process.output())

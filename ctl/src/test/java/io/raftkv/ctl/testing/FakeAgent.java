@@ -9,6 +9,7 @@ import io.raftkv.api.Json;
 import io.raftkv.api.Quorum;
 import io.raftkv.api.access.AuditEntry;
 import io.raftkv.api.access.AuditResponse;
+import io.raftkv.api.cluster.BackupPositionsResponse;
 import io.raftkv.api.cluster.ConsulSettings;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
@@ -22,6 +23,7 @@ import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.api.cluster.RemovedNode;
 import io.raftkv.api.cluster.TransferRequest;
 import io.raftkv.api.cluster.TransferResponse;
+import io.raftkv.api.event.EventLogResponse;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.history.HistoryResponse;
 import io.raftkv.api.kv.RevisionsResponse;
@@ -54,6 +56,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
@@ -311,6 +314,7 @@ public final class FakeAgent {
                         "/version",
                         "/admin/lease",
                         "/admin/backup/position",
+                        "/admin/records",
                         "/ready")
                 .contains(path)) {
             return null;
@@ -331,9 +335,6 @@ public final class FakeAgent {
             case "/stats" -> stats();
             case "/admin/revisions" -> revisions(body);
             case "/admin/consul" -> {
-                if (!cluster.knowsTtl) {
-                    throw new FakeFailure(ErrorCode.UNKNOWN_PATH, "no such path", null);
-                }
                 boolean enabled = cluster.commandFormat >= FormatVersions.CONSUL;
                 yield new ConsulSettings(enabled, enabled ? ConsulSettings.DEFAULT_DATACENTER : null);
             }
@@ -369,7 +370,10 @@ public final class FakeAgent {
                         draining ? List.of("drained") : List.of(),
                         null,
                         null);
-            case "/admin/compact" -> new CompactResponse(id, 1, 2, 3, null, null); // as in 1.3.0
+            case "/admin/compact" -> new CompactResponse(id, 1, 2, 3, null, List.of());
+            case "/admin/events" -> new EventLogResponse(List.of(), List.of());
+            case "/admin/backup/position" ->
+                new BackupPositionsResponse(UUID.fromString(cluster.clusterId), epoch, applied, null, List.of(), null);
             case "/admin/snapshot" ->
                 new SnapshotResponse(
                         "/var/lib/raftkv/snapshots/snapshot-" + snapshotIndex,
@@ -397,13 +401,11 @@ public final class FakeAgent {
     }
 
     private RevisionsResponse revisions(byte[] settings) {
-        if (!cluster.knowsRevisions) {
-            throw new FakeFailure(ErrorCode.UNKNOWN_PATH, "no such path", null);
-        }
+
         if (settings.length > 0) {
             cluster.revisionsEnabled = true;
         }
-        return new RevisionsResponse(cluster.revisionsEnabled, cluster.revision, 0L, 0L, 0L, 0L, 0L, null);
+        return new RevisionsResponse(cluster.revisionsEnabled, cluster.revision, 0L, 0L, 0L, 0L, 0L, false);
     }
 
     private String state() {

@@ -29,9 +29,9 @@ public final class FakeCluster implements Closeable {
     final List<FakeAgent> all = new ArrayList<>();
     volatile String leader;
     volatile long term = 42;
-    volatile boolean knowsTtl = true;
+
     volatile int commandFormat = 1;
-    volatile boolean knowsRevisions;
+
     volatile boolean revisionsEnabled;
     long revision;
     private volatile FakeAgent joining;
@@ -134,11 +134,6 @@ public final class FakeCluster implements Closeable {
         return data.get(Bytes.utf8(key)).life();
     }
 
-    /** Simulates version 1.1, which does not support TTLs. */
-    public void withoutTtl() {
-        knowsTtl = false;
-    }
-
     public long put(Bytes key, byte[] value) {
         return put(key, value, KeyTtl.PERMANENT);
     }
@@ -149,10 +144,6 @@ public final class FakeCluster implements Closeable {
 
     public long flags(String key) {
         return data.get(Bytes.utf8(key)).flags();
-    }
-
-    public void supportRevisions() {
-        knowsRevisions = true;
     }
 
     public boolean hasRevisionHistory() {

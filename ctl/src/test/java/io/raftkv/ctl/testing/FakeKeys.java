@@ -86,7 +86,7 @@ final class FakeKeys {
             }
             case "PUT" -> {
                 Map<String, String> query = parameters(exchange.getRequestURI().getRawQuery());
-                KeyTtl life = life(query.get("ttl"), "query parameter");
+                KeyTtl life = life(query.get("ttl"));
                 long flags = flags(query.get("flags"));
                 checkConditions(exchange, entry);
                 exchange.getResponseHeaders().set("ETag", "\"" + cluster.put(key, body, life, flags) + "\"");
@@ -101,14 +101,11 @@ final class FakeKeys {
         }
     }
 
-    private KeyTtl life(String ttl, String parameterKind) {
+    private KeyTtl life(String ttl) {
         if (ttl == null) {
             return KeyTtl.PERMANENT;
         }
-        if (!cluster.knowsTtl) {
-            throw new FakeFailure(
-                    ErrorCode.BAD_REQUEST, "unknown " + parameterKind + " 'ttl': this route accepts none", null);
-        }
+
         cluster.commandFormat = Math.max(cluster.commandFormat, FormatVersions.TTL);
         return new KeyTtl.Timed(ValueParsers.duration(ttl).toMillis());
     }
@@ -154,7 +151,7 @@ final class FakeKeys {
             long revision = cluster.put(
                     Bytes.wrap(key),
                     decode(operation.value(), operation.encoding()),
-                    life(operation.ttl(), "field"),
+                    life(operation.ttl()),
                     flags(operation.flags()));
             results.add(new BatchOperationResult("put", revision, false));
         }

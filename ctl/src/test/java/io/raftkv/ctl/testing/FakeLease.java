@@ -11,7 +11,7 @@ import java.io.IOException;
 public final class FakeLease {
     private long number;
     private LeaseRequest holder;
-    private boolean unknown;
+
     private int staleReads;
     private Long remainingMillis = 21_000L;
     private Runnable beforeGrant = () -> {};
@@ -25,11 +25,6 @@ public final class FakeLease {
     public synchronized void heldBy(String name, String operation) {
         number++;
         holder = new LeaseRequest(name, operation, 60_000L, null);
-    }
-
-    /** Simulates agents of a version that does not support operation leases. */
-    public synchronized void unknown() {
-        unknown = true;
     }
 
     /** Makes the given number of lease queries report a free lease, as a lagging agent would. */
@@ -69,9 +64,7 @@ public final class FakeLease {
     }
 
     synchronized LeaseResponse answer(String method, String leaseHeader, byte[] body) throws IOException {
-        if (unknown) {
-            throw new FakeFailure(ErrorCode.UNKNOWN_PATH, "no such path", null);
-        }
+
         switch (method) {
             case "POST" -> {
                 if (remainingMillis == null) {

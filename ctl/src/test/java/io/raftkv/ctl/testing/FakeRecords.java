@@ -12,10 +12,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** The records and caller identity of a {@link FakeCluster}. Both routes are unknown until a caller is set. */
+/** The records and caller identity of a {@link FakeCluster}.  The cluster is unsecured until a caller is set. */
 public final class FakeRecords {
     private final Map<String, ClusterRecord<Object>> records = new ConcurrentSkipListMap<>();
-    private volatile WhoAmIResponse caller;
+    private volatile WhoAmIResponse caller =
+            new WhoAmIResponse("anonymous", "none", List.of(Grant.of(Role.ADMIN)), null, false);
 
     public void caller(String name, Role role) {
         caller = new WhoAmIResponse(name, "token", List.of(Grant.of(role)), null, false);
@@ -30,7 +31,7 @@ public final class FakeRecords {
     }
 
     boolean serves(String path) {
-        return caller != null && (path.equals("/whoami") || path.equals("/admin/records"));
+        return path.equals("/whoami") || path.equals("/admin/records");
     }
 
     Object respond(HttpExchange exchange, byte[] body) throws IOException {

@@ -6,7 +6,7 @@ package io.raftkv.api.kv;
  * @param revision the current revision
  * @param oldestRevision the oldest readable revision
  * @param changes the number of stored changes, which occupy {@code bytes} with the values that they replaced
- * @param nestedTransactions whether the etcd API's nested transactions are enabled; absent before version 1.5
+ * @param nestedTransactions whether the etcd API's nested transactions are enabled
  */
 public record RevisionsResponse(
         boolean enabled,

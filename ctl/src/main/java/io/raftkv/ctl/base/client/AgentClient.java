@@ -1,6 +1,5 @@
 package io.raftkv.ctl.base.client;
 
-import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.access.AccessResponse;
 import io.raftkv.api.access.AuditResponse;
@@ -241,7 +240,7 @@ public final class AgentClient implements Closeable {
         return get("/admin/config", ConfigResponse.class);
     }
 
-    /** Returns the agent's certificates and insecure clients. Versions 1.0 and 1.1 do not support this route. */
+    /** Returns the agent's certificates and insecure clients. */
     public AccessResponse access() {
         return get("/admin/access", AccessResponse.class);
     }
@@ -269,24 +268,13 @@ public final class AgentClient implements Closeable {
                         + other.epoch() + "&after_index=" + other.last().index() + "&after_term="
                         + other.last().term())
                 .orElse("");
-        if (parent.isPresent() && terms.compressLocally()) {
-            try {
-                return stream(terms.query() + after + "&compress=false", true);
-            } catch (AgentException e) {
-                if (e.errorCode() != ErrorCode.BAD_REQUEST) {
-                    throw e;
-                }
-                // An older agent rejects the parameter.
-            }
-        }
-        return stream(terms.query() + after, false);
+        boolean uncompressed = parent.isPresent() && terms.compressLocally();
+        return stream(terms.query() + after + (uncompressed ? "&compress=false" : ""), uncompressed);
     }
 
     /**
      * Streams a backup with all the history that the agent retains: its whole log, or the log after its oldest
      * snapshot.
-     *
-     * @throws AgentException with {@code BAD_REQUEST} from a version 1.0.0 agent, which does not support this
      */
     public BackupStream backupFromOldest(BackupRequestOptions terms) {
         return stream(terms.query() + "&from=oldest", false);
@@ -345,7 +333,7 @@ public final class AgentClient implements Closeable {
     }
 
     /**
-     * Returns the responding agent's node history. Versions 1.0 and 1.1 do not support this route.
+     * Returns the responding agent's node history.
      *
      * @param until the exclusive end
      */
@@ -355,12 +343,12 @@ public final class AgentClient implements Closeable {
                 HistoryResponse.class);
     }
 
-    /** Returns the responding agent's replica of the event log, or empty if its version is older than 1.3. */
-    public Optional<EventLogResponse> events(Instant since) {
-        return RecordClient.ifSupported(() -> get("/admin/events?since=" + since, EventLogResponse.class));
+    /** Returns the responding agent's replica of the event log. */
+    public EventLogResponse events(Instant since) {
+        return get("/admin/events?since=" + since, EventLogResponse.class);
     }
 
-    /** Returns the responding agent's thread dump. Versions 1.0 and 1.1 do not support this route. */
+    /** Returns the responding agent's thread dump. */
     public String threads() {
         return new String(
                 requestSender.send(HttpCall.get("/admin/threads"), timeout).body(), StandardCharsets.UTF_8);
@@ -392,6 +380,11 @@ public final class AgentClient implements Closeable {
     /** Returns whether the Consul API is enabled. Agents without that API do not support this route. */
     public ConsulSettings consulSettings() {
         return get("/admin/consul", ConsulSettings.class);
+    }
+
+    /** Enables the Consul API, or renames the datacenter if the API is already enabled. */
+    public void enableConsul(String datacenter) {
+        change("PUT", "/admin/consul", Json.bytes(new ConsulSettings(true, datacenter)));
     }
 
     public WhoAmIResponse whoAmI() {
@@ -484,7 +477,7 @@ public final class AgentClient implements Closeable {
         return new StoredEntry(reply.body(), revision(reply), keyTtl, flags);
     }
 
-    /** Reads several keys at one revision. Agents before 1.6.0 fail with {@code UNKNOWN_PATH}. */
+    /** Reads several keys at one revision. */
     public BatchGetResponse readAll(List<byte[]> keys, boolean stale) {
         List<String> encoded =
                 keys.stream().map(Base64.getEncoder()::encodeToString).toList();

@@ -35,8 +35,7 @@ public final class ClockCheck {
         String message = "rejects tokens, and its clock is " + HumanDuration.format(skew.abs())
                 + (skew.isNegative() ? " behind" : " ahead of") + " this machine's";
         List<HealthProblem> problems = Stream.concat(
-                        LegacyMessageParser.problems(health).stream(),
-                        Stream.of(new HealthProblem(CLOCK_WRONG, message)))
+                        health.problems().stream(), Stream.of(new HealthProblem(CLOCK_WRONG, message)))
                 .toList();
         return HealthResponse.of(health.status(), health.nodeId(), problems, health.votes());
     }

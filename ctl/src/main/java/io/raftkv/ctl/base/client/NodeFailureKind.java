@@ -11,7 +11,7 @@ import io.raftkv.ctl.base.output.CtlException;
  */
 public enum NodeFailureKind {
     UNREACHABLE,
-    /** The node is too old for the route, or has disabled it. */
+    /** The node has disabled the route. */
     NO_ROUTE,
     /** The failure is transient. */
     PASSING,

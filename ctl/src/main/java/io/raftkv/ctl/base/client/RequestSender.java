@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -331,15 +332,15 @@ public final class RequestSender {
     }
 
     /** Describes an agent that is waiting to start. The cause has the details, and is wrapped to prevent retries. */
-    private static CtlException startupError(Endpoint endpoint, HealthResponse health) {
+    private static CtlException startupError(HealthResponse health) {
         String message = health.nodeId() + " is " + health.status() + ": " + String.join("; ", health.reasons());
-        CtlException cause = LegacyMessageParser.problems(health).stream()
+        Map<String, String> details = health.problems().stream()
                 .map(HealthProblem::details)
-                .filter(details -> details.containsKey(HealthProblem.NEEDS_REBUILD))
+                .filter(each -> each.containsKey(HealthProblem.NEEDS_REBUILD))
                 .findFirst()
-                .<CtlException>map(details -> new AgentException(ErrorCode.NOT_READY, message, details))
-                .orElseGet(() -> LegacyMessageParser.translateError(endpoint, ErrorCode.NOT_READY, message));
-        return new CtlException(ExitCode.FAILURE, message, null, cause);
+                .orElse(Map.of());
+        return new CtlException(
+                ExitCode.FAILURE, message, null, new AgentException(ErrorCode.NOT_READY, message, details));
     }
 
     private static CtlException error(Endpoint endpoint, HttpCall call, HttpReply reply) {
@@ -354,14 +355,12 @@ public final class RequestSender {
         if (error.isPresent()) {
             ApiError body = error.get();
             ErrorCode code = codeOf(body.code(), codeOf(status));
-            return body.details() == null
-                    ? LegacyMessageParser.translateError(endpoint, code, body.error())
-                    : new AgentException(code, body.error(), body.details());
+            return new AgentException(code, body.error(), Objects.requireNonNullElse(body.details(), Map.of()));
         }
         Optional<HealthResponse> waiting =
                 parse(reply, HealthResponse.class).filter(body -> body.nodeId() != null && body.reasons() != null);
         if (waiting.isPresent()) {
-            return startupError(endpoint, waiting.get());
+            return startupError(waiting.get());
         }
         if (status == 413) {
             return new AgentException(

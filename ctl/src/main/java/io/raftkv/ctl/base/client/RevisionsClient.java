@@ -11,9 +11,9 @@ public record RevisionsClient(AgentClient client) {
     private static final String PATH = "/admin/revisions";
     private static final int CHANGES_PER_PAGE = 10_000;
 
-    /** Returns the history's extent and limits, or empty if the agent is older than 1.3. It needs a quorum. */
-    public Optional<RevisionsResponse> status() {
-        return RecordClient.ifSupported(() -> client.get(PATH, RevisionsResponse.class));
+    /** Returns the history's extent and limits. It needs a quorum. */
+    public RevisionsResponse status() {
+        return client.get(PATH, RevisionsResponse.class);
     }
 
     /** Enables the history, or changes its limits if it is already enabled. */

@@ -11,11 +11,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
- * Reads and writes the cluster's {@link OperationRecord}s, which are named {@code operation/<id>}. Agents before 1.2
- * store no records, so reads are empty and writes have no effect.
+ * Reads and writes the cluster's {@link OperationRecord}s, which are named {@code operation/<id>}.
  */
 public record ClusterOperationRecords(AgentClient client) {
     /** The number of records that are kept. */
@@ -42,9 +40,7 @@ public record ClusterOperationRecords(AgentClient client) {
     }
 
     private Map<String, ClusterRecord<OperationRecord>> records(String idPrefix) {
-        return new RecordClient(client)
-                .list(PREFIX + idPrefix, OperationRecord.class)
-                .orElseGet(TreeMap::new);
+        return new RecordClient(client).list(PREFIX + idPrefix, OperationRecord.class);
     }
 
     /** Ignores the records that a restore has brought back as unfinished, and those that a clone has inherited. */

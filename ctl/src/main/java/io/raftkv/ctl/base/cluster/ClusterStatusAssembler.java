@@ -10,7 +10,6 @@ import io.raftkv.api.node.HealthResponse;
 import io.raftkv.api.node.StatsResponse;
 import io.raftkv.ctl.base.client.ClusterTag;
 import io.raftkv.ctl.base.client.Endpoint;
-import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -128,7 +127,7 @@ final class ClusterStatusAssembler {
     }
 
     private static boolean isFenced(NodeProbeResult probe) {
-        return probe.health().map(LegacyMessageParser::problems).orElse(List.of()).stream()
+        return probe.health().map(HealthResponse::problems).orElse(List.of()).stream()
                 .anyMatch(RejoinAdvice::isNeeded);
     }
 
@@ -254,7 +253,7 @@ final class ClusterStatusAssembler {
                 ? Long.valueOf(Math.max(0, leaderApplied.get() - applied))
                 : member.lag();
         List<HealthProblem> problems =
-                new ArrayList<>(health.map(LegacyMessageParser::problems).orElse(List.of()));
+                new ArrayList<>(health.map(HealthResponse::problems).orElse(List.of()));
         probe.flatMap(NodeProbeResult::failure)
                 .ifPresent(reason -> problems.add(new HealthProblem("NO_ANSWER", reason)));
         probe.filter(each -> isImpostor(each)
@@ -348,8 +347,7 @@ final class ClusterStatusAssembler {
 
     /**
      * Returns whether the member can vote. A node that is fenced or in another epoch responds but does not vote. Agents
-     * report this themselves, except in version 1.0.0, which is assumed to vote while the leader reaches it. Leader
-     * contact is required for all versions, because a voter may be partitioned.
+     * report this themselves. Leader contact is also required, because a voter may be partitioned.
      */
     private boolean votes(NodeView member, Optional<NodeProbeResult> probe) {
         Optional<HealthResponse> health = probe.flatMap(NodeProbeResult::health);
@@ -395,8 +393,7 @@ final class ClusterStatusAssembler {
      */
     private boolean isAwaitingQuorum(HealthResponse health) {
         return authoritativeProbe.filter(ClusterStatusAssembler::isLeader).isEmpty()
-                && LegacyMessageParser.problems(health).stream()
-                        .anyMatch(problem -> problem.code().equals(HealthProblem.NO_LEADER));
+                && health.problems().stream().anyMatch(problem -> problem.code().equals(HealthProblem.NO_LEADER));
     }
 
     private static Integer usedPercent(DiskStats disk) {

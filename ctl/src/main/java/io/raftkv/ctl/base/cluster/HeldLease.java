@@ -10,7 +10,6 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.DaemonThreads;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -29,17 +28,17 @@ public final class HeldLease implements AutoCloseable {
     private static final int ACQUIRE_ATTEMPTS_MAX = 5;
 
     private final AgentClient client;
-    private final OptionalLong lease;
+    private final long lease;
     private final ScheduledExecutorService renewal;
 
-    private HeldLease(AgentClient client, OptionalLong lease) {
+    private HeldLease(AgentClient client, long lease) {
         this.client = client;
         this.lease = lease;
         this.renewal = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("lease-renewal"));
     }
 
     /**
-     * Acquires the lease. Agent versions without lease support neither grant nor require a lease.
+     * Acquires the lease.
      *
      * @param operation the description shown to other users
      * @throws CtlException with exit code 9 if another operation holds the lease
@@ -96,19 +95,8 @@ public final class HeldLease implements AutoCloseable {
 
     private static HeldLease take(
             AgentClient client, String self, String operation, BiPredicate<String, String> isOurs) {
-        OptionalLong lease;
-        try {
-            lease = OptionalLong.of(acquire(client, self, operation, isOurs));
-        } catch (AgentException e) {
-            if (e.errorCode() != ErrorCode.UNKNOWN_PATH) {
-                throw e;
-            }
-            lease = OptionalLong.empty();
-        }
-        HeldLease held = new HeldLease(client, lease);
-        if (lease.isPresent()) {
-            held.scheduleRenewal();
-        }
+        HeldLease held = new HeldLease(client, acquire(client, self, operation, isOurs));
+        held.scheduleRenewal();
         return held;
     }
 
@@ -136,14 +124,13 @@ public final class HeldLease implements AutoCloseable {
         }
     }
 
-    /** Returns the lease's number, or empty if the agents do not support leases. */
-    public OptionalLong number() {
+    public long number() {
         return lease;
     }
 
     /** Returns a client that sends this lease with every request. */
     public AgentClient client() {
-        return lease.isPresent() ? client.withLease(lease.getAsLong()) : client;
+        return client.withLease(lease);
     }
 
     /**
@@ -153,9 +140,7 @@ public final class HeldLease implements AutoCloseable {
      * @throws CtlException if the lease's state cannot be determined
      */
     public void requireValid() {
-        if (lease.isEmpty()) {
-            return;
-        }
+
         Deadline deadline = Deadline.in(client.timeout());
         while (true) {
             try {
@@ -197,12 +182,10 @@ public final class HeldLease implements AutoCloseable {
     @Override
     public void close() {
         renewal.shutdownNow();
-        if (lease.isPresent()) {
-            try {
-                client().releaseLease();
-            } catch (CtlException ignored) {
-                // The change is complete, and the next operation waits at most one TTL.
-            }
+        try {
+            client().releaseLease();
+        } catch (CtlException ignored) {
+            // The change is complete, and the next operation waits at most one TTL.
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.base.cluster;
 
-import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.api.cluster.ClusterRecord;
@@ -24,17 +23,17 @@ public record HostRecordClient(AgentClient client) {
     private static final int REMOVALS_MAX = 100;
 
     /**
-     * Returns the records by node ID, or empty if the agent is too old or the caller is not an administrator. The role
+     * Returns the records by node ID, or empty if the caller is not an administrator. The role
      * is checked first, so that monitoring does not fill the audit log with denied requests.
      */
     public Optional<SortedMap<String, ClusterRecord<HostRecord>>> list() {
         try {
             WhoAmIResponse caller = client.whoAmI();
             return caller.isAnybody() || caller.isAdministrator()
-                    ? new RecordClient(client).list(PREFIX, HostRecord.class)
+                    ? Optional.of(new RecordClient(client).list(PREFIX, HostRecord.class))
                     : Optional.empty();
         } catch (AgentException e) {
-            if (e.errorCode() != ErrorCode.UNKNOWN_PATH && e.exitCode() != ExitCode.ACCESS_DENIED) {
+            if (e.exitCode() != ExitCode.ACCESS_DENIED) {
                 throw e;
             }
             return Optional.empty();
@@ -53,9 +52,8 @@ public record HostRecordClient(AgentClient client) {
         return records;
     }
 
-    /** Returns false if the agents are too old to store records. */
-    public boolean put(String node, HostRecord record) {
-        return new RecordClient(client).put(PREFIX + node, record);
+    public void put(String node, HostRecord record) {
+        new RecordClient(client).put(PREFIX + node, record);
     }
 
     void pruneRemovals() {

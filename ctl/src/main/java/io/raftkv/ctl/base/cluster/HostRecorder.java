@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /**
  * Updates the {@link HostRecord}s for a membership change. A failure causes only a warning, because the change does
- * not depend on the records. Agents that are too old to store records are skipped.
+ * not depend on the records.
  */
 public record HostRecorder(Cluster cluster, AgentClientProvider agents, OperatorIdentity operator, Output output) {
     /** Records the hosts of the entries that are members and have an SSH destination. */

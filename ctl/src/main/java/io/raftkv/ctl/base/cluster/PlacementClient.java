@@ -1,11 +1,9 @@
 package io.raftkv.ctl.base.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.PlacementRecords;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.RecordClient;
-import io.raftkv.ctl.base.output.CtlException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -17,8 +15,7 @@ public record PlacementClient(AgentClient client) {
     public boolean isMarkedAsSpare(String node) {
         return new RecordClient(client)
                 .list(PlacementRecords.SPARE, JsonNode.class)
-                .filter(spares -> spares.containsKey(node))
-                .isPresent();
+                .containsKey(node);
     }
 
     public void setSpare(String node, boolean spare) {
@@ -56,8 +53,7 @@ public record PlacementClient(AgentClient client) {
     /** Returns whether an operator has chosen this term's leader, which suspends the preference for a zone. */
     public boolean isLeaderChosen(Long term) {
         return new RecordClient(client)
-                .list(PlacementRecords.MANUAL_TRANSFER, PlacementRecords.ManualTransfer.class).stream()
-                        .flatMap(records -> records.values().stream())
+                .list(PlacementRecords.MANUAL_TRANSFER, PlacementRecords.ManualTransfer.class).values().stream()
                         .anyMatch(transfer -> term == null || transfer.value().term() >= term);
     }
 
@@ -73,9 +69,10 @@ public record PlacementClient(AgentClient client) {
     /** @param value {@code null} to delete the record */
     private void set(String name, Object value) {
         RecordClient records = new RecordClient(client);
-        if (!(value == null ? records.delete(name) : records.put(name, value))) {
-            throw new CtlException(
-                    ExitCode.REFUSED, "the agents are too old for spares and zones", "raftkvctl runbook show upgrade");
+        if (value == null) {
+            records.delete(name);
+        } else {
+            records.put(name, value);
         }
     }
 }

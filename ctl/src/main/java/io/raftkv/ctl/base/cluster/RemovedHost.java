@@ -4,7 +4,6 @@ import io.raftkv.api.node.HealthResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.ClusterTag;
 import io.raftkv.ctl.base.client.Endpoint;
-import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -91,7 +90,7 @@ public record RemovedHost(String id, HostRecord record) {
             if (tag.isEmpty() || !id.equals(health.nodeId())) {
                 return Optional.empty();
             }
-            if (LegacyMessageParser.problems(health).stream().anyMatch(RejoinAdvice::isNeeded)) {
+            if (health.problems().stream().anyMatch(RejoinAdvice::isNeeded)) {
                 return Optional.of(OldAgentState.FENCED);
             }
             return tag.filter(own -> record.lostInEpoch() != null && own.epoch() < record.lostInEpoch())

@@ -16,9 +16,7 @@ import picocli.CommandLine.Command;
             AccessEnableCommand.class,
             AccessDisableCommand.class,
             AccessRotateCommand.class,
-            AccessOffboardCommand.class,
-            AccessEnableCommand.LegacyAlias.class,
-            AccessDisableCommand.LegacyAlias.class
+            AccessOffboardCommand.class
         })
 public final class AccessCommand extends GroupCommand {
     /** Implements {@code raftkvctl access show}, which shows each node's TLS and authentication settings. */

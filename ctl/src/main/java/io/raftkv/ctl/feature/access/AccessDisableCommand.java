@@ -85,8 +85,4 @@ class AccessDisableCommand extends SetupCommand {
                 "Disable TLS and authentication on " + invocation.context().name();
         return RestartRoundCoordinator.withRounds(new Plan(title, List.of(), consequences), cluster, phases);
     }
-
-    /** Keeps the name that earlier releases used. */
-    @Command(name = "open", hidden = true)
-    static final class LegacyAlias extends AccessDisableCommand {}
 }

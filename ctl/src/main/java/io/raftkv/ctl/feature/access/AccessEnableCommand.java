@@ -128,8 +128,4 @@ class AccessEnableCommand extends SetupCommand {
                                 + TokenExpiryOption.formatExpiry(System.currentTimeMillis() + remaining.toMillis())
                                 + "; to secure the cluster now, add --anyway");
     }
-
-    /** Keeps the name that earlier releases used. */
-    @Command(name = "close", hidden = true)
-    static final class LegacyAlias extends AccessEnableCommand {}
 }

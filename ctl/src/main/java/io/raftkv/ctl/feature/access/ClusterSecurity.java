@@ -66,14 +66,7 @@ record ClusterSecurity(Invocation invocation, ClusterStatus status, List<MemberS
                     node + " is unreachable, and would be cut off if the other nodes were changed without it",
                     command("raftkvctl doctor; if the node is permanently lost: raftkvctl remove %s", node));
         }
-        for (MemberSecurity member : cluster.members) {
-            if (member.config().value(SecurityMode.ANONYMOUS).isEmpty()) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
-                        "the agent on " + member.id() + " is too old for an access migration on a running cluster",
-                        "upgrade all nodes first: raftkvctl runbook show upgrade");
-            }
-        }
+
         return cluster.requireHosts();
     }
 

@@ -47,15 +47,7 @@ record TokenOffboarding(
     static TokenOrigins fetch(ClusterSecurity cluster) {
         List<TokensResponse> responses =
                 Parallel.map(cluster.members(), member -> member.agent().tokens(true));
-        for (TokensResponse response : responses) {
-            if (response.origins() == null) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
-                        "the agent on " + response.nodeId() + " is too old to record who issues tokens",
-                        "revoke the person's tokens now: raftkvctl token revoke NAME; then upgrade all nodes:"
-                                + " raftkvctl runbook show upgrade");
-            }
-        }
+
         return new TokenOrigins(Collections.max(responses, Comparator.comparingLong(TokensResponse::revision)));
     }
 

@@ -5,7 +5,6 @@ import static io.raftkv.util.ShellCommand.command;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.api.cluster.BackupPositionStatus;
-import io.raftkv.api.cluster.BackupPositionsResponse;
 import io.raftkv.ctl.base.client.BackupPositionClient;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.journal.Plan;
@@ -50,8 +49,7 @@ final class BackupReleaseCommand extends ChangeCommand {
     @Override
     protected Change prepare(Invocation invocation) throws IOException {
         BackupPositionClient client = new BackupPositionClient(invocation.client());
-        List<BackupPositionStatus> all =
-                client.read().map(BackupPositionsResponse::positions).orElse(List.of());
+        List<BackupPositionStatus> all = client.read().positions();
         if (name == null) {
             return Change.readOnly(invocation, list(all));
         }
@@ -83,9 +81,7 @@ final class BackupReleaseCommand extends ChangeCommand {
             UUID repository =
                     RepositoryOption.open(invocation, location).marker().id();
             BackupPositionClient client = new BackupPositionClient(invocation.client());
-            client.read()
-                    .flatMap(positions -> positions.find(repository))
-                    .ifPresent(position -> client.delete(repository));
+            client.read().find(repository).ifPresent(position -> client.delete(repository));
         } catch (IOException | CtlException e) {
             invocation.warn("the nodes may still keep the log for " + location.name() + ": " + ErrorMessages.of(e)
                     + command(". To check: raftkvctl backup release %s", BackupSchedule.clusterArguments(cluster)));

@@ -139,10 +139,7 @@ final class ChainReplayCheck {
             }
             warnNotReplayed(
                     chain,
-                    e.exitCode() == ExitCode.USAGE
-                            ? "the raftkv-agent on this machine is too old; install the version that matches raftkvctl"
-                            : e.getMessage()
-                                    + e.remedy().map(remedy -> "; " + remedy).orElse(""));
+                    e.getMessage() + e.remedy().map(remedy -> "; " + remedy).orElse(""));
         } catch (UnrestorableException e) {
             warnNotReplayed(
                     chain,

@@ -18,7 +18,7 @@ record IncrementalRequest(
 
     Optional<BackupPositionsResponse> readPositions(Consumer<CtlException> onFailure) {
         try {
-            return positions.flatMap(BackupPositionClient::read);
+            return positions.map(BackupPositionClient::read);
         } catch (CtlException e) {
             onFailure.accept(e);
             return Optional.empty();

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.backup;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.api.cluster.BackupPositionsResponse;
 import io.raftkv.ctl.base.client.BackupPositionClient;
@@ -51,11 +50,7 @@ final class LiveFollowedCluster implements FollowedCluster {
                         .toList();
                 nextProbe = Deadline.in(PROBE_INTERVAL);
             }
-            return leader().read(afterIndex)
-                    .orElseThrow(() -> new CtlException(
-                            ExitCode.USAGE,
-                            "the cluster's leader is too old for continuous backup",
-                            "upgrade the agents: raftkvctl runbook show upgrade"));
+            return leader().read(afterIndex);
         } catch (CtlException e) {
             reachable = false;
             probeNextTime();
@@ -92,7 +87,7 @@ final class LiveFollowedCluster implements FollowedCluster {
             return;
         }
         try {
-            leader().read().flatMap(state -> state.find(repository)).ifPresent(position -> {
+            leader().read().find(repository).ifPresent(position -> {
                 BackupPosition failed = position.withLastError(HostOutputRedactor.of(error));
                 if (!failed.equals(position)) {
                     leader().put(failed);

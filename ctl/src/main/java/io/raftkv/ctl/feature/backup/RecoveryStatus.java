@@ -38,9 +38,8 @@ record RecoveryStatus(
         try {
             BackupPositionClient client = new BackupPositionClient(
                     invocation.client().withTimeout(invocation.explicitTimeout().orElse(CLUSTER_TIMEOUT)));
-            return client.read()
-                    .map(cluster -> ofLiveCluster(client, cluster, windows, now).withPosition(cluster, repository))
-                    .orElseGet(() -> ofNewestBackup(windows, now, "the agent is too old to report it"));
+            BackupPositionsResponse cluster = client.read();
+            return ofLiveCluster(client, cluster, windows, now).withPosition(cluster, repository);
         } catch (CtlException e) {
             return ofNewestBackup(windows, now, e.getMessage());
         }
@@ -79,8 +78,7 @@ record RecoveryStatus(
         if (last.get().epoch() != cluster.epoch()) {
             return estimated(windows, last.get(), now, "the cluster has started a new epoch");
         }
-        return client.read(last.get().toIndex())
-                .map(BackupPositionsResponse::lagMs)
+        return Optional.ofNullable(client.read(last.get().toIndex()).lagMs())
                 .map(lag -> new RecoveryStatus(windows, lag, null))
                 .orElseGet(() -> estimated(windows, last.get(), now, "the node no longer has the log of that time"));
     }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.backup;
 
-import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.ctl.base.client.AgentException;
@@ -39,10 +38,7 @@ record ScheduleCredentials(Optional<ScheduleToken> own, boolean isNew, Optional<
         try {
             identity = invocation.client().whoAmI();
         } catch (CtlException e) {
-            if (e instanceof AgentException refused && refused.errorCode() == ErrorCode.UNKNOWN_PATH) {
-                return withoutDedicatedToken(
-                        "agents of version 1.0 and 1.1 do not support backup tokens", tokenFileGiven);
-            }
+
             return tokenFileGiven ? CALLER_TOKEN : withoutDedicatedToken(e.getMessage(), false);
         }
         if (identity.isAnybody() || !identity.isAdministrator()) {
@@ -85,7 +81,7 @@ record ScheduleCredentials(Optional<ScheduleToken> own, boolean isNew, Optional<
                 }
             }
         } catch (CtlException ignored) {
-            // Version 1.1 agents report no identity, and do not support backup tokens either.
+            // The backup has succeeded, and the next run checks the token again.
         }
     }
 

@@ -27,7 +27,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -42,11 +41,6 @@ record ScheduleToken(String name) {
     private static final Pattern TOKEN_FILE_OPTION =
             Pattern.compile(" --token-file " + DIRECTORY + "/(backup-[A-Za-z0-9._@-]+) ");
     private static final List<Grant> GRANTS = List.of(Grant.of(Role.BACKUP));
-    /**
-     * The errors that mean that the token does not exist. Agents rolled back to a version without tokens return the
-     * second one.
-     */
-    private static final Set<ErrorCode> NOT_FOUND_CODES = Set.of(ErrorCode.TOKEN_NOT_FOUND, ErrorCode.UNKNOWN_PATH);
 
     private static final int NAME_PART_CHARS_MAX = 24;
     private static final int SUFFIX_CHARS = 6;
@@ -129,7 +123,7 @@ record ScheduleToken(String name) {
             WhoAmIResponse identity = agents.whoAmI();
             return identity.superseded() || identity.expiresMs() != null; // the token was rotated externally
         } catch (AgentException refused) {
-            return refused.errorCode() == ErrorCode.UNAUTHENTICATED || refused.errorCode() == ErrorCode.UNKNOWN_PATH;
+            return refused.errorCode() == ErrorCode.UNAUTHENTICATED;
         } catch (CtlException unreachable) {
             return false;
         }
@@ -186,7 +180,7 @@ record ScheduleToken(String name) {
             }
             invocation.client().revokeToken(name, false);
         } catch (CtlException e) {
-            if (!(e instanceof AgentException refused && NOT_FOUND_CODES.contains(refused.errorCode()))) {
+            if (!(e instanceof AgentException refused && refused.errorCode() == ErrorCode.TOKEN_NOT_FOUND)) {
                 return warnNotRevoked(invocation, cluster, e.getMessage());
             }
         }

@@ -2,10 +2,6 @@ package io.raftkv.ctl.feature.consul;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.ConsulSettings;
-import io.raftkv.ctl.base.client.AgentClient;
-import io.raftkv.ctl.base.client.ConsulAdminClient;
-import io.raftkv.ctl.base.cluster.ClusterStatus;
-import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
@@ -26,7 +22,7 @@ import picocli.CommandLine.Option;
             "Serve Consul's API for keys, sessions and transactions under /v1/.",
             "No restart is needed. The API cannot be disabled again, and enabling it prevents a downgrade to a"
                     + " version without the API. To rename the datacenter, repeat the command with --datacenter.",
-            "Exits with code 6 if a member is too old, or 9 if an operation holds the operation lease."
+            "Exits with code 9 if an operation holds the operation lease."
         },
         footer = {"raftkvctl consul enable --dry-run", "raftkvctl consul enable --datacenter east"})
 final class ConsulEnableCommand extends SetupCommand {
@@ -44,55 +40,28 @@ final class ConsulEnableCommand extends SetupCommand {
                     ExitCode.USAGE,
                     "--datacenter must have 1 to 64 lowercase letters, digits, - or _, not '" + datacenter + "'");
         }
-        ConsulAdminClient consul = new ConsulAdminClient(invocation.client());
-        Optional<String> current = consul.settings().map(ConsulSettings::datacenter);
+        Optional<String> current =
+                Optional.ofNullable(invocation.client().consulSettings().datacenter());
         String name = datacenter != null ? datacenter : current.orElse(ConsulSettings.DEFAULT_DATACENTER);
         CommandReport result = ConsulStatusCommand.report(new ConsulSettings(true, name));
         if (current.equals(Optional.of(name))) {
             invocation.info("nothing to change");
             return Change.none(invocation, result);
         }
-        if (current.isEmpty()) {
-            requireCurrentMembers(invocation);
-        }
+
         String cluster = invocation.context().name();
         Plan plan = current.map(old -> renamePlan(cluster, old, name)).orElseGet(() -> enablePlan(cluster, name));
         return Change.of(invocation, plan, Consent.IRREVERSIBLE, () -> {
-            consul.enable(name);
+            invocation.client().enableConsul(name);
             return result;
         });
-    }
-
-    /** Names the older members before the prompt. An older agent itself would report only an unknown path. */
-    private static void requireCurrentMembers(Invocation invocation) {
-        ClusterStatus status = invocation.clusterProbe().collect();
-        List<String> outdated = status.members().stream()
-                .filter(node -> node.isUp() && isOutdated(invocation.agentOf(status, node)))
-                .map(NodeStatus::id)
-                .toList();
-        if (!outdated.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    "the agent on " + String.join(", ", outdated) + " is too old for the Consul API",
-                    "upgrade every member first: raftkvctl runbook show upgrade");
-        }
-    }
-
-    private static boolean isOutdated(AgentClient agent) {
-        try {
-            return new ConsulAdminClient(agent).settings().isEmpty();
-        } catch (CtlException unavailable) {
-            return false; // the leader checks all members, including those that are down
-        }
     }
 
     private static Plan enablePlan(String cluster, String name) {
         return new Plan(
                 "Enable the Consul API in " + cluster,
                 List.of("serve /v1/ on every node's HTTP port, with datacenter " + name + "; no node is restarted"),
-                List.of(
-                        "NO ROLLBACK: this change is permanent and prevents a downgrade to version 1.1",
-                        "version 1.1 of the CLI cannot read later backups, so update it on the hosts that create them"));
+                List.of("NO ROLLBACK: the API cannot be disabled"));
     }
 
     private static Plan renamePlan(String cluster, String oldName, String name) {

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.consul;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.ConsulSettings;
-import io.raftkv.ctl.base.client.ConsulAdminClient;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -16,9 +15,7 @@ import picocli.CommandLine.Command;
 final class ConsulStatusCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) {
-        // A cluster with an older member cannot have enabled the API.
-        invocation.print(
-                report(new ConsulAdminClient(invocation.client()).settings().orElse(new ConsulSettings(false, null))));
+        invocation.print(report(invocation.client().consulSettings()));
         return ExitCode.OK;
     }
 

@@ -24,7 +24,7 @@ import java.util.SortedMap;
 /**
  * A cluster's members and host records, as its leader reports them.
  *
- * @param records empty if the caller is not an administrator or the leader is too old
+ * @param records empty if the caller is not an administrator
  * @param inUse the removed nodes' hosts that an unfinished operation still needs
  */
 record ClusterInventory(

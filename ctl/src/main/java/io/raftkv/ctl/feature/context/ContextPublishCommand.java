@@ -8,7 +8,6 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.SshDestination;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
-import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
@@ -65,7 +64,7 @@ final class ContextPublishCommand extends SetupCommand {
         }
         Plan plan = new Plan("Record the hosts of " + context.name(), steps, List.of());
         return Change.printing(invocation, plan.unless(steps.isEmpty()), Consent.ALWAYS, () -> {
-            changed.forEach((id, record) -> put(cluster, id, record));
+            changed.forEach(cluster.leader()::put);
             List<String> ids = List.copyOf(changed.keySet());
             invocation.print(CommandReport.of("HostsRecorded", new PublishResult(ids, skipped))
                     .line(
@@ -75,15 +74,6 @@ final class ContextPublishCommand extends SetupCommand {
                     .names(ids));
             return skipped.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
         });
-    }
-
-    private static void put(ClusterInventory cluster, String id, HostRecord record) {
-        if (!cluster.leader().put(id, record)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    "the agents are too old to store host records",
-                    "raftkvctl upgrade run --package FILE");
-        }
     }
 
     private static String describe(HostRecord record) {

@@ -3,12 +3,10 @@ package io.raftkv.ctl.feature.data;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.kv.RevisionsResponse;
 import io.raftkv.api.node.CompactResponse;
 import io.raftkv.api.node.RetainedFiles;
 import io.raftkv.ctl.base.client.BackupPositionClient;
 import io.raftkv.ctl.base.client.RevisionsClient;
-import io.raftkv.ctl.base.cluster.AgentVersions;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Plan;
@@ -29,7 +27,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -48,9 +45,6 @@ import picocli.CommandLine.Option;
         footer = {"raftkvctl compact", "raftkvctl compact --node node2"})
 public final class CompactCommand extends ChangeCommand {
     private static final Duration TIMEOUT = Duration.ofHours(6);
-
-    /** Older agents leave deleted values without reporting them, and delete the WAL that backups need. */
-    private static final String PURGING_VERSION = "1.4.0";
 
     @Option(names = "--node", paramLabel = "ID", description = "Compact only this node.")
     private String only;
@@ -107,35 +101,25 @@ public final class CompactCommand extends ChangeCommand {
             consequences.add("the revision history is emptied on every node: earlier revisions become unreadable,"
                     + " and watchers that are behind must list their keys again");
         }
-        List<String> older = nodes.stream()
-                .filter(node -> AgentVersions.isOlder(node.version(), PURGING_VERSION))
-                .map(NodeStatus::id)
-                .toList();
+
         List<String> lowOnDisk = nodes.stream()
                 .filter(NodeStatus::lacksDiskHeadroom)
                 .map(NodeStatus::id)
                 .toList();
-        List<String> dropping =
-                Stream.concat(older.stream(), lowOnDisk.stream()).distinct().toList();
-        if (dropping.size() < nodes.size()) {
+
+        if (lowOnDisk.size() < nodes.size()) {
             consequences.add("the WAL that incremental backups need is kept until their next backup"
-                    + (dropping.isEmpty() ? "" : ", except on " + String.join(", ", dropping)));
+                    + (lowOnDisk.isEmpty() ? "" : ", except on " + String.join(", ", lowOnDisk)));
         }
         if (!lowOnDisk.isEmpty()) {
             consequences.add("nodes that are low on disk space (" + String.join(", ", lowOnDisk)
                     + ") delete the WAL that incremental backups need");
-        }
-        if (!older.isEmpty()) {
-            consequences.add("agents before " + PURGING_VERSION + " (" + String.join(", ", older)
-                    + ") can leave deleted values behind, and delete the WAL that incremental backups need");
-        }
-        if (!dropping.isEmpty()) {
             consequences.addAll(recoveryGaps(
                     invocation,
                     status.nodes().stream()
                             .filter(NodeStatus::isMember)
                             .map(NodeStatus::id)
-                            .allMatch(dropping::contains)));
+                            .allMatch(lowOnDisk::contains)));
         }
         return new Plan(
                 "Compact " + invocation.context().name(),
@@ -147,10 +131,7 @@ public final class CompactCommand extends ChangeCommand {
 
     private static boolean mayHaveRevisionHistory(Invocation invocation) {
         try {
-            return new RevisionsClient(invocation.client())
-                    .status()
-                    .filter(RevisionsResponse::enabled)
-                    .isPresent();
+            return new RevisionsClient(invocation.client()).status().enabled();
         } catch (CtlException unavailable) {
             return true;
         }
@@ -161,8 +142,7 @@ public final class CompactCommand extends ChangeCommand {
         String gap = "a gap in the recovery window" + (allNodes ? "" : " unless another node still has their WAL");
         try {
             return new BackupPositionClient(invocation.client())
-                    .read().stream()
-                            .flatMap(response -> response.positions().stream())
+                    .read().positions().stream()
                             .map(backup -> backup.lagMs() == 0
                                     ? backup.position().name()
                                             + " has every change so far; changes made before its next backup can leave "
@@ -202,14 +182,7 @@ public final class CompactCommand extends ChangeCommand {
 
     /** Returns no warnings only if the node has confirmed that the deleted values are gone. */
     private static List<String> warnings(CompactResponse result) {
-        if (result.retained() != null) {
-            return result.retained().stream().map(RetainedFiles::describe).toList();
-        }
-        String unconfirmed = "deleted values may remain, because agents before " + PURGING_VERSION
-                + command(
-                        " do not purge every file; upgrade the node, then run: raftkvctl compact --node %s",
-                        result.nodeId());
-        return result.warning() == null ? List.of(unconfirmed) : List.of(result.warning(), unconfirmed);
+        return result.retained().stream().map(RetainedFiles::describe).toList();
     }
 
     private static CommandReport report(List<CompactResponse> compacted) {

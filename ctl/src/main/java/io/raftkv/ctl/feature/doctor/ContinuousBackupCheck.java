@@ -22,8 +22,7 @@ final class ContinuousBackupCheck {
     static List<DoctorFinding> of(AgentClient client) {
         try {
             return new BackupPositionClient(client)
-                    .read().stream()
-                            .flatMap(response -> response.positions().stream())
+                    .read().positions().stream()
                             .flatMap(status -> of(status).stream())
                             .toList();
         } catch (CtlException unavailable) {

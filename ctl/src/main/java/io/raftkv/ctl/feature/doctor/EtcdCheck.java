@@ -3,7 +3,6 @@ package io.raftkv.ctl.feature.doctor;
 import static io.raftkv.ctl.base.remedy.ActionKind.COMMAND;
 import static io.raftkv.ctl.base.remedy.ActionKind.ROLLING;
 
-import io.raftkv.api.kv.RevisionsResponse;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.RevisionsClient;
@@ -50,10 +49,7 @@ final class EtcdCheck {
             }
         }
         try {
-            if (new RevisionsClient(client)
-                    .status()
-                    .filter(RevisionsResponse::enabled)
-                    .isEmpty()) {
+            if (!new RevisionsClient(client).status().enabled()) {
                 findings.add(DoctorFinding.warning(
                         FindingCode.ETCD_WITHOUT_HISTORY,
                         null,

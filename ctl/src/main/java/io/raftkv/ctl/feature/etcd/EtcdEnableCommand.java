@@ -59,8 +59,7 @@ final class EtcdEnableCommand extends SetupCommand {
 
     @Option(
             names = "--nested-transactions",
-            description =
-                    "Enable nested transactions now, and not at their first use. Patroni needs them. This prevents a downgrade to version 1.4.")
+            description = "Enable nested transactions now, and not at their first use. Patroni needs them. ")
     private boolean nestedTransactions;
 
     @Override
@@ -76,7 +75,7 @@ final class EtcdEnableCommand extends SetupCommand {
         RevisionHistoryEnabler history = new RevisionHistoryEnabler(
                 new RevisionsClient(invocation.client()),
                 new RevisionSettings(null, null, revisionAbove, nestedTransactions ? true : null));
-        Optional<Plan> historyPlan = history.plan(invocation.context().name(), status, invocation::agentOf);
+        Optional<Plan> historyPlan = history.plan(status);
         List<EtcdNodeSetup> nodes =
                 new EtcdSetupPlanner(invocation, status).plan(Optional.ofNullable(port), authorities);
         List<EtcdNodeSetup> withoutCa =

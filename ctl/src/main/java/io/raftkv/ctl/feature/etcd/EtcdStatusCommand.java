@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.etcd;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.NodeView;
-import io.raftkv.api.kv.RevisionsResponse;
 import io.raftkv.ctl.base.client.RevisionsClient;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.Table;
@@ -28,10 +27,7 @@ final class EtcdStatusCommand extends CtlCommand {
     }
 
     static CommandReport report(Invocation invocation) {
-        boolean history = new RevisionsClient(invocation.client())
-                .status()
-                .filter(RevisionsResponse::enabled)
-                .isPresent();
+        boolean history = new RevisionsClient(invocation.client()).status().enabled();
         List<NodeView> members = invocation.client().nodes().nodes();
         List<String> endpoints =
                 members.stream().map(NodeView::etcd).filter(Objects::nonNull).toList();

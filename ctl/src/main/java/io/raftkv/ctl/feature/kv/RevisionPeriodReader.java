@@ -1,7 +1,6 @@
 package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.kv.RevisionsResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.RevisionsClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -26,7 +25,7 @@ record RevisionPeriodReader(Invocation invocation, KeySelection selection, Perio
             RevisionsClient history = new RevisionsClient(client);
             enabled = status.hasLeader()
                     && status.epoch() != null
-                    && history.status().filter(RevisionsResponse::enabled).isPresent();
+                    && history.status().enabled();
             if (!enabled) {
                 return Optional.empty();
             }

@@ -111,18 +111,7 @@ final class LockAcquirer {
     }
 
     private LockSession open() throws InterruptedException {
-        try {
-            return LockSession.open(nodes, lockTimeouts, holderInfo.sessionName(Instant.now()), timeout);
-        } catch (CtlException e) {
-            if (NodeFailureKind.ofIdempotent(e) != NodeFailureKind.NO_ROUTE) {
-                throw e;
-            }
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    "the agents are too old for locks: they run version 1.1 or older",
-                    "raftkvctl version; raftkvctl runbook show upgrade",
-                    e);
-        }
+        return LockSession.open(nodes, lockTimeouts, holderInfo.sessionName(Instant.now()), timeout);
     }
 
     private OptionalLong create() throws InterruptedException {

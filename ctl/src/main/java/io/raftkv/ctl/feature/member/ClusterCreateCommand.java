@@ -15,7 +15,6 @@ import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.InitialAccess;
-import io.raftkv.ctl.cli.InitialAccessCompletions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationConflicts;
 import io.raftkv.ctl.cli.OptionValueParser;
@@ -66,7 +65,6 @@ final class ClusterCreateCommand extends SetupCommand {
     @Option(
             names = "--access",
             paramLabel = "MODE",
-            completionCandidates = InitialAccessCompletions.class,
             description =
                     "Either 'secured' (default: TLS and authentication from the first start) or 'unsecured' (anyone on the"
                             + " network can read and write).")

@@ -10,14 +10,11 @@ import io.raftkv.ctl.base.cluster.RecordCheck;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.host.Host;
-import io.raftkv.ctl.base.host.HostException;
-import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.ClusterProvisioner;
-import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.ProvisioningRequest;
 import io.raftkv.ctl.cli.ProvisioningSteps;
@@ -272,9 +269,7 @@ public record HostClusterProvisioner(Invocation invocation) implements ClusterPr
             edits.add(new ConfigEdit("raft.join_addr", others));
         }
         if (request.secure()) {
-            if (bootstrap) {
-                requireSecuritySupport(agentInstallation, mark);
-            }
+
             NodeCertificateProvisioner certificates = invocation.certificates(request.context());
             edits.addAll(SecurityMode.UNSECURED.editsTo(
                     SecurityMode.SECURED,
@@ -301,18 +296,5 @@ public record HostClusterProvisioner(Invocation invocation) implements ClusterPr
                         null,
                         template.map(ConfigTemplate::file).orElse(null),
                         edits));
-    }
-
-    private static void requireSecuritySupport(AgentInstaller agentInstallation, String mark) {
-        try {
-            InitialAccess.requireSecurable(
-                    agentInstallation.inspect(mark).program(), "use a newer package or --access unsecured");
-        } catch (CtlException e) {
-            if (e instanceof HostException failed && failed.problem() == HostProblem.HOST_COMMAND_FAILED) {
-                return; // Java is missing and will be installed with the package
-            }
-            agentInstallation.prune();
-            throw e;
-        }
     }
 }

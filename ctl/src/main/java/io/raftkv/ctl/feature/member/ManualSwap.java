@@ -2,9 +2,7 @@ package io.raftkv.ctl.feature.member;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -27,7 +25,7 @@ record ManualSwap(Invocation invocation, String spare, String voter) {
             return Change.none(invocation, result);
         }
         return Change.of(invocation, plan(status), Consent.ALWAYS, () -> {
-            begin();
+            invocation.changeMembers("promote " + spare, leader -> leader.promote(spare, voter));
             awaitEnd();
             return result;
         });
@@ -65,21 +63,6 @@ record ManualSwap(Invocation invocation, String spare, String voter) {
                 .or(() -> meanwhile)
                 .ifPresent(consequences::add);
         return new Plan("Swap " + voter + " with " + spare + " in " + status.name(), steps, consequences);
-    }
-
-    private void begin() {
-        try {
-            invocation.changeMembers("promote " + spare, leader -> leader.promote(spare, voter));
-        } catch (AgentException e) {
-            // Earlier versions reject the request's additional field.
-            throw e.errorCode() == ErrorCode.BAD_REQUEST
-                    ? new CtlException(
-                            ExitCode.REFUSED,
-                            "--instead-of needs agents of version 1.6",
-                            "raftkvctl runbook show upgrade",
-                            e)
-                    : e;
-        }
     }
 
     private void awaitEnd() {

@@ -7,7 +7,6 @@ import io.raftkv.api.cluster.RemovedNode;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Endpoint;
-import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -79,7 +78,7 @@ record OldDataCheck(Invocation invocation, String id) {
                     && agent.cluster()
                             .filter(tag -> tag.clusterId().equals(status.clusterId()))
                             .isPresent()
-                    && (removed || LegacyMessageParser.problems(health).stream().anyMatch(RejoinAdvice::isNeeded));
+                    && (removed || health.problems().stream().anyMatch(RejoinAdvice::isNeeded));
         } catch (CtlException stoppedOrWaitingToJoin) {
             return false;
         }

@@ -11,11 +11,9 @@ import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.GlobalOptions;
-import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.credentials.JwtSecretProvisioner;
 import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
-import io.raftkv.util.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,21 +120,6 @@ final class SecureBootstrapSteps {
         }
 
         /** Checks the installed package if it could not be checked earlier because the host had no Java. */
-        @Override
-        public void requireReady() {
-            if (joiningNode.instance() == null) {
-                InitialAccess.requireSecurable(
-                        invocation
-                                .hosts()
-                                .service(node)
-                                .software()
-                                .inspect(joiningNode.outfit().mark())
-                                .program(),
-                        ShellCommand.command(
-                                "raftkvctl op abort %s; then use a newer package or --access unsecured", operation));
-            }
-        }
-
         @Override
         public void execute(ProgressListener listener) {
             host().require(command("certificate-set-aside.sh", "set the previous certificates aside"));

@@ -17,13 +17,9 @@ enum LogFilterLevel {
     LIB;
 
     private static final Pattern TEXT = Pattern.compile(
-            "\\d\\d:\\d\\d\\.\\d{3}(?:Z|[+-]\\d\\d:\\d\\d) (?<level>ERROR|WARN|INFO|DEBUG|TRACE|LIB) +(?<logger>\\S+)");
+            "\\d\\d:\\d\\d\\.\\d{3}(?:Z|[+-]\\d\\d:\\d\\d) (?<level>ERROR|WARN|INFO|DEBUG|TRACE|LIB) +\\S");
     private static final Pattern JSON =
             Pattern.compile("\"level\":\"(?<level>ERROR|WARN|INFO|DEBUG|TRACE)\",\"logger\":\"(?<logger>[^\"]*)");
-
-    /** The noisiest library loggers, whose lines agents before 1.2 log as warnings. */
-    private static final Pattern LIBRARY = Pattern.compile(
-            "log|BoltRaftRpcFactory|LocalSnapshotStorage|AbstractClientService|Replicator|ReplicatorGroupImpl|NodeImpl|ThreadId");
 
     static LogFilterLevel parse(String name) {
         return switch (name.strip().toLowerCase(Locale.ROOT)) {
@@ -48,8 +44,6 @@ enum LogFilterLevel {
         if (json.find() && (!isText || json.start() < text.start())) {
             return Optional.of(json.group("logger").startsWith("io.raftkv") ? parse(json.group("level")) : LIB);
         }
-        return isText
-                ? Optional.of(LIBRARY.matcher(text.group("logger")).matches() ? LIB : parse(text.group("level")))
-                : Optional.empty();
+        return isText ? Optional.of(parse(text.group("level"))) : Optional.empty();
     }
 }

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.playground;
 
 import io.raftkv.api.cluster.ConsulSettings;
 import io.raftkv.ctl.base.client.AgentClient;
-import io.raftkv.ctl.base.client.ConsulAdminClient;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.cli.GlobalOptions;
@@ -23,11 +22,10 @@ record PlaygroundConsulAccess(String address, String datacenter, String caFile, 
         // A token in the environment belongs to another cluster, so only the context's token is used.
         try (AgentClient client =
                 AgentClient.of(context, context.tokenFile().map(GlobalOptions::readToken), invocation.timeout())) {
-            ConsulAdminClient consul = new ConsulAdminClient(client);
-            ConsulSettings settings = consul.settings().orElseThrow();
+            ConsulSettings settings = client.consulSettings();
             String datacenter = settings.enabled() ? settings.datacenter() : ConsulSettings.DEFAULT_DATACENTER;
             if (!settings.enabled()) {
-                consul.enable(datacenter);
+                client.enableConsul(datacenter);
             }
             return new PlaygroundConsulAccess(
                     context.endpoints().stream()

@@ -9,7 +9,6 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.InitialAccess;
-import io.raftkv.ctl.cli.InitialAccessCompletions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
@@ -55,7 +54,6 @@ final class PlaygroundStartCommand extends CtlCommand {
     @Option(
             names = "--access",
             paramLabel = "MODE",
-            completionCandidates = InitialAccessCompletions.class,
             description = "Access mode of a new playground: 'secured' (TLS and authentication) or 'unsecured'"
                     + " (default: 'unsecured').")
     private InitialAccess access;

@@ -26,7 +26,6 @@ import io.raftkv.ctl.cli.ChangeCommand;
 import io.raftkv.ctl.cli.ClusterProvisioner;
 import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.InitialAccess;
-import io.raftkv.ctl.cli.InitialAccessCompletions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationConflicts;
 import io.raftkv.ctl.cli.OperationRunner;
@@ -117,7 +116,6 @@ final class RecoverClusterCommand extends ChangeCommand {
     @Option(
             names = "--access",
             paramLabel = "MODE",
-            completionCandidates = InitialAccessCompletions.class,
             description = "Either 'secured' (default) or 'unsecured'. Required with an unsecured cluster's kit.")
     private InitialAccess access;
 

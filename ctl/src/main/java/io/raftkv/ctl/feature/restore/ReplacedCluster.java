@@ -8,7 +8,6 @@ import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandFormatException;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.RangeOperation;
-import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -45,6 +44,9 @@ import java.util.stream.Collectors;
  *     by the context
  */
 record ReplacedCluster(List<String> notes, Optional<String> other) {
+    /** A cluster writes this format or a later one once it has used a TTL or a session. */
+    private static final int TTL_COMMAND_FORMAT = 2;
+
     ReplacedCluster {
         notes = List.copyOf(notes);
     }
@@ -83,7 +85,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                     .filter(NodeStatus::isUp)
                     .findFirst()
                     .map(node -> invocation.client().at(node.http()).version())
-                    .map(LegacyMessageParser::hasUsedTtl)
+                    .map(agent -> agent.formats().getOrDefault("command", 0) >= TTL_COMMAND_FORMAT)
                     .orElse(true);
         } catch (CtlException unreachable) {
             return true; // locks cannot be ruled out

@@ -189,8 +189,8 @@ final class RestoreKeysCommand extends ChangeCommand {
     }
 
     /**
-     * Selects the backups again. Agents before 1.3.0 do not record when a backup was current. If nothing was written
-     * after the target time, their latest state is the requested state.
+     * Selects the backups again. If the new backup has no later time either, nothing was written after the target
+     * time, so its latest state is the requested state.
      */
     private RestoreSelection selectionAfterBackup(Invocation invocation, Optional<String> liveClusterId)
             throws IOException {

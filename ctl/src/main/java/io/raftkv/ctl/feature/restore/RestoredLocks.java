@@ -36,9 +36,7 @@ record RestoredLocks(List<RestoredLock> locks, Optional<String> incomplete) {
             boolean complete = collect(client.withTimeout(client.timeout()), locks);
             return new RestoredLocks(locks, complete ? Optional.empty() : Optional.of("too many to list"));
         } catch (CtlException e) {
-            return hasCode(e, ErrorCode.UNKNOWN_PATH) || hasCode(e, ErrorCode.NOT_SUPPORTED)
-                    ? NONE
-                    : new RestoredLocks(locks, Optional.of(e.getMessage()));
+            return hasCode(e, ErrorCode.NOT_SUPPORTED) ? NONE : new RestoredLocks(locks, Optional.of(e.getMessage()));
         }
     }
 

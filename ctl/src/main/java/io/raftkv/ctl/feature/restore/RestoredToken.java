@@ -1,10 +1,8 @@
 package io.raftkv.ctl.feature.restore;
 
-import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
 import io.raftkv.api.access.Grant;
 import io.raftkv.ctl.base.client.AgentClient;
-import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.output.CommandReport;
 import java.util.Comparator;
 import java.util.List;
@@ -15,20 +13,13 @@ record RestoredToken(String name, List<Grant> grants, boolean revoked) {
     static final Comparator<RestoredToken> ADMINS_FIRST =
             Comparator.comparing((RestoredToken token) -> !token.grantsAdmin()).thenComparing(RestoredToken::name);
 
-    /** Lists the cluster's tokens, administrators first. Agents that are too old to store tokens have none. */
+    /** Lists the cluster's tokens, administrators first.  */
     static List<RestoredToken> list(AgentClient client) {
-        try {
-            // A copy of the client has not seen the previous epoch, so it accepts responses from the new one.
-            return client.withTimeout(client.timeout()).tokens(false).tokens().stream()
-                    .map(token -> new RestoredToken(token.name(), token.grants(), false))
-                    .sorted(ADMINS_FIRST)
-                    .toList();
-        } catch (AgentException e) {
-            if (e.errorCode() != ErrorCode.UNKNOWN_PATH) {
-                throw e;
-            }
-            return List.of();
-        }
+        // A copy of the client has not seen the previous epoch, so it accepts responses from the new one.
+        return client.withTimeout(client.timeout()).tokens(false).tokens().stream()
+                .map(token -> new RestoredToken(token.name(), token.grants(), false))
+                .sorted(ADMINS_FIRST)
+                .toList();
     }
 
     boolean grantsAdmin() {

@@ -9,7 +9,6 @@ import io.raftkv.api.node.HealthResponse;
 import io.raftkv.api.node.StatsResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Deadline;
-import io.raftkv.ctl.base.client.LegacyMessageParser;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.EpochConflict;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -326,13 +325,11 @@ final class SurvivorProbe {
                         .toList();
             }
             HealthResponse reportedHealth = agent.health();
-            deleted = LegacyMessageParser.problems(reportedHealth).stream()
-                    .map(HealthProblem::code)
-                    .anyMatch(FILES_GONE::contains);
-            // An agent before 1.6 does not report the epoch, which is then read from its files.
-            long lowerBound = epoch + 1;
-            higherEpoch = EpochConflict.reportIn(LegacyMessageParser.problems(reportedHealth))
-                    .map(report -> Long.parseLong(report.details().getOrDefault("epoch", Long.toString(lowerBound))))
+            deleted =
+                    reportedHealth.problems().stream().map(HealthProblem::code).anyMatch(FILES_GONE::contains);
+
+            higherEpoch = EpochConflict.reportIn(reportedHealth.problems())
+                    .map(report -> Long.parseLong(report.details().getOrDefault("epoch", "0")))
                     .orElse(0L);
             fenceReason =
                     keptEpoch.isPresent() && higherEpoch > 0 ? Optional.empty() : fenceReason(reportedHealth, stats);
@@ -359,7 +356,7 @@ final class SurvivorProbe {
         boolean votes = !Boolean.FALSE.equals(health.votes());
         return votes || stats.raft().state().equals(LEARNER)
                 ? Optional.empty()
-                : Optional.of(LegacyMessageParser.problems(health).stream()
+                : Optional.of(health.problems().stream()
                         .findFirst()
                         .map(HealthProblem::message)
                         .orElse("it does not vote"));

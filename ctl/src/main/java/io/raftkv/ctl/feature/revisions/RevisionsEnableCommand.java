@@ -26,9 +26,8 @@ import picocli.CommandLine.Option;
         name = "enable",
         description = {
             "Keep overwritten and deleted values for a limited time.",
-            "No restart is needed. The history cannot be disabled again, and enabling it prevents a downgrade to"
-                    + " version 1.2. To change a limit, repeat the command with that option.",
-            "Exits with code 6 if a member is too old, or 9 if an operation holds the operation lease."
+            "No restart is needed. The history cannot be disabled again. To change a limit, repeat the command with that option.",
+            "Exits with code 9 if an operation holds the operation lease."
         },
         footer = {"raftkvctl revisions enable --dry-run", "raftkvctl revisions enable --max-age 24h --max-size 4GiB"})
 final class RevisionsEnableCommand extends SetupCommand {
@@ -55,8 +54,7 @@ final class RevisionsEnableCommand extends SetupCommand {
         RevisionSettings settings = settings();
         RevisionsClient client = new RevisionsClient(invocation.client());
         RevisionHistoryEnabler enabler = new RevisionHistoryEnabler(client, settings);
-        Optional<Plan> plan = enabler.plan(
-                invocation.context().name(), invocation.clusterProbe().collect(), invocation::agentOf);
+        Optional<Plan> plan = enabler.plan(invocation.clusterProbe().collect());
         if (plan.isEmpty()) {
             invocation.info("nothing to change");
             return Change.none(invocation, RevisionsStatusCommand.report(client));

@@ -9,7 +9,6 @@ import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import java.time.Duration;
-import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** Implements {@code raftkvctl revisions status}. */
@@ -27,10 +26,7 @@ final class RevisionsStatusCommand extends CtlCommand {
     }
 
     static CommandReport report(RevisionsClient client) {
-        return client.status()
-                .map(RevisionsStatusCommand::report)
-                .orElseGet(() -> CommandReport.of(KIND, Map.of("enabled", false))
-                        .line("the revision history is disabled; it needs version 1.3 on every member"));
+        return report(client.status());
     }
 
     private static CommandReport report(RevisionsResponse history) {

@@ -4,8 +4,6 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,22 +14,6 @@ final class RunbookPages {
             Pattern.compile("(?m)^- \\[(?<purpose>[^]]+)]\\((?<name>[\\w-]+)\\.md\\)");
 
     private static final Pattern ALERT_ROW = Pattern.compile("(?m)^\\| \\[(?<name>\\w+)].* \\| (?<severity>P\\d) \\|$");
-
-    /** Maps the page names of earlier releases, which alerts and scripts may still use, to the current names. */
-    private static final Map<String, String> RENAMED = Map.ofEntries(
-            Map.entry("p1", "incident"),
-            Map.entry("p2", "incident"),
-            Map.entry("p3", "incident"),
-            Map.entry("p4", "incident"),
-            Map.entry("unusual", "anomalies"),
-            Map.entry("rehearse", "playground"),
-            Map.entry("configure", "config-apply"),
-            Map.entry("configuration", "config-apply"),
-            Map.entry("speed", "benchmark"),
-            Map.entry("config-diff", "config-apply"),
-            Map.entry("lease", "interrupted"),
-            Map.entry("leader-transfer", "restart"),
-            Map.entry("restore-keys", "undo"));
 
     private RunbookPages() {}
 
@@ -55,8 +37,8 @@ final class RunbookPages {
      * @param name the case-insensitive name, with optional directories and {@code .md} suffix
      */
     static RunbookPage find(String name) {
-        String typed = name.replaceFirst(".*/", "").replaceFirst("\\.md$", "");
-        String wanted = RENAMED.getOrDefault(typed.toLowerCase(Locale.ROOT), typed);
+        String wanted = name.replaceFirst(".*/", "").replaceFirst("\\.md$", "");
+
         return all().stream()
                 .filter(page -> page.name().equalsIgnoreCase(wanted))
                 .findFirst()

@@ -126,18 +126,7 @@ final class CaRotationPlanner {
 
     private Function<String, Optional<String>> activeSettings(TlsDirectory tlsDirectory) {
         AgentClient agent = invocation.client().at(tlsDirectory.node().http());
-        try {
-            agent.access();
-        } catch (CtlException e) {
-            if (CertificateReloadCheck.isUnsupportedByAgent(e)) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
-                        tlsDirectory.node().id() + " runs a version that reads certificates only when it starts",
-                        "upgrade it first: raftkvctl runbook show upgrade",
-                        e);
-            }
-            throw e;
-        }
+        agent.access(); // The steps need this route to confirm each reload.
         return agent.config()::value;
     }
 

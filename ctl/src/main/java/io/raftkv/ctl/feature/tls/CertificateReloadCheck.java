@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.tls;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.CertificateInUse;
 import io.raftkv.ctl.base.client.AgentClient;
@@ -154,11 +153,6 @@ final class CertificateReloadCheck {
                 .orElse("it has not read the file yet. See: raftkvctl tls show");
     }
 
-    /** Returns whether the error comes from version 1.0 or 1.1, which do not support the request. */
-    static boolean isUnsupportedByAgent(CtlException e) {
-        return e instanceof AgentException error && error.errorCode() == ErrorCode.UNKNOWN_PATH;
-    }
-
     /**
      * Classifies a failed request. An agent with an expired certificate becomes reachable again as soon as it loads the
      * new one.
@@ -170,12 +164,7 @@ final class CertificateReloadCheck {
                             + command(" raftkvctl login --host %s; then: raftkvctl tls show", id),
                     true);
         }
-        if (isUnsupportedByAgent(e)) {
-            return new ReloadProblem(
-                    id + " runs a version that reads its new certificate only when it starts: "
-                            + command("raftkvctl node restart %s", id),
-                    true);
-        }
+
         return new ReloadProblem(
                 id + " has a new certificate, but has not confirmed that it is in use (" + e.getMessage()
                         + command("). If the node is down: raftkvctl node start %s", id),

@@ -88,7 +88,7 @@ final class TlsShowCommand extends CtlCommand {
         try {
             return new NodeCertificates(id, "agent", agent.access().certificates(), null);
         } catch (CtlException e) {
-            problem = CertificateReloadCheck.isUnsupportedByAgent(e) ? "its version is too old" : e.getMessage();
+            problem = e.getMessage();
         }
         Optional<NodeEntry> entry = invocation.context().node(id);
         try {

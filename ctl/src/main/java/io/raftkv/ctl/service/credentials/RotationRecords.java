@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** Reads and writes the cluster records {@code rotation/NAME}, whose timestamps show when each secret last changed. */
 public record RotationRecords(AgentClient client) {
@@ -36,8 +35,7 @@ public record RotationRecords(AgentClient client) {
 
     /** Returns the time of each secret's last recorded rotation, on the leader's clock. */
     public Map<RotatedSecret, Instant> lastRotations() {
-        Map<String, ClusterRecord<Object>> records =
-                new RecordClient(client).list(PREFIX, Object.class).orElseGet(TreeMap::new);
+        Map<String, ClusterRecord<Object>> records = new RecordClient(client).list(PREFIX, Object.class);
         Map<RotatedSecret, Instant> times = new EnumMap<>(RotatedSecret.class);
         for (RotatedSecret secret : RotatedSecret.values()) {
             Optional.ofNullable(records.get(secret.recordName()))

@@ -14,8 +14,7 @@ public record FormerHostClient(AgentClient client) {
     /** Returns the valid records, because any client can write the records of an unsecured cluster. */
     public List<FormerHost> list() {
         return new RecordClient(client)
-                .list(PREFIX, FormerHost.class).stream()
-                        .flatMap(records -> records.values().stream())
+                .list(PREFIX, FormerHost.class).values().stream()
                         .map(ClusterRecord::value)
                         .filter(host -> host.http() != null
                                 && !host.http().isBlank()

@@ -2,6 +2,7 @@ package io.raftkv.ctl.service.history;
 
 import io.raftkv.api.access.AuditEntry;
 import io.raftkv.api.event.EventLogGap;
+import io.raftkv.api.event.EventLogResponse;
 import io.raftkv.api.event.EventRecord;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.ctl.base.client.AgentClient;
@@ -43,9 +44,8 @@ public record ClusterEventLog(List<EventRecord> records, List<EventLogGap> limit
 
     public static ClusterEventLog read(AgentClient agent, Instant since) {
         try {
-            return agent.events(since)
-                    .map(response -> new ClusterEventLog(response.records(), response.gaps(), Optional.empty()))
-                    .orElse(EMPTY);
+            EventLogResponse response = agent.events(since);
+            return new ClusterEventLog(response.records(), response.gaps(), Optional.empty());
         } catch (CtlException e) {
             return new ClusterEventLog(List.of(), List.of(), Optional.of(e.getMessage()));
         }

@@ -25,10 +25,11 @@ public record KitStatus(KitState state, String description) {
             if (!caller.isAnybody() && !caller.isAdministrator()) {
                 return new KitStatus(KitState.UNKNOWN, "only an administrator can check the recovery kit");
             }
-            return new RecordClient(client)
-                    .list(KitRecord.NAME, KitRecord.class)
-                    .map(records -> of(client, records.get("")))
-                    .orElse(new KitStatus(KitState.UNKNOWN, "the agents are too old to record a recovery kit"));
+            return of(
+                    client,
+                    new RecordClient(client)
+                            .list(KitRecord.NAME, KitRecord.class)
+                            .get(""));
         } catch (CtlException e) {
             return new KitStatus(KitState.UNKNOWN, "cannot read the recovery kit's record: " + e.getMessage());
         }

@@ -68,9 +68,9 @@ public record KitWriter(ContextStore store, Context context, ConnectedCluster cl
                 .lastRotations()
                 .forEach((secret, time) -> rotationTimes.put(secret.name(), time.toEpochMilli()));
         List<KitRepository> keys = repositories(repositories);
-        new RecordClient(cluster.client())
-                .list("rotation/", JsonNode.class)
-                .map(records -> records.get("backup-key"))
+        Optional.ofNullable(new RecordClient(cluster.client())
+                        .list("rotation/", JsonNode.class)
+                        .get("backup-key"))
                 .map(record -> record.value().path("key_id").textValue())
                 .ifPresent(id -> requireKey(keys, id));
 

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.service.revisions;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.kv.RevisionSettings;
 import io.raftkv.api.kv.RevisionsResponse;
 import io.raftkv.ctl.base.client.AgentClient;
@@ -8,7 +7,6 @@ import io.raftkv.ctl.base.client.RevisionsClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Plan;
-import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
 import java.time.Duration;
@@ -16,8 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiFunction;
-import java.util.function.Predicate;
 
 /** Plans and performs the change that enables the revision history or sets its limits. */
 public record RevisionHistoryEnabler(RevisionsClient client, RevisionSettings requested) {
@@ -31,21 +27,11 @@ public record RevisionHistoryEnabler(RevisionsClient client, RevisionSettings re
 
     /**
      * Returns the plan, or empty if there is nothing to change.
-     *
-     * @param cluster the cluster's name, for the title
-     * @throws CtlException if a running member is too old
      */
-    public Optional<Plan> plan(
-            String cluster, ClusterStatus status, BiFunction<ClusterStatus, NodeStatus, AgentClient> agentOf) {
-        Optional<RevisionsResponse> current = client.status();
-        Optional<RevisionsResponse> enabled = current.filter(RevisionsResponse::enabled);
-        boolean addsNesting = Boolean.TRUE.equals(requested.nestedTransactions())
-                && !current.map(RevisionsResponse::nestedTransactions).orElse(false);
-        if (addsNesting) {
-            requireSupport("nested transactions", history -> history.nestedTransactions() != null, status, agentOf);
-        } else if (enabled.isEmpty()) {
-            requireSupport("the revision history", history -> true, status, agentOf);
-        }
+    public Optional<Plan> plan(ClusterStatus status) {
+        String cluster = status.name();
+        RevisionsResponse current = client.status();
+        Optional<RevisionsResponse> enabled = Optional.of(current).filter(RevisionsResponse::enabled);
         Plan plan = enabled.map(history -> limitsPlan(cluster, history)).orElseGet(() -> enablePlan(cluster));
         long maxBytesBefore = enabled.map(RevisionsResponse::maxBytes).orElse(0L);
         long maxBytes = Objects.requireNonNullElse(
@@ -55,18 +41,13 @@ public record RevisionHistoryEnabler(RevisionsClient client, RevisionSettings re
                     plan, maxBytes - enabled.map(RevisionsResponse::bytes).orElse(0L), status);
         }
         Long above = requested.revisionAbove();
-        if (above != null && above >= current.map(RevisionsResponse::revision).orElse(0L)) {
+        if (above != null && above >= current.revision()) {
             String step =
                     "permanently raise the revision above " + above + ", which makes all earlier revisions unreadable";
             plan = plan.withLastStep(step, step);
         }
-        if (addsNesting) {
-            plan = plan.followedBy(
-                    new Plan(
-                            plan.title(),
-                            List.of("enable nested transactions"),
-                            List.of(
-                                    "NO ROLLBACK: nested transactions prevent a downgrade to version 1.4, whose CLI cannot read later backups")));
+        if (Boolean.TRUE.equals(requested.nestedTransactions()) && !current.nestedTransactions()) {
+            plan = plan.withLastStep("enable nested transactions", "enable nested transactions");
         }
         return plan.steps().isEmpty() ? Optional.empty() : Optional.of(plan);
     }
@@ -87,8 +68,7 @@ public record RevisionHistoryEnabler(RevisionsClient client, RevisionSettings re
                                 Objects.requireNonNullElse(requested.maxBytes(), RevisionSettings.DEFAULT_MAX_BYTES))
                         + " of them on each node"),
                 List.of(
-                        "NO ROLLBACK: the revision history cannot be disabled, and prevents a downgrade to version 1.2",
-                        "version 1.2 of the CLI cannot read later backups, so update it on the hosts that create them",
+                        "NO ROLLBACK: the revision history cannot be disabled",
                         "deleted and overwritten secrets stay readable until they are pruned; raftkvctl compact purges them",
                         "a put through the native API then keeps the key's CreateIndex in the Consul API"));
     }
@@ -132,31 +112,5 @@ public record RevisionHistoryEnabler(RevisionsClient client, RevisionSettings re
 
     private static String age(long millis) {
         return HumanDuration.format(Duration.ofMillis(millis));
-    }
-
-    /** Names the older members before the prompt. An older agent itself would report only an unknown path. */
-    private static void requireSupport(
-            String feature,
-            Predicate<RevisionsResponse> isSupported,
-            ClusterStatus status,
-            BiFunction<ClusterStatus, NodeStatus, AgentClient> agentOf) {
-        List<String> outdated = status.members().stream()
-                .filter(node -> node.isUp() && isOutdated(agentOf.apply(status, node), isSupported))
-                .map(NodeStatus::id)
-                .toList();
-        if (!outdated.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    "the agent on " + String.join(", ", outdated) + " is too old for " + feature,
-                    "upgrade every member first: raftkvctl runbook show upgrade");
-        }
-    }
-
-    private static boolean isOutdated(AgentClient agent, Predicate<RevisionsResponse> isSupported) {
-        try {
-            return new RevisionsClient(agent).status().filter(isSupported).isEmpty();
-        } catch (CtlException unavailable) {
-            return false; // the leader checks all members, including those that are down
-        }
     }
 }

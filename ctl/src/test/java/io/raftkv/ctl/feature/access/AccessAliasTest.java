@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AccessAliasTest {
     /** The context does not exist, so the command fails before it contacts a node. */
     @ParameterizedTest
-    @ValueSource(strings = {"access enable", "access close", "access open", "auth disable"})
+    @ValueSource(strings = {"access enable", "auth enable", "access disable", "auth disable"})
     void shouldAuditTheCommandAsItWasTyped(String typed, @TempDir Path home) {
         CtlRun.Setup setup = CtlRun.with(home);
 

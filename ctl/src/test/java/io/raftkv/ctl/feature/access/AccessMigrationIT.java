@@ -120,16 +120,16 @@ final class AccessMigrationIT {
                 Await.that(
                         "all clients use TLS and a token",
                         Duration.ofMinutes(1),
-                        () -> cli.ctl("access", "close", "--quiet-for", "2s", "--dry-run")
+                        () -> cli.ctl("access", "enable", "--quiet-for", "2s", "--dry-run")
                                         .code()
                                 == ExitCode.OK);
-                runWithKillsAndResume(1, "access", "close", "--quiet-for", "2s");
+                runWithKillsAndResume(1, "access", "enable", "--quiet-for", "2s");
                 assertUnauthenticatedClientsAreRejected(plain);
                 for (int change = 0; change < Campaign.scaled(0, 1); change++) {
                     rotateSecretAndVerify();
                     rotateCertificatesAndCaAndVerify(ca);
                 }
-                runWithKillsAndResume(1, "access", "open", "--halfway");
+                runWithKillsAndResume(1, "access", "disable", "--halfway");
             });
 
             token = Optional.empty();
@@ -161,13 +161,13 @@ final class AccessMigrationIT {
         Path context = home.resolve("config/raftkvctl/config.yaml");
         Path colleagueContexts = Files.copy(context, secrets.resolve("contexts.yaml"));
 
-        CtlRun first = cli.ctl("access", "close", "--confirm", "playground");
+        CtlRun first = cli.ctl("access", "enable", "--confirm", "playground");
 
         assertThat(first.code()).as(first.err()).isEqualTo(ExitCode.PARTIAL);
         assertThat(first.out()).contains("raftkvctl access rotate");
         assertThat(Http.send("GET", url + "/keys/a", null).status()).isEqualTo(401);
 
-        cli.succeed("access", "close", "--anyway", "--confirm", "playground");
+        cli.succeed("access", "enable", "--anyway", "--confirm", "playground");
         String colleague = "--config=" + colleagueContexts;
         assertThat(cli.ctl("kv", "put", "a", "1", colleague).err())
                 .contains("accepts only HTTPS", "raftkvctl login --host");
@@ -187,7 +187,7 @@ final class AccessMigrationIT {
     }
 
     private void assertInsecureClientsBlockMigration() {
-        CtlRun again = cli.ctl("access", "close", "--quiet-for", "2s");
+        CtlRun again = cli.ctl("access", "enable", "--quiet-for", "2s");
 
         assertThat(again.code()).as(again.err()).isEqualTo(ExitCode.PARTIAL);
         assertThat(again.out())

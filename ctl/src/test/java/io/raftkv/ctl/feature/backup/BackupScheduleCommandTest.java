@@ -437,12 +437,12 @@ final class BackupScheduleCommandTest {
     }
 
     @Test
-    void shouldFallBackToOperatorTokenAndWarnWhenBackupTokensAreUnsupported() throws Exception {
+    void shouldFallBackToOperatorTokenAndWarnWhenItsRoleIsUnknown() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(1)) {
             FakeAgent agent = cluster.node(1);
             Path token = Files.writeString(home.resolve("token"), "opens-it");
             run("context", "add", "prod", "--replace", "--endpoints", agent.url(), "--token-file", token + "");
-            agent.failNext(ErrorCode.UNKNOWN_PATH);
+            agent.failNext(ErrorCode.INTERNAL);
 
             CtlRun plan = run(
                     "backup",
@@ -456,7 +456,7 @@ final class BackupScheduleCommandTest {
 
             assertThat(plan.code()).as(plan.err()).isEqualTo(ExitCode.OK);
             assertThat(plan.out()).doesNotContain("token");
-            assertThat(plan.err()).contains("the schedule uses your token", "version 1.0 and 1.1");
+            assertThat(plan.err()).contains("the schedule uses your token");
         }
     }
 

@@ -99,7 +99,7 @@ final class FollowedPlayground implements AutoCloseable {
         AtomicLong index = new AtomicLong();
         try (AgentClient client = connect()) {
             Await.that("the cluster has a leader", KillableCtl.STEP_MAX, () -> {
-                index.set(new BackupPositionClient(client).read().orElseThrow().appliedIndex());
+                index.set(new BackupPositionClient(client).read().appliedIndex());
                 return true;
             });
         }

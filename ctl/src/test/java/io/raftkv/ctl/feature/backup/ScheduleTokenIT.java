@@ -43,7 +43,7 @@ final class ScheduleTokenIT {
     @Test
     void shouldUseDedicatedTokenAndRevokeItWithSchedule() throws Exception {
         ctl = new KillableCtl(home, new Random());
-        ctl.succeed("playground", "start", "--nodes", "1", "--access", "closed");
+        ctl.succeed("playground", "start", "--nodes", "1", "--access", "secured");
         ctl.succeed("kv", "put", "a", "1");
         ctl.succeed("repo", "init", home.resolve("repo").toString(), "--name", "main");
         assertThat(ctl.succeed("backup", "create", "--no-overlap", "--quiet").err())

@@ -29,24 +29,13 @@ final class ConsulEnableCommandTest {
     }
 
     @Test
-    void shouldWarnOfDowngradeAndChangeNothingUntilConfirmed() {
-        assertThat(run("consul", "enable", "--dry-run").out()).contains("prevents a downgrade", "datacenter dc1");
+    void shouldWarnThatItIsPermanentAndChangeNothingUntilConfirmed() {
+        assertThat(run("consul", "enable", "--dry-run").out()).contains("cannot be disabled", "datacenter dc1");
         assertThat(run("consul", "enable").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
         assertThat(cluster.node(1).requests()).doesNotContain("PUT /admin/consul");
 
-        assertThat(run("consul", "enable", "--yes").err()).contains("prevents a downgrade");
+        assertThat(run("consul", "enable", "--yes").err()).contains("cannot be disabled");
         assertThat(cluster.node(1).requests()).containsOnlyOnce("PUT /admin/consul");
-    }
-
-    @Test
-    void shouldNameOlderMembersEvenInDryRun() {
-        cluster.withoutTtl(); // simulates version 1.1
-
-        CtlRun refused = run("consul", "enable", "--dry-run");
-
-        assertThat(refused.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(refused.err()).contains("node1, node2 is too old");
-        assertThat(run("consul", "status").out()).contains("is disabled");
     }
 
     private CtlRun run(String... line) {

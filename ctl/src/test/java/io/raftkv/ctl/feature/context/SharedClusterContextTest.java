@@ -304,16 +304,6 @@ final class SharedClusterContextTest {
     }
 
     @Test
-    void shouldExplainThatOldAgentsStoreNoRecords() throws IOException {
-        try (FakeCluster old = FakeCluster.of(1)) {
-            succeed("carol", "context add prod --node id=node1,ssh=host1,http=" + old.endpoints());
-
-            assertThat(run("carol", "context publish --yes").err()).contains("too old");
-            assertThat(succeed("carol", "context sync")).contains("host records were not read");
-        }
-    }
-
-    @Test
     void shouldWarnAboutSingleVoterOnlyAfterRecovery() {
         List.of("node2", "node3", "node4").forEach(id -> succeed("alice", "remove " + id + " --yes"));
         succeed("bob", "doctor --no-hosts");

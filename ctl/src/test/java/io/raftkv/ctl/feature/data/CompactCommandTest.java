@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.io.IOException;
@@ -11,15 +10,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class CompactCommandTest {
-    @Test
-    void shouldWarnThatDeletedValuesMayRemainOnAnOlderAgent(@TempDir Path home) throws IOException {
-        try (FakeCluster cluster = FakeCluster.of(1)) {
-            CtlRun run = CtlRun.with(home).endpoints(cluster.endpoints()).run("compact", "--yes");
-
-            assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.PARTIAL);
-            assertThat(run.err()).contains("node1: deleted values may remain", "upgrade the node");
-        }
-    }
 
     @Test
     void shouldWarnThatANodeBelowItsDiskReserveDeletesTheWal(@TempDir Path home) throws IOException {

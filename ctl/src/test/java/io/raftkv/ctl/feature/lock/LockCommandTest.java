@@ -180,16 +180,6 @@ final class LockCommandTest {
     }
 
     @Test
-    void shouldReportThatOlderAgentsLackLockSupport() {
-        agents.refuse(OPEN_SESSION, ErrorCode.UNKNOWN_PATH);
-
-        CtlRun run = lock("job", "--", "true");
-
-        assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("too old", "upgrade");
-    }
-
-    @Test
     void shouldNotWaitWhenAccessIsDenied() {
         agents.refuse(ACQUIRE, ErrorCode.FORBIDDEN);
 

@@ -38,10 +38,8 @@ final class ClusterCreateCommandTest {
         "true, --yes, true",
         "true, --no-input, true",
         "true, --access=unsecured, false",
-        "true, --access=open, false",
         "false, --dry-run, true",
-        "false, --access=secured, true",
-        "false, --access=closed, true"
+        "false, --access=secured, true"
     })
     void shouldSecureClusterUnlessAskedNotTo(boolean terminal, String option, boolean secured, @TempDir Path home) {
         CtlRun.Setup setup = terminal ? CtlRun.with(home).terminal() : CtlRun.with(home);

@@ -325,12 +325,11 @@ final class NodeCommandTest {
                 2026-01-01T00:00:02+0000 host1 raftkv-agent[7]: 2026-01-01T00:00:02.000Z INFO  Agent started
                 2026-01-01T00:00:03+0000 host1 systemd[1]: Main process exited
                 2026-01-01T00:00:04+0000 host1 raftkv-agent[7]: 2026-01-01T00:00:04.000Z LIB   Server chatter
-                2026-01-01T00:00:05+0000 host1 raftkv-agent[7]: 2026-01-01T00:00:05.000Z WARN  log of an old agent
                 2026-01-01T00:00:06+0000 host1 raftkv-agent[7]: {"time":"2026-01-01T00:00:06Z","level":"WARN","logger":"com.alipay.X"}
                 """);
 
         assertThat(run("node", "logs", "node1").outLines()).hasSize(3);
-        assertThat(run("node", "logs", "node1", "--level", "lib").outLines()).hasSize(6);
+        assertThat(run("node", "logs", "node1", "--level", "lib").outLines()).hasSize(5);
         assertThat(run("node", "logs", "node1", "--level", "Warning").out())
                 .contains("slow", "exited")
                 .hasLineCount(2);

@@ -42,7 +42,7 @@ final class RecoverFenceCommandTest {
         cluster.node(1).epoch(9);
         cluster.records().caller("alice", Role.ADMIN);
         hosts = FakeHosts.in(home);
-        hosts.program("bin/raftkv-agent", "#!/bin/sh\nexit 2\n"); // makes raftkvctl upload its own data mover
+        hosts.program("bin/raftkv-agent", "#!/bin/sh\nexit 127\n"); // makes raftkvctl upload its own data mover
         run("context add prod --node id=node1,ssh=host9,sudo=false,http="
                 + cluster.node(1).url());
     }

@@ -16,15 +16,11 @@ final class RevisionsEnableCommandTest {
     private Path home;
 
     @Test
-    void shouldNameOlderMembersAndRejectBadLimitsEvenInDryRun() throws IOException {
+    void shouldRejectBadLimitsEvenInDryRun() throws IOException {
         try (FakeCluster cluster = FakeCluster.of(2)) {
-            cluster.withoutTtl(); // simulates version 1.1
+
             CtlRun.Setup ctl = CtlRun.with(home).endpoints(cluster.endpoints());
 
-            CtlRun refused = ctl.run("revisions", "enable", "--dry-run");
-
-            assertThat(refused.code()).isEqualTo(ExitCode.REFUSED);
-            assertThat(refused.err()).contains("node1, node2 is too old");
             assertThat(ctl.run("revisions", "status").out()).contains("is disabled");
             for (String limit :
                     List.of("--max-age=1s", "--max-age=x", "--max-size=5", "--max-size=2TiB", "--revision-above=-1")) {

@@ -35,26 +35,6 @@ final class RunbookCommandTest {
         assertThat(show("tuning")).contains("\nConcurrent puts are grouped into batches (`wal.batch_*`).");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "P1,incident",
-        "p2,incident",
-        "P3.md,incident",
-        "P4,incident",
-        "unusual,anomalies",
-        "Rehearse,playground",
-        "runbooks/configure.md,config-apply",
-        "configuration,config-apply",
-        "config-diff,config-apply",
-        "lease,interrupted",
-        "leader-transfer,restart",
-        "restore-keys,undo",
-        "speed,benchmark"
-    })
-    void shouldAcceptThePageNamesOfEarlierReleases(String earlier, String current) {
-        assertThat(show(earlier)).isEqualTo(show(current));
-    }
-
     @Test
     void shouldListEveryRunbookOnce() throws IOException {
         Path runbooks = Path.of("../runbooks");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
+import io.raftkv.api.Role;
 import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
@@ -23,6 +24,7 @@ final class StatusCommandTest {
     @Test
     void shouldShowTheClusterOnOneScreen() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
+            cluster.records().caller("monitor", Role.READ);
             cluster.node(3).applied(995);
 
             CtlRun run = CtlRun.with(home).endpoints(cluster.endpoints()).run("status");

@@ -51,7 +51,7 @@ final class SupportBundleIT {
 
     @Test
     void shouldIncludeAllPartsButNoKeysValuesOrSecretsForAnyCallerOrNodeState() throws Exception {
-        succeed("playground", "start", "--nodes", "1", "--access", "closed");
+        succeed("playground", "start", "--nodes", "1", "--access", "secured");
         String appTokenOption = "--token-file=" + home.resolve("app.token");
         enterMarkerEverywhere(appTokenOption);
 

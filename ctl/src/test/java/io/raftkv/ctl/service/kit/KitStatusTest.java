@@ -26,7 +26,7 @@ final class KitStatusTest {
                 AgentClient client = AgentClient.of(
                         Context.of("prod", List.of(cluster.node(1).url())), Optional.empty(), Duration.ofSeconds(10))) {
             String id = DataDirectoryFixture.CLUSTER.toString();
-            // The fake agent serves no records until a caller is set.
+            cluster.records().caller("monitor", Role.READ);
             assertThat(KitStatus.of(client).state()).isEqualTo(KitState.UNKNOWN);
             cluster.records().caller("alice", Role.ADMIN);
             assertThat(KitStatus.of(client).state()).isEqualTo(KitState.MISSING);
