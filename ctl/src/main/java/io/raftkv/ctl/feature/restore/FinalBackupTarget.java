@@ -101,7 +101,7 @@ sealed interface FinalBackupTarget {
         public StoredFinalBackup store(
                 BackupFetcher origin, Instant stoppedAt, Function<String, BackupProgressListener> progress)
                 throws IOException {
-            Optional<BackupKey> key = ChainWriter.requireKey(repository, location, RestoreOperation.key(keyFile));
+            Optional<BackupKey> key = ChainWriter.requireKey(repository, location, RestoreSelection.key(keyFile));
             try (RepositoryLock lock = repository.lockToAdd("restore", Optional.empty(), invocation::warn)) {
                 repository.cleanUpAbandoned(lock);
                 return stored(new ChainWriter(repository, lock, key, origin, Clock.systemUTC(), progress)
@@ -136,7 +136,7 @@ sealed interface FinalBackupTarget {
             }
             List<String> arguments = new ArrayList<>(List.of(file.toString()));
             keyFile.ifPresent(key -> arguments.addAll(List.of("--key-file", key.toString())));
-            return new BackupVerifier(new LocalDisk(), RestoreOperation.key(keyFile))
+            return new BackupVerifier(new LocalDisk(), RestoreSelection.key(keyFile))
                     .manifestOf(file)
                     .map(manifest -> new StoredFinalBackup(arguments, manifest.last(), Optional.empty()));
         }
@@ -147,7 +147,7 @@ sealed interface FinalBackupTarget {
                 throws IOException {
             LocalDisk disk = new LocalDisk();
             try (StagedArchive staged = StagedArchive.of(disk, file)) {
-                new VerifyingBackupWriter(disk, Clock.systemUTC(), RestoreOperation.key(keyFile))
+                new VerifyingBackupWriter(disk, Clock.systemUTC(), RestoreSelection.key(keyFile))
                         .run(origin::prepare, staged.file(), progress);
                 staged.publish();
             }

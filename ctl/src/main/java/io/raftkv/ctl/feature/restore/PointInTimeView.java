@@ -49,7 +49,7 @@ final class PointInTimeView implements Closeable {
     static PointInTimeView open(Invocation invocation, RestoreSelection selection, Path directory) throws IOException {
         Path binary = AgentBinaryLocator.find(invocation.environment());
         Output output = invocation.output();
-        Optional<BackupKey> key = RestoreOperation.key(selection.keyFile());
+        Optional<BackupKey> key = RestoreSelection.key(selection.keyFile());
         TemporaryRestoreDirectory workspace = TemporaryRestoreDirectory.create(
                 directory,
                 leftover ->

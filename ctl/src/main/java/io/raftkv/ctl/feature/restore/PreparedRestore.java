@@ -5,8 +5,6 @@ import static io.raftkv.util.ShellCommand.command;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.api.node.ConfigResponse;
-import io.raftkv.backup.BackupKey;
-import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.ManagedNode;
@@ -26,15 +24,11 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.cli.OperationProgressPrinter;
 import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.credentials.SecurityMode;
-import io.raftkv.ctl.service.repository.Repository;
-import io.raftkv.disk.LocalDisk;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,9 +71,9 @@ record PreparedRestore(
 
         RestoreSelection selection =
                 RestoreSelection.of(invocation, options.point(), Optional.ofNullable(status.clusterId()));
-        Closeable lock = lock(invocation, selection);
+        Closeable lock = selection.lock(invocation);
         try {
-            RestorePreview subject = subject(invocation, selection, verify);
+            RestorePreview subject = selection.preview(invocation, verify);
             return prepare(invocation, options, nodes, selector, status, selection, subject, lock);
         } catch (IOException | RuntimeException e) {
             lock.close();
@@ -107,7 +101,7 @@ record PreparedRestore(
                 && !source.equals(status.clusterId())
                 && !invocation.expectedCluster().equals(Optional.of(source));
         if (exposes) {
-            SecuredBackupCheck.requireNoTls(RecoverClusterCommand.backedUpMembers(selection));
+            SecuredBackupCheck.requireNoTls(selection.backedUpMembers());
         }
         RestoreParameters parameters = RestoreParameters.of(
                 selection,
@@ -155,45 +149,6 @@ record PreparedRestore(
                 id,
                 replaced.other(),
                 lock);
-    }
-
-    static RestorePreview subject(Invocation invocation, RestoreSelection selection, boolean verify)
-            throws IOException {
-        if (selection.verified().isPresent()) {
-            return RestorePreview.of(selection.verified().get());
-        }
-        Optional<BackupKey> key = RestoreOperation.key(selection.keyFile());
-        Optional<RestorePreview> fromCatalog = RestorePreview.fromCatalog(selection, key);
-        if (fromCatalog.isPresent()) {
-            return fromCatalog.get();
-        }
-        selection.fetch();
-        Optional<RestorePreview> described = verify ? Optional.empty() : RestorePreview.fromManifest(selection, key);
-        if (described.isPresent()) {
-            return described.get();
-        }
-        try (OperationProgressPrinter progress = new OperationProgressPrinter(invocation.output())) {
-            return RestorePreview.of(new RestorePointSearch(new LocalDisk(), key)
-                    .find(selection.archives(), selection.target(), progress.started(0, "verify")::bytes));
-        }
-    }
-
-    /**
-     * Locks a writable local repository. A repository may be read-only after a disaster, but then this machine cannot
-     * prune it either. A remote repository's archives are downloaded before anything is stopped.
-     */
-    static Closeable lock(Invocation invocation, RestoreSelection selection) throws IOException {
-        Optional<Repository> repository = selection
-                .repository()
-                .filter(each -> each.directory().map(Files::isWritable).orElse(false));
-        if (repository.isEmpty()) {
-            return () -> {};
-        }
-        try {
-            return repository.get().lockShared("restore", invocation.output()::warnUnlessQuiet)::close;
-        } catch (IOException e) {
-            return () -> {}; // at worst, a prune fails the restore while it unpacks, before any node is stopped
-        }
     }
 
     @Override

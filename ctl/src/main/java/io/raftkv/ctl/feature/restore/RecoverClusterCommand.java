@@ -4,8 +4,6 @@ import static io.raftkv.util.ShellCommand.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.backup.BackupManifest;
-import io.raftkv.backup.BackupVerifier;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.client.RequestSender;
@@ -40,10 +38,7 @@ import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
 import io.raftkv.ctl.service.kit.KitFile;
 import io.raftkv.ctl.service.kit.RecoveryKit;
 import io.raftkv.ctl.service.repository.Repository;
-import io.raftkv.disk.LocalDisk;
-import io.raftkv.snapshot.SnapshotMember;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -166,7 +161,7 @@ final class RecoverClusterCommand extends ChangeCommand {
                 invocation,
                 point.withBackups(backups.isEmpty() ? List.of(Repository.LATEST) : backups),
                 Optional.empty());
-        hold(PreparedRestore.lock(invocation, selection));
+        hold(selection.lock(invocation));
         return unfinished.isPresent()
                 ? takeOver(invocation, kind, target, selection, agent, unfinished.get())
                 : recover(invocation, kind, target, selection, agent);
@@ -274,7 +269,7 @@ final class RecoverClusterCommand extends ChangeCommand {
             throws IOException {
         OperationRunner runner = new OperationRunner(invocation);
         String id = runner.store().newId();
-        RestorePreview preview = PreparedRestore.subject(invocation, selection, true);
+        RestorePreview preview = selection.preview(invocation, true);
         JsonNode provisioning = kind.provisioner().prepare(provisioningRequest(target, agent, id));
         RebuildParameters parameters;
         Plan plan;
@@ -293,7 +288,7 @@ final class RecoverClusterCommand extends ChangeCommand {
             selection.fetch();
             // A remote backup's members are known only after the download.
             Procedure procedure = kind.procedure(
-                    parameters.withFormerHosts(target.formerHosts(backedUpMembers(selection))),
+                    parameters.withFormerHosts(target.formerHosts(selection.backedUpMembers())),
                     id,
                     preview.verified(),
                     List.of());
@@ -311,7 +306,7 @@ final class RecoverClusterCommand extends ChangeCommand {
             AgentPackage agent,
             Operation recorded)
             throws IOException {
-        RestorePreview preview = PreparedRestore.subject(invocation, selection, true);
+        RestorePreview preview = selection.preview(invocation, true);
         ProvisioningRequest request = provisioningRequest(target, agent, recorded.id());
         RebuildAdoption.Planner planner = (places, provisioning, check) -> parameters(
                 invocation,
@@ -362,19 +357,7 @@ final class RecoverClusterCommand extends ChangeCommand {
                 target.securing(),
                 keptAdmins,
                 target.clientChanges(invocation.certificates()),
-                target.formerHosts(backedUpMembers(selection)));
-    }
-
-    /** Returns the members in the full backup, if it is on this machine. Incremental backups list no members. */
-    static List<SnapshotMember> backedUpMembers(RestoreSelection selection) throws IOException {
-        Path full = selection.archives().get(0);
-        if (!Files.exists(full)) {
-            return List.of();
-        }
-        return new BackupVerifier(new LocalDisk(), RestoreOperation.key(selection.keyFile()))
-                .manifestOf(full)
-                .map(BackupManifest::members)
-                .orElse(List.of());
+                target.formerHosts(selection.backedUpMembers()));
     }
 
     private Optional<KitReference> kitReference(RebuildTarget target) {

@@ -105,7 +105,7 @@ public final class RecoverOperation extends OperationKind<RecoveryParameters> {
                 () -> new ReturnedMemberCheck(invocation, parameters.lost()).requireAbsent("raftkvctl doctor"));
     }
 
-    private Procedure procedure(RecoveryParameters parameters, String id, RestoreSteps.Precondition beforeStart) {
+    private Procedure procedure(RecoveryParameters parameters, String id, Precondition beforeStart) {
         NodeGroup nodes = NodeGroup.of(invocation, parameters.places());
         NodeEntry survivor = invocation.node(parameters.chosen().node());
         OfflineRecoveryRunner chosen = new OfflineRecoveryRunner(invocation, survivor);
@@ -279,12 +279,18 @@ public final class RecoverOperation extends OperationKind<RecoveryParameters> {
     public void cleanUp(Operation done) {
         // This must precede the reload of the context, which drops the lost nodes' addresses.
         invocation.hostRecords().recordLost(parameters(done).lost());
-        new SuccessionRecorder(invocation, done).afterRecovery(parameters(done));
+        recordSuccession(done);
     }
 
     @Override
     public List<String> concludeElsewhere(Operation done) {
-        new SuccessionRecorder(invocation, done).afterRecovery(parameters(done));
+        recordSuccession(done);
         return List.of();
+    }
+
+    private void recordSuccession(Operation done) {
+        RecoveryParameters recovery = parameters(done);
+        new SuccessionRecorder(invocation, done)
+                .afterRecovery(recovery.clusterId(), recovery.epoch(), Optional.ofNullable(recovery.repository()));
     }
 }

@@ -45,7 +45,7 @@ final class RecoverySteps {
             String operation,
             NodeGroup nodes,
             OfflineRecoveryRunner chosen,
-            RestoreSteps.Precondition beforeStart,
+            Precondition beforeStart,
             IntConsumer beforeEachStart) {
         ManagedNode first = nodes.bootstrapNode();
         List<String> previouslyRunning = parameters.places().stream()
@@ -102,7 +102,7 @@ final class RecoverySteps {
         return steps;
     }
 
-    private static Step startStep(String name, NewEpochStarter epoch, int node, RestoreSteps.Precondition requirement) {
+    private static Step startStep(String name, NewEpochStarter epoch, int node, Precondition requirement) {
         return new IrreversibleStep(
                 new StartInNewEpochStep(name, epoch, node, true, requirement),
                 epoch.nodes().all().get(node).id() + " is in the new epoch, and may hold data written since");

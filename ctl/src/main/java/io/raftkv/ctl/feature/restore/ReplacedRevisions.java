@@ -42,8 +42,8 @@ record ReplacedRevisions(Invocation invocation, NodeGroup nodes) {
     /** Records the floor for a local directory that is about to be replaced, which needs no agent binary. */
     static void recordLocal(DataLocation location) throws IOException {
         long highest = Math.max(
-                ReplacedCluster.revisionIn(location.data()),
-                location.aside().map(ReplacedCluster::revisionIn).orElse(0L));
+                StoredLog.revisionIn(location.data()),
+                location.aside().map(StoredLog::revisionIn).orElse(0L));
         if (highest > 0 && Files.isDirectory(location.unpacked())) {
             Path file = location.unpacked().resolve(RevisionFloor.FILE_NAME);
             new AtomicFile(new LocalDisk(), file).write(Json.bytes(new RevisionFloor(highest)));

@@ -115,10 +115,6 @@ public final class RestoreOperation extends OperationKind<RestoreParameters> {
         return Optional.ofNullable(parameters.keyFile()).map(Path::of);
     }
 
-    static Optional<BackupKey> key(Optional<Path> keyFile) throws IOException {
-        return keyFile.isEmpty() ? Optional.empty() : Optional.of(BackupKey.read(keyFile.get()));
-    }
-
     /**
      * Builds the restore procedure.
      *
@@ -148,7 +144,7 @@ public final class RestoreOperation extends OperationKind<RestoreParameters> {
     RestoreSteps steps(RestoreParameters parameters, String id, Optional<RestorePoint> verified) {
         // Read the key lazily, so that rolling back, or resuming after unpacking, works without it.
         Unpacker unpacker = (current, directory, listener) -> {
-            Optional<BackupKey> key = key(keyFile(parameters));
+            Optional<BackupKey> key = RestoreSelection.key(keyFile(parameters));
             RestoreParameters local = withLocalArchives(current);
             if (verified.isEmpty()) {
                 local = local.withArchives(new ChainConnector(invocation, key).connect(local.archives()));

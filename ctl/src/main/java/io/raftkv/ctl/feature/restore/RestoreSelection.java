@@ -5,6 +5,7 @@ import static io.raftkv.util.ShellCommand.command;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.BackupKey;
+import io.raftkv.backup.BackupManifest;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestorePointSearch;
@@ -13,6 +14,7 @@ import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LiveHistory;
+import io.raftkv.ctl.cli.OperationProgressPrinter;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.cli.StepProgressDisplay;
 import io.raftkv.ctl.service.repository.BackupChain;
@@ -23,7 +25,9 @@ import io.raftkv.ctl.service.repository.ChainSelection;
 import io.raftkv.ctl.service.repository.CheaperBase;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.disk.LocalDisk;
+import io.raftkv.snapshot.SnapshotMember;
 import io.raftkv.util.ErrorMessages;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,7 +127,7 @@ record RestoreSelection(
         try (StepProgressDisplay progress = new StepProgressDisplay(invocation.output())) {
             List<Path> files = repository.orElseThrow().files(shorter);
             requireEncryptedAsCataloged(shorter);
-            Optional<BackupKey> key = RestoreOperation.key(keyFile);
+            Optional<BackupKey> key = key(keyFile);
             List<Path> connected = new ChainConnector(invocation, key).connect(files);
             RestorePoint point =
                     new RestorePointSearch(new LocalDisk(), key).find(connected, target, progress.step("verify"));
@@ -328,5 +332,58 @@ record RestoreSelection(
         CatalogEntry end = other.end();
         return "another backup chain also covers that point: cluster " + end.clusterId() + ", epoch " + end.epoch()
                 + "; the newest chain is used. To use the other chain, specify " + end.id();
+    }
+
+    RestorePreview preview(Invocation invocation, boolean verify) throws IOException {
+        if (verified().isPresent()) {
+            return RestorePreview.of(verified().get());
+        }
+        Optional<BackupKey> key = key(keyFile());
+        Optional<RestorePreview> fromCatalog = RestorePreview.fromCatalog(this, key);
+        if (fromCatalog.isPresent()) {
+            return fromCatalog.get();
+        }
+        fetch();
+        Optional<RestorePreview> described = verify ? Optional.empty() : RestorePreview.fromManifest(this, key);
+        if (described.isPresent()) {
+            return described.get();
+        }
+        try (OperationProgressPrinter progress = new OperationProgressPrinter(invocation.output())) {
+            return RestorePreview.of(new RestorePointSearch(new LocalDisk(), key)
+                    .find(archives(), target(), progress.started(0, "verify")::bytes));
+        }
+    }
+
+    /**
+     * Locks a writable local repository. A repository may be read-only after a disaster, but then this machine cannot
+     * prune it either. A remote repository's archives are downloaded before anything is stopped.
+     */
+    Closeable lock(Invocation invocation) throws IOException {
+        Optional<Repository> repository = repository()
+                .filter(each -> each.directory().map(Files::isWritable).orElse(false));
+        if (repository.isEmpty()) {
+            return () -> {};
+        }
+        try {
+            return repository.get().lockShared("restore", invocation.output()::warnUnlessQuiet)::close;
+        } catch (IOException e) {
+            return () -> {}; // at worst, a prune fails the restore while it unpacks, before any node is stopped
+        }
+    }
+
+    /** Returns the members in the full backup, if it is on this machine. Incremental backups list no members. */
+    List<SnapshotMember> backedUpMembers() throws IOException {
+        Path full = archives().get(0);
+        if (!Files.exists(full)) {
+            return List.of();
+        }
+        return new BackupVerifier(new LocalDisk(), key(keyFile()))
+                .manifestOf(full)
+                .map(BackupManifest::members)
+                .orElse(List.of());
+    }
+
+    static Optional<BackupKey> key(Optional<Path> keyFile) throws IOException {
+        return keyFile.isEmpty() ? Optional.empty() : Optional.of(BackupKey.read(keyFile.get()));
     }
 }

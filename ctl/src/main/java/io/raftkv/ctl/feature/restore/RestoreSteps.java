@@ -207,11 +207,6 @@ record RestoreSteps(
         return parameters.places().get(index).forOperation(operation);
     }
 
-    /** A check that throws if a step must not start. */
-    interface Precondition {
-        void check() throws IOException;
-    }
-
     record UnpackStep(String name, RestoreSteps restore, MovableDataDirectory data, Precondition requirement)
             implements Step {
         @Override

@@ -15,7 +15,7 @@ final class StartInNewEpochStep implements Step {
     private final NewEpochStarter epoch;
     private final int node;
     private final boolean awaitsData;
-    private final RestoreSteps.Precondition requirement;
+    private final Precondition requirement;
     /**
      * Whether this process has seen the node reach the step's goal. A later probe that times out must not fail the step,
      * because the automatic rollback would hide the writes that the node has accepted since.
@@ -26,8 +26,7 @@ final class StartInNewEpochStep implements Step {
      * @param node the node's index
      * @param awaitsData false if a joining node may still be receiving the data when the step ends
      */
-    StartInNewEpochStep(
-            String name, NewEpochStarter epoch, int node, boolean awaitsData, RestoreSteps.Precondition requirement) {
+    StartInNewEpochStep(String name, NewEpochStarter epoch, int node, boolean awaitsData, Precondition requirement) {
         this.name = name;
         this.epoch = epoch;
         this.node = node;

@@ -30,7 +30,7 @@ record StopAllNodesStep(
         StopAllNodesStep.CompletionCheck over,
         Runnable before,
         StartGuard guard,
-        RestoreSteps.Precondition requirement)
+        Precondition requirement)
         implements Step {
     @FunctionalInterface
     interface CompletionCheck {

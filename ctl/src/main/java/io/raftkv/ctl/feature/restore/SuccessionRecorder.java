@@ -95,12 +95,10 @@ record SuccessionRecorder(Invocation invocation, Operation done) {
         }
     }
 
-    void afterRecovery(RecoveryParameters recovery) {
-        runningSuccessor(recovery.clusterId())
+    void afterRecovery(String clusterId, long epoch, Optional<String> repository) {
+        runningSuccessor(clusterId)
                 .ifPresent(successor -> record(
-                        Optional.ofNullable(recovery.repository()),
-                        tree -> Optional.of(HistoryPoint.startOfEpoch(recovery.clusterId(), recovery.epoch())),
-                        successor));
+                        repository, tree -> Optional.of(HistoryPoint.startOfEpoch(clusterId, epoch)), successor));
     }
 
     private Optional<Successor> runningSuccessor(String clusterId) {
@@ -120,7 +118,7 @@ record SuccessionRecorder(Invocation invocation, Operation done) {
                     .collect(Collectors.toSet());
             return new BackupVerifier(
                             new LocalDisk(),
-                            RestoreOperation.key(
+                            RestoreSelection.key(
                                     Optional.ofNullable(restore.keyFile()).map(Path::of)))
                     .manifestOf(restore.archives().get(0))
                     .filter(manifest -> manifest.members().stream()
