@@ -1,5 +1,8 @@
 package io.raftkv.ctl.feature.restore;
 
+import io.raftkv.ctl.feature.restore.quorum.RecoverQuorumCommand;
+import io.raftkv.ctl.feature.restore.cluster.RecoverFenceCommand;
+import io.raftkv.ctl.feature.restore.cluster.RecoverClusterCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import picocli.CommandLine.Command;
 

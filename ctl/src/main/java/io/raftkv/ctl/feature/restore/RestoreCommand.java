@@ -1,5 +1,8 @@
 package io.raftkv.ctl.feature.restore;
 
+import io.raftkv.ctl.feature.restore.run.PreparedRestore;
+import io.raftkv.ctl.feature.restore.keys.RestoreKeysCommand;
+import io.raftkv.ctl.feature.restore.run.RestoreOptions;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;

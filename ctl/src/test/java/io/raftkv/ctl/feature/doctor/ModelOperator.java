@@ -16,7 +16,7 @@ import io.raftkv.ctl.feature.doctor.ModelNode.Power;
 import io.raftkv.ctl.feature.doctor.ModelNode.Role;
 import io.raftkv.ctl.feature.doctor.ModelNode.Service;
 import io.raftkv.ctl.feature.member.MembershipRules;
-import io.raftkv.ctl.feature.restore.RecoveryRules;
+import io.raftkv.ctl.feature.restore.quorum.RecoveryRules;
 import io.raftkv.ctl.service.rolling.QuorumSafetyCheck;
 import java.util.List;
 

@@ -1,0 +1,2 @@
+/** Recovers a cluster from one member after permanent quorum loss. The decisions are pure functions: {@code QuorumLossCheck} checks that quorum is lost, and {@code SurvivorSelection} selects the member with the newest data. {@code RecoverySteps} touches no other survivor's data until that member is serving, and deletes none ({@code agent/docs/start-rules.md}, "Forced recovery"). */
+package io.raftkv.ctl.feature.restore.quorum;
