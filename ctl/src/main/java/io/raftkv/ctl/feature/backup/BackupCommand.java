@@ -1,6 +1,18 @@
 package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.feature.backup.create.BackupCreateCommand;
+import io.raftkv.ctl.feature.backup.create.BackupFollowCommand;
+import io.raftkv.ctl.feature.backup.drill.BackupDrillCommand;
+import io.raftkv.ctl.feature.backup.manage.BackupBranchCommand;
+import io.raftkv.ctl.feature.backup.manage.BackupCopyCommand;
+import io.raftkv.ctl.feature.backup.manage.BackupListCommand;
+import io.raftkv.ctl.feature.backup.manage.BackupPruneCommand;
+import io.raftkv.ctl.feature.backup.manage.BackupShowCommand;
+import io.raftkv.ctl.feature.backup.manage.BackupStatusCommand;
+import io.raftkv.ctl.feature.backup.manage.BackupVerifyCommand;
+import io.raftkv.ctl.feature.backup.schedule.BackupReleaseCommand;
+import io.raftkv.ctl.feature.backup.schedule.BackupScheduleCommand;
 import picocli.CommandLine.Command;
 
 /** Groups the {@code raftkvctl backup} subcommands. */

@@ -1,0 +1,2 @@
+/** Restores a backup to an isolated agent and verifies the result. All files are kept in one {@link io.raftkv.ctl.service.backup.TemporaryRestoreDirectory}, which is deleted afterward, or by the next drill if the process is killed. The agent listens on loopback, allows reads only by its creator, contacts no other agent, ignores this machine's configuration and environment, and exits with this process. Values are never printed. */
+package io.raftkv.ctl.feature.backup.drill;
