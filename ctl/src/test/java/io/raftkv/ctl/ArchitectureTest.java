@@ -108,8 +108,11 @@ final class ArchitectureTest {
                         "..service.credentials",
                         "..service.kit",
                         "..service.repository",
+                        "..service.repository.catalog",
+                        "..service.repository.monitoring",
+                        "..service.repository.storage",
                         "..feature.access",
-                        "..feature.backup",
+                        "..feature.backup..",
                         "..feature.kit",
                         "..feature.tls")
                 .and()

@@ -7,7 +7,7 @@ import io.raftkv.backup.BackupVerifier;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import io.raftkv.disk.UserPath;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.backup.TimeCoverage;
-import io.raftkv.ctl.service.repository.BackupChain;
-import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.BackupChain;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import java.time.Instant;
 import java.util.List;
 

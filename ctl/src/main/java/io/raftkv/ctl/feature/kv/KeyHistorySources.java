@@ -8,7 +8,7 @@ import io.raftkv.ctl.base.output.RemoteStorageException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
-import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.backup.RestoreTarget;
-import io.raftkv.ctl.service.repository.BackupChain;
-import io.raftkv.ctl.service.repository.BackupChainResolver;
-import io.raftkv.ctl.service.repository.CatalogEntry;
-import io.raftkv.ctl.service.repository.PointNotCoveredException;
+import io.raftkv.ctl.service.repository.catalog.BackupChain;
+import io.raftkv.ctl.service.repository.catalog.BackupChainResolver;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.PointNotCoveredException;
 import java.util.List;
 import java.util.Optional;
 

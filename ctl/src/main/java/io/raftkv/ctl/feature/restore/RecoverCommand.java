@@ -1,9 +1,9 @@
 package io.raftkv.ctl.feature.restore;
 
-import io.raftkv.ctl.feature.restore.quorum.RecoverQuorumCommand;
-import io.raftkv.ctl.feature.restore.cluster.RecoverFenceCommand;
-import io.raftkv.ctl.feature.restore.cluster.RecoverClusterCommand;
 import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.feature.restore.cluster.RecoverClusterCommand;
+import io.raftkv.ctl.feature.restore.cluster.RecoverFenceCommand;
+import io.raftkv.ctl.feature.restore.quorum.RecoverQuorumCommand;
 import picocli.CommandLine.Command;
 
 /** Implements the {@code raftkvctl recover} command group. */

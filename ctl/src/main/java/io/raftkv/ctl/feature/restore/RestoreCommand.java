@@ -1,8 +1,5 @@
 package io.raftkv.ctl.feature.restore;
 
-import io.raftkv.ctl.feature.restore.run.PreparedRestore;
-import io.raftkv.ctl.feature.restore.keys.RestoreKeysCommand;
-import io.raftkv.ctl.feature.restore.run.RestoreOptions;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
@@ -15,6 +12,9 @@ import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.feature.restore.RestoreCommand.RestorePlanCommand;
 import io.raftkv.ctl.feature.restore.RestoreCommand.RestoreRunCommand;
+import io.raftkv.ctl.feature.restore.keys.RestoreKeysCommand;
+import io.raftkv.ctl.feature.restore.run.PreparedRestore;
+import io.raftkv.ctl.feature.restore.run.RestoreOptions;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;

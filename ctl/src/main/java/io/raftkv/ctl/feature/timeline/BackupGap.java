@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.timeline;
 
-import io.raftkv.ctl.service.repository.RecoveryRange;
-import io.raftkv.ctl.service.repository.RecoveryWindow;
+import io.raftkv.ctl.service.repository.catalog.RecoveryRange;
+import io.raftkv.ctl.service.repository.catalog.RecoveryWindow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.raftkv.backup.InsufficientSpaceException;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
-import io.raftkv.ctl.service.repository.ScratchDirectory;
+import io.raftkv.ctl.service.repository.storage.ScratchDirectory;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;

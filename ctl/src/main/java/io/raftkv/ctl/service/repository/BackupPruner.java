@@ -5,6 +5,9 @@ import static io.raftkv.util.ShellCommand.command;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.repository.catalog.BackupHistory;
+import io.raftkv.ctl.service.repository.catalog.Catalog;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -58,7 +61,7 @@ public final class BackupPruner {
     /**
      * Like {@link #decide(BackupRetentionPolicy, Set, Optional)}, but keeps everything that no merge has superseded.
      *
-     * @param since older backups are kept, because {@link RepositoryStorage#since} may not list their descendants
+     * @param since older backups are kept, because {@code RepositoryStorage.since} may not list their descendants
      */
     public List<RetentionDecision> decideMerged(Duration gracePeriod, Set<String> clusters, Instant since)
             throws IOException {

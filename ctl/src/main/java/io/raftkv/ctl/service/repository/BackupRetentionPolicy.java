@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.repository;
 
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import io.raftkv.util.Check;
 import java.time.Instant;
 import java.time.ZoneOffset;

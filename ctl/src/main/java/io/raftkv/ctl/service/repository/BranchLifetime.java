@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.repository;
 
+import io.raftkv.ctl.service.repository.catalog.BackupBranch;
 import java.time.Instant;
 import java.util.Comparator;
 

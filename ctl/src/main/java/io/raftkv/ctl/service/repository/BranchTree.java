@@ -1,6 +1,9 @@
 package io.raftkv.ctl.service.repository;
 
 import io.raftkv.api.cluster.HistoryPoint;
+import io.raftkv.ctl.service.repository.catalog.BackupBranch;
+import io.raftkv.ctl.service.repository.catalog.BackupHistory;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Comparator;

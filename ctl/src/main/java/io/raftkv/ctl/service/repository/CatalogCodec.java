@@ -3,6 +3,8 @@ package io.raftkv.ctl.service.repository;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.Json;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.CorruptCatalogException;
 import io.raftkv.util.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,13 @@
 package io.raftkv.ctl.service.repository;
 
+import io.raftkv.ctl.service.repository.catalog.BackupChainResolver;
+import io.raftkv.ctl.service.repository.catalog.BackupId;
+import io.raftkv.ctl.service.repository.catalog.Catalog;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.CorruptCatalogException;
+import io.raftkv.ctl.service.repository.storage.DirectoryStorage;
+import io.raftkv.ctl.service.repository.storage.RepositoryStorage;
+import io.raftkv.ctl.service.repository.storage.StorageItem;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

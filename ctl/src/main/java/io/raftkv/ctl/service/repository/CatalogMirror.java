@@ -1,5 +1,9 @@
 package io.raftkv.ctl.service.repository;
 
+import io.raftkv.ctl.service.repository.catalog.BackupId;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
+import io.raftkv.ctl.service.repository.storage.RepositoryStorage;
+import io.raftkv.ctl.service.repository.storage.StorageItem;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,11 @@
 package io.raftkv.ctl.service.repository;
 
 import io.raftkv.api.cluster.HistoryPoint;
+import io.raftkv.ctl.service.repository.catalog.BackupBranch;
+import io.raftkv.ctl.service.repository.catalog.BackupChain;
+import io.raftkv.ctl.service.repository.catalog.BackupChainLimit;
+import io.raftkv.ctl.service.repository.catalog.BackupChainResolver;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

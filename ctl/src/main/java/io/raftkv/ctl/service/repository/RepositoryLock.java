@@ -6,6 +6,8 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
+import io.raftkv.ctl.service.repository.storage.RepositoryStorage;
+import io.raftkv.ctl.service.repository.storage.StorageItem;
 import io.raftkv.util.DaemonThreads;
 import java.io.Closeable;
 import java.io.IOException;

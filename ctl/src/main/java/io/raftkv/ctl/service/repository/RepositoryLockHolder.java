@@ -3,6 +3,7 @@ package io.raftkv.ctl.service.repository;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.host.ProcessIdentity;
 import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.service.repository.catalog.BackupId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

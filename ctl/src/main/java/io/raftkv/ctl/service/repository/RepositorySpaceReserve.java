@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.repository;
 
+import io.raftkv.ctl.service.repository.storage.RepositoryStorage;
 import java.io.IOException;
 import java.util.concurrent.ThreadLocalRandom;
 

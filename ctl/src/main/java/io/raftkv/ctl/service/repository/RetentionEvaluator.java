@@ -3,6 +3,12 @@ package io.raftkv.ctl.service.repository;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.cluster.HistoryPoint;
+import io.raftkv.ctl.service.repository.catalog.BackupChain;
+import io.raftkv.ctl.service.repository.catalog.BackupChainResolver;
+import io.raftkv.ctl.service.repository.catalog.BackupHistory;
+import io.raftkv.ctl.service.repository.catalog.BackupId;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.MergePolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.service.repository;
 
 import io.raftkv.api.Json;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

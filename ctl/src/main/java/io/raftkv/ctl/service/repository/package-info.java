@@ -1,9 +1,9 @@
 /**
  * Backup repositories: archives and their catalog in one location, which many machines can write to.
  *
- * <p>{@link io.raftkv.ctl.service.repository.RepositoryStorage} is the backend interface, and
- * {@link io.raftkv.ctl.service.repository.DirectoryStorage} implements it for a local or mounted directory. Remote
- * backends write and read archives through {@link io.raftkv.ctl.service.repository.LocalArchiveCache}.
+ * <p>{@link io.raftkv.ctl.service.repository.storage.RepositoryStorage} is the backend interface, and
+ * {@link io.raftkv.ctl.service.repository.storage.DirectoryStorage} implements it for a local or mounted directory. Remote
+ * backends write and read archives through {@link io.raftkv.ctl.service.repository.storage.LocalArchiveCache}.
  *
  * <p>Invariants: a file with an archive's name is complete and verified; foreign files are never touched; the catalog
  * can be rebuilt from the archives; deletion requires the exclusive lock, which is rechecked before each deletion. The

@@ -2,7 +2,7 @@ package io.raftkv.ctl.service.schedule;
 
 import io.raftkv.config.ValueParsers;
 import io.raftkv.ctl.base.context.RepositoryAddress;
-import io.raftkv.ctl.service.repository.RepositoryIdentity;
+import io.raftkv.ctl.service.repository.monitoring.RepositoryIdentity;
 import io.raftkv.util.Check;
 import java.nio.file.Path;
 import java.util.ArrayList;

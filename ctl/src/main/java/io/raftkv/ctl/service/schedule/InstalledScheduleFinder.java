@@ -1,6 +1,6 @@
 package io.raftkv.ctl.service.schedule;
 
-import io.raftkv.ctl.service.repository.RepositoryIdentity;
+import io.raftkv.ctl.service.repository.monitoring.RepositoryIdentity;
 import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

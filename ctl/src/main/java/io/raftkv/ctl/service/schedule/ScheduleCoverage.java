@@ -1,7 +1,7 @@
 package io.raftkv.ctl.service.schedule;
 
 import io.raftkv.ctl.base.context.NamedRepository;
-import io.raftkv.ctl.service.repository.RepositoryIdentity;
+import io.raftkv.ctl.service.repository.monitoring.RepositoryIdentity;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.service.schedule;
 
-import io.raftkv.ctl.service.repository.RepositoryIdentity;
+import io.raftkv.ctl.service.repository.monitoring.RepositoryIdentity;
 import java.util.Optional;
 
 /**

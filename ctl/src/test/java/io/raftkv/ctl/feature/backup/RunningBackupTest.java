@@ -3,9 +3,9 @@ package io.raftkv.ctl.feature.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.service.repository.DirectoryStorage;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLock;
+import io.raftkv.ctl.service.repository.storage.DirectoryStorage;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.ctl.testing.FakeCluster;

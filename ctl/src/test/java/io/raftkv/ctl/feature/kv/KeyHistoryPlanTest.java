@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.backup.ArchiveTimes;
 import io.raftkv.command.LogPosition;
-import io.raftkv.ctl.service.repository.BackupCheckResult;
-import io.raftkv.ctl.service.repository.CatalogEntry;
-import io.raftkv.ctl.service.repository.VerificationLevel;
+import io.raftkv.ctl.service.repository.catalog.BackupCheckResult;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.VerificationLevel;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

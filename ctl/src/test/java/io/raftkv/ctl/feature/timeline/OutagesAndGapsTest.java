@@ -4,8 +4,8 @@ import static io.raftkv.ctl.feature.timeline.TimelineFixture.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.history.HistoryEvent;
-import io.raftkv.ctl.service.repository.RecoveryRange;
-import io.raftkv.ctl.service.repository.RecoveryWindow;
+import io.raftkv.ctl.service.repository.catalog.RecoveryRange;
+import io.raftkv.ctl.service.repository.catalog.RecoveryWindow;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

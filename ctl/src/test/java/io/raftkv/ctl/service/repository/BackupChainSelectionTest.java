@@ -6,6 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.backup.RestoreTarget;
+import io.raftkv.ctl.service.repository.catalog.BackupChain;
+import io.raftkv.ctl.service.repository.catalog.BackupChainResolver;
+import io.raftkv.ctl.service.repository.catalog.BackupHistory;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.ChainSelection;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.raftkv.ctl.service.repository.catalog.BackupCheckResult;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntryFixtures;
+import io.raftkv.ctl.service.repository.catalog.VerificationLevel;
+import io.raftkv.ctl.service.repository.storage.DirectoryStorage;
+import io.raftkv.ctl.service.repository.storage.RepositoryStorage;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;

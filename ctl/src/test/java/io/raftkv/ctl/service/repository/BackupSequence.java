@@ -2,6 +2,11 @@ package io.raftkv.ctl.service.repository;
 
 import io.raftkv.command.Lineage;
 import io.raftkv.command.LogPosition;
+import io.raftkv.ctl.service.repository.catalog.BackupCheckResult;
+import io.raftkv.ctl.service.repository.catalog.BackupId;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.MergePolicy;
+import io.raftkv.ctl.service.repository.catalog.VerificationLevel;
 import java.time.Duration;
 import java.time.Instant;
 

@@ -3,6 +3,9 @@ package io.raftkv.ctl.service.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.cluster.HistoryPoint;
+import io.raftkv.ctl.service.repository.catalog.BackupBranch;
+import io.raftkv.ctl.service.repository.catalog.BackupHistory;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.Json;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.RestoreTarget;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntryFixtures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

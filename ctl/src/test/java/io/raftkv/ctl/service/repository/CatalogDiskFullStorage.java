@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.repository;
 
+import io.raftkv.ctl.service.repository.storage.RepositoryStorage;
 import java.io.IOException;
 
 /** A storage that accepts archives, but fails with a full disk when a catalog entry is written. */

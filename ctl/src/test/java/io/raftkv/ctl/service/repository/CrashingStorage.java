@@ -1,6 +1,8 @@
 package io.raftkv.ctl.service.repository;
 
 import io.raftkv.ctl.base.host.ProcessIdentity;
+import io.raftkv.ctl.service.repository.storage.RepositoryStorage;
+import io.raftkv.ctl.service.repository.storage.StorageItem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,10 @@
 package io.raftkv.ctl.service.repository;
 
 import io.raftkv.command.LogPosition;
+import io.raftkv.ctl.service.repository.catalog.BackupCheckResult;
+import io.raftkv.ctl.service.repository.catalog.BackupId;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.VerificationLevel;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.service.repository;
 
 import io.raftkv.api.cluster.HistoryPoint;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

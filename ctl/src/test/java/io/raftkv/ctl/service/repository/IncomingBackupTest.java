@@ -2,6 +2,9 @@ package io.raftkv.ctl.service.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.ctl.service.repository.catalog.BackupId;
+import io.raftkv.ctl.service.repository.storage.DirectoryStorage;
+import io.raftkv.ctl.service.repository.storage.StorageItem;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;

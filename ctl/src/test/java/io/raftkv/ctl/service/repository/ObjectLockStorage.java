@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.repository;
 
+import io.raftkv.ctl.service.repository.storage.ObjectRetention;
+import io.raftkv.ctl.service.repository.storage.RepositoryStorage;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.cluster.HistoryPoint;
+import io.raftkv.ctl.service.repository.catalog.BackupChainLimit;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntryFixtures;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;

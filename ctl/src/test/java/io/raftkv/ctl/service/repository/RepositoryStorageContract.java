@@ -3,6 +3,8 @@ package io.raftkv.ctl.service.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.ctl.service.repository.storage.RepositoryStorage;
+import io.raftkv.ctl.service.repository.storage.StorageItem;
 import io.raftkv.ctl.testing.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

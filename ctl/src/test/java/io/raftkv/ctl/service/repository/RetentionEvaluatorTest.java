@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.service.repository.catalog.BackupCheckResult;
+import io.raftkv.ctl.service.repository.catalog.BackupId;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntryFixtures;
+import io.raftkv.ctl.service.repository.catalog.VerificationLevel;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.service.repository.catalog.BackupChainResolver;
+import io.raftkv.ctl.service.repository.catalog.BackupHistory;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntryFixtures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

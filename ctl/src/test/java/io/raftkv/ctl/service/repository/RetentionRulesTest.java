@@ -5,6 +5,8 @@ import static io.raftkv.ctl.service.repository.BackupSequence.FAILED_DRILL;
 import static io.raftkv.ctl.service.repository.BackupSequence.UNREADABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.MergePolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

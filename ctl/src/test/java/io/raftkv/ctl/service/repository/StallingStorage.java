@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.repository;
 
+import io.raftkv.ctl.service.repository.storage.RepositoryStorage;
 import java.io.IOException;
 
 /** A storage whose lock refreshes can be made to fail, like those on a mount whose server is unreachable. */

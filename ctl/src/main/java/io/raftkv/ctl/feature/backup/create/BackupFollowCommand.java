@@ -21,7 +21,7 @@ import io.raftkv.ctl.feature.backup.options.RateLimitOption;
 import io.raftkv.ctl.feature.backup.options.RetentionOptions;
 import io.raftkv.ctl.feature.backup.schedule.ScheduleCredentials;
 import io.raftkv.ctl.service.repository.Repository;
-import io.raftkv.ctl.service.repository.RepositoryStorage;
+import io.raftkv.ctl.service.repository.storage.RepositoryStorage;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;

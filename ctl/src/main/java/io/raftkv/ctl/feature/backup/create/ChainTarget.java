@@ -2,8 +2,8 @@ package io.raftkv.ctl.feature.backup.create;
 
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.service.backup.ChainWriter;
-import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.ParentBackupSelection;
+import io.raftkv.ctl.service.repository.catalog.BackupChain;
 import java.io.IOException;
 import java.util.Optional;
 

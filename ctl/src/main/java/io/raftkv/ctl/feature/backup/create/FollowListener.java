@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.backup.create;
 
-import io.raftkv.ctl.service.repository.BackupChain;
+import io.raftkv.ctl.service.repository.catalog.BackupChain;
 
 /** Receives the events of continuous backup, on the thread that runs its steps. */
 interface FollowListener {

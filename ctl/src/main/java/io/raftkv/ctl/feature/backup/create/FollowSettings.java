@@ -1,9 +1,9 @@
 package io.raftkv.ctl.feature.backup.create;
 
-import io.raftkv.ctl.service.repository.BackupChainLimit;
 import io.raftkv.ctl.service.repository.BackupRetentionPolicy;
-import io.raftkv.ctl.service.repository.ExtraFullBackupPolicy;
-import io.raftkv.ctl.service.repository.MergePolicy;
+import io.raftkv.ctl.service.repository.catalog.BackupChainLimit;
+import io.raftkv.ctl.service.repository.catalog.ExtraFullBackupPolicy;
+import io.raftkv.ctl.service.repository.catalog.MergePolicy;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

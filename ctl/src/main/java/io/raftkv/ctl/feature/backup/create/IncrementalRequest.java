@@ -4,7 +4,7 @@ import io.raftkv.api.cluster.BackupPositionsResponse;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.client.BackupPositionClient;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.service.repository.BackupChainLimit;
+import io.raftkv.ctl.service.repository.catalog.BackupChainLimit;
 import java.util.Optional;
 import java.util.function.Consumer;
 

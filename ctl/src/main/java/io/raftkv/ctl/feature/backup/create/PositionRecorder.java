@@ -2,7 +2,7 @@ package io.raftkv.ctl.feature.backup.create;
 
 import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.api.cluster.BackupPositionsResponse;
-import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.backup.create;
 
-import io.raftkv.ctl.service.repository.BackupChain;
-import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.BackupChain;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

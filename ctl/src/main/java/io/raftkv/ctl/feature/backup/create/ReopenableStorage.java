@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.backup.create;
 import io.raftkv.ctl.base.context.RepositoryAddress;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
-import io.raftkv.ctl.service.repository.RepositoryStorage;
+import io.raftkv.ctl.service.repository.storage.RepositoryStorage;
 import java.io.Closeable;
 
 /**

@@ -8,7 +8,7 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.service.backup.BackupResult;
-import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;

@@ -23,7 +23,7 @@ import io.raftkv.ctl.feature.backup.manage.RepoCommand.RepoUnlockCommand;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLockFile;
 import io.raftkv.ctl.service.repository.RepositoryMarker;
-import io.raftkv.ctl.service.repository.RepositoryStorage;
+import io.raftkv.ctl.service.repository.storage.RepositoryStorage;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.disk.UserPath;
 import java.io.IOException;

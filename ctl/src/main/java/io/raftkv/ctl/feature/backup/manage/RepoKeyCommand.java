@@ -23,7 +23,7 @@ import io.raftkv.ctl.feature.backup.manage.RepoKeyCommand.RepoKeyCheckCommand;
 import io.raftkv.ctl.feature.backup.manage.RepoKeyCommand.RepoKeyShowCommand;
 import io.raftkv.ctl.service.credentials.RotationRecords;
 import io.raftkv.ctl.service.repository.BackupKeyRotation;
-import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

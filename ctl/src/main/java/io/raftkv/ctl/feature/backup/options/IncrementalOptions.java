@@ -2,7 +2,7 @@ package io.raftkv.ctl.feature.backup.options;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.service.repository.BackupChainLimit;
+import io.raftkv.ctl.service.repository.catalog.BackupChainLimit;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

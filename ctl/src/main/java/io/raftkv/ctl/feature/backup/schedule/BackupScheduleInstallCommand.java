@@ -22,7 +22,7 @@ import io.raftkv.ctl.feature.backup.options.IncrementalOptions;
 import io.raftkv.ctl.feature.backup.options.IntervalOption;
 import io.raftkv.ctl.feature.backup.options.RateLimitOption;
 import io.raftkv.ctl.feature.backup.options.RetentionOptions;
-import io.raftkv.ctl.service.repository.RepositoryIdentity;
+import io.raftkv.ctl.service.repository.monitoring.RepositoryIdentity;
 import io.raftkv.ctl.service.schedule.BackupSchedule;
 import io.raftkv.ctl.service.schedule.InstalledScheduleFinder;
 import io.raftkv.ctl.service.schedule.ScheduleFileWriter;

@@ -7,7 +7,7 @@ import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.feature.backup.manage.BackupCopyCommand;
 import io.raftkv.ctl.feature.backup.options.RetentionOptions;
 import io.raftkv.ctl.service.repository.Repository;
-import io.raftkv.ctl.service.repository.RepositoryIdentity;
+import io.raftkv.ctl.service.repository.monitoring.RepositoryIdentity;
 import io.raftkv.ctl.service.schedule.BackupSchedule;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.backup.WritableDirectoryCheck;
-import io.raftkv.ctl.service.repository.RepositoryIdentity;
+import io.raftkv.ctl.service.repository.monitoring.RepositoryIdentity;
 import io.raftkv.ctl.service.schedule.InstalledScheduleFinder;
 import io.raftkv.ctl.service.schedule.ScheduleExpressionValidator;
 import java.io.IOException;

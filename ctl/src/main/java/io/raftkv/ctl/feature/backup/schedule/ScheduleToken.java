@@ -17,7 +17,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.credentials.ScheduleTokenFiles;
-import io.raftkv.ctl.service.repository.RepositoryIdentity;
+import io.raftkv.ctl.service.repository.monitoring.RepositoryIdentity;
 import io.raftkv.ctl.service.schedule.BackupSchedule;
 import io.raftkv.ctl.service.schedule.InstalledScheduleFinder;
 import io.raftkv.disk.LocalDisk;

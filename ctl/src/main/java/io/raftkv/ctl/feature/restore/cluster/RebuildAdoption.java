@@ -1,8 +1,5 @@
 package io.raftkv.ctl.feature.restore.cluster;
 
-import io.raftkv.ctl.feature.restore.run.RestoreAdoption;
-import io.raftkv.ctl.feature.restore.run.RestoreParameters;
-import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.RecordCheck;
@@ -11,6 +8,9 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.remedy.Remedy;
+import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
+import io.raftkv.ctl.feature.restore.run.RestoreAdoption;
+import io.raftkv.ctl.feature.restore.run.RestoreParameters;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

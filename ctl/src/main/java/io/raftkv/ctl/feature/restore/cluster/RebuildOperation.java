@@ -1,18 +1,5 @@
 package io.raftkv.ctl.feature.restore.cluster;
 
-import io.raftkv.ctl.feature.restore.epoch.NewEpochStarter;
-import io.raftkv.ctl.feature.restore.epoch.StartInNewEpochStep;
-import io.raftkv.ctl.feature.restore.epoch.HostStateCheck;
-import io.raftkv.ctl.feature.restore.run.RestoredToken;
-import io.raftkv.ctl.feature.restore.epoch.RestoredLocks;
-import io.raftkv.ctl.feature.restore.run.RestoreParameters;
-import io.raftkv.ctl.feature.restore.epoch.LostNodeRemedy;
-import io.raftkv.ctl.feature.restore.run.SuccessionRecorder;
-import io.raftkv.ctl.feature.restore.run.RestoreOperation;
-import io.raftkv.ctl.feature.restore.run.RestoreSteps;
-import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
-import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
-import io.raftkv.ctl.feature.restore.epoch.RestoredLock;
 import static io.raftkv.ctl.base.remedy.ActionKind.CREATE_CLUSTER;
 import static io.raftkv.util.ShellCommand.command;
 
@@ -35,6 +22,19 @@ import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.ClusterProvisioner;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.ProvisioningSteps;
+import io.raftkv.ctl.feature.restore.epoch.HostStateCheck;
+import io.raftkv.ctl.feature.restore.epoch.LostNodeRemedy;
+import io.raftkv.ctl.feature.restore.epoch.NewEpochStarter;
+import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
+import io.raftkv.ctl.feature.restore.epoch.RestoredLock;
+import io.raftkv.ctl.feature.restore.epoch.RestoredLocks;
+import io.raftkv.ctl.feature.restore.epoch.StartInNewEpochStep;
+import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
+import io.raftkv.ctl.feature.restore.run.RestoreOperation;
+import io.raftkv.ctl.feature.restore.run.RestoreParameters;
+import io.raftkv.ctl.feature.restore.run.RestoreSteps;
+import io.raftkv.ctl.feature.restore.run.RestoredToken;
+import io.raftkv.ctl.feature.restore.run.SuccessionRecorder;
 import io.raftkv.ctl.service.credentials.RotatedSecret;
 import io.raftkv.ctl.service.credentials.RotationRecords;
 import io.raftkv.ctl.service.diagnosis.FormerHost;

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.restore.cluster;
 
-import io.raftkv.ctl.feature.restore.run.RestoreParameters;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.ctl.feature.restore.run.RestoreParameters;
 import io.raftkv.ctl.service.diagnosis.FormerHost;
 import java.util.List;
 

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.cluster;
 
-import io.raftkv.ctl.feature.restore.run.TokenPreserver;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
@@ -9,6 +8,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ClusterProvisioner;
 import io.raftkv.ctl.cli.InitialAccess;
+import io.raftkv.ctl.feature.restore.run.TokenPreserver;
 import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
 import io.raftkv.ctl.service.diagnosis.FormerHost;
 import io.raftkv.ctl.service.kit.RecoveryKit;

@@ -1,15 +1,5 @@
 package io.raftkv.ctl.feature.restore.cluster;
 
-import io.raftkv.ctl.feature.restore.point.RestoreSelection;
-import io.raftkv.ctl.feature.restore.point.RestorePointOptions;
-import io.raftkv.ctl.feature.restore.point.RestorePreview;
-import io.raftkv.ctl.feature.restore.run.RestoreSpaceCheck;
-import io.raftkv.ctl.feature.restore.run.RestoreParameters;
-import io.raftkv.ctl.feature.restore.run.RestoreOperation;
-import io.raftkv.ctl.feature.restore.run.PreparedRestore;
-import io.raftkv.ctl.feature.restore.epoch.HostState;
-import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
-import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
 import static io.raftkv.util.ShellCommand.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -41,6 +31,16 @@ import io.raftkv.ctl.cli.OperationTakeover;
 import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.cli.PassphraseOption;
 import io.raftkv.ctl.cli.ProvisioningRequest;
+import io.raftkv.ctl.feature.restore.epoch.HostState;
+import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
+import io.raftkv.ctl.feature.restore.point.RestorePointOptions;
+import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
+import io.raftkv.ctl.feature.restore.point.RestorePreview;
+import io.raftkv.ctl.feature.restore.point.RestoreSelection;
+import io.raftkv.ctl.feature.restore.run.PreparedRestore;
+import io.raftkv.ctl.feature.restore.run.RestoreOperation;
+import io.raftkv.ctl.feature.restore.run.RestoreParameters;
+import io.raftkv.ctl.feature.restore.run.RestoreSpaceCheck;
 import io.raftkv.ctl.service.config.ConfigTemplate;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.credentials.LocalCaRotator;

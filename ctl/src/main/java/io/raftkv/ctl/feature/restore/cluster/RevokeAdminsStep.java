@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.cluster;
 
-import io.raftkv.ctl.feature.restore.run.RestoredToken;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.access.WhoAmIResponse;
@@ -11,6 +10,7 @@ import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.restore.run.RestoredToken;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.disk.OutputFile;
 import io.raftkv.disk.OutputMode;

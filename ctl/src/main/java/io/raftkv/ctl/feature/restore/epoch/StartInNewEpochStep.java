@@ -26,7 +26,8 @@ public final class StartInNewEpochStep implements Step {
      * @param node the node's index
      * @param awaitsData false if a joining node may still be receiving the data when the step ends
      */
-    public StartInNewEpochStep(String name, NewEpochStarter epoch, int node, boolean awaitsData, Precondition requirement) {
+    public StartInNewEpochStep(
+            String name, NewEpochStarter epoch, int node, boolean awaitsData, Precondition requirement) {
         this.name = name;
         this.epoch = epoch;
         this.node = node;

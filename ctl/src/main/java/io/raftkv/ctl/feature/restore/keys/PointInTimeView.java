@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.keys;
 
-import io.raftkv.ctl.feature.restore.point.RestoreSelection;
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.RestorePoint;
@@ -10,6 +9,7 @@ import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationProgressPrinter;
 import io.raftkv.ctl.cli.StepProgressDisplay;
+import io.raftkv.ctl.feature.restore.point.RestoreSelection;
 import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
 import io.raftkv.ctl.service.backup.ThrowawayAgent;
 import io.raftkv.ctl.service.backup.UnrestorableException;

@@ -1,7 +1,5 @@
 package io.raftkv.ctl.feature.restore.keys;
 
-import io.raftkv.ctl.feature.restore.point.RestoreSelection;
-import io.raftkv.ctl.feature.restore.point.RestorePointOptions;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestoreTarget;
@@ -16,11 +14,13 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefixResolver;
 import io.raftkv.ctl.cli.RecentBackupOptions;
 import io.raftkv.ctl.cli.WorkDirectoryOption;
+import io.raftkv.ctl.feature.restore.point.RestorePointOptions;
+import io.raftkv.ctl.feature.restore.point.RestoreSelection;
 import io.raftkv.ctl.service.keys.AgentKeyState;
 import io.raftkv.ctl.service.keys.KeyDiffKind;
 import io.raftkv.ctl.service.keys.KeyListPreview;
 import io.raftkv.ctl.service.keys.KeyWriteResult;
-import io.raftkv.ctl.service.repository.PointNotCoveredException;
+import io.raftkv.ctl.service.repository.catalog.PointNotCoveredException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes a {@link io.raftkv.ctl.service.repository.CheaperBase}'s archives contiguous, in files that last until the command ends. */
+/** Makes a {@link io.raftkv.ctl.service.repository.catalog.CheaperBase}'s archives contiguous, in files that last until the command ends. */
 public record ChainConnector(Invocation invocation, Optional<BackupKey> key) {
     public List<Path> connect(List<Path> archives) throws IOException {
         if (archives.size() == 1) {

@@ -17,13 +17,13 @@ import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.OperationProgressPrinter;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.cli.StepProgressDisplay;
-import io.raftkv.ctl.service.repository.BackupChain;
-import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.BackupSelector;
-import io.raftkv.ctl.service.repository.CatalogEntry;
-import io.raftkv.ctl.service.repository.ChainSelection;
-import io.raftkv.ctl.service.repository.CheaperBase;
 import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.repository.catalog.BackupChain;
+import io.raftkv.ctl.service.repository.catalog.BackupChainResolver;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.ChainSelection;
+import io.raftkv.ctl.service.repository.catalog.CheaperBase;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.snapshot.SnapshotMember;
 import io.raftkv.util.ErrorMessages;
@@ -66,8 +66,8 @@ public record RestoreSelection(
      *
      * @param liveClusterId the target cluster's ID, if it responds; its backups are preferred
      */
-    public static RestoreSelection of(Invocation invocation, RestorePointOptions options, Optional<String> liveClusterId)
-            throws IOException {
+    public static RestoreSelection of(
+            Invocation invocation, RestorePointOptions options, Optional<String> liveClusterId) throws IOException {
         if (options.isUnspecified()) {
             throw new CtlException(
                     ExitCode.USAGE,

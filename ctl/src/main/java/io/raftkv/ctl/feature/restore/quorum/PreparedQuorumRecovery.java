@@ -1,8 +1,5 @@
 package io.raftkv.ctl.feature.restore.quorum;
 
-import io.raftkv.ctl.feature.restore.epoch.Survivor;
-import io.raftkv.ctl.feature.restore.epoch.HostStateCheck;
-import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
@@ -19,6 +16,9 @@ import io.raftkv.ctl.cli.OperationConflicts;
 import io.raftkv.ctl.cli.OperationProgressPrinter;
 import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.feature.restore.epoch.HostStateCheck;
+import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
+import io.raftkv.ctl.feature.restore.epoch.Survivor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

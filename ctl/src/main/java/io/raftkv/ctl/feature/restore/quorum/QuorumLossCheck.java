@@ -1,12 +1,12 @@
 package io.raftkv.ctl.feature.restore.quorum;
 
-import io.raftkv.ctl.feature.restore.epoch.Survivor;
-import io.raftkv.ctl.feature.restore.epoch.KnownMember;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.feature.restore.epoch.KnownMember;
+import io.raftkv.ctl.feature.restore.epoch.Survivor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

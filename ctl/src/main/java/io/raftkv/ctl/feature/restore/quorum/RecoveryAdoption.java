@@ -1,10 +1,10 @@
 package io.raftkv.ctl.feature.restore.quorum;
 
-import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
 import io.raftkv.ctl.base.cluster.RecordCheck;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
 import java.util.List;
 
 /** Takes over another administrator's quorum recovery, which needs only nodes from the inventory. */

@@ -1,13 +1,5 @@
 package io.raftkv.ctl.feature.restore.quorum;
 
-import io.raftkv.ctl.feature.restore.epoch.NewEpochStarter;
-import io.raftkv.ctl.feature.restore.epoch.StopAllNodesStep;
-import io.raftkv.ctl.feature.restore.epoch.StartInNewEpochStep;
-import io.raftkv.ctl.feature.restore.run.RestoreSteps;
-import io.raftkv.ctl.feature.restore.epoch.OfflineRecoveryRunner;
-import io.raftkv.ctl.feature.restore.epoch.Precondition;
-import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
-import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
@@ -21,6 +13,14 @@ import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.feature.restore.epoch.NewEpochStarter;
+import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
+import io.raftkv.ctl.feature.restore.epoch.OfflineRecoveryRunner;
+import io.raftkv.ctl.feature.restore.epoch.Precondition;
+import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
+import io.raftkv.ctl.feature.restore.epoch.StartInNewEpochStep;
+import io.raftkv.ctl.feature.restore.epoch.StopAllNodesStep;
+import io.raftkv.ctl.feature.restore.run.RestoreSteps;
 import io.raftkv.datadir.DataLocation;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.quorum;
 
-import io.raftkv.ctl.feature.restore.epoch.HostState;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
@@ -9,6 +8,7 @@ import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.restore.epoch.HostState;
 import java.util.List;
 
 /** Stops a quorum recovery if a member that was declared lost is back, because it may have accepted writes since the plan. */

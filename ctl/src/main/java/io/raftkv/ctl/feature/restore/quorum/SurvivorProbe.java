@@ -1,11 +1,5 @@
 package io.raftkv.ctl.feature.restore.quorum;
 
-import io.raftkv.ctl.feature.restore.epoch.OfflineRecoveryRunner;
-import io.raftkv.ctl.feature.restore.epoch.SurvivorLogExtent;
-import io.raftkv.ctl.feature.restore.epoch.Survivor;
-import io.raftkv.ctl.feature.restore.epoch.KnownMember;
-import io.raftkv.ctl.feature.restore.epoch.SurvivorHealth;
-import io.raftkv.ctl.feature.restore.epoch.HostState;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
@@ -29,6 +23,12 @@ import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.restore.epoch.HostState;
+import io.raftkv.ctl.feature.restore.epoch.KnownMember;
+import io.raftkv.ctl.feature.restore.epoch.OfflineRecoveryRunner;
+import io.raftkv.ctl.feature.restore.epoch.Survivor;
+import io.raftkv.ctl.feature.restore.epoch.SurvivorHealth;
+import io.raftkv.ctl.feature.restore.epoch.SurvivorLogExtent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.restore.quorum;
 
-import io.raftkv.ctl.feature.restore.epoch.Survivor;
 import io.raftkv.ctl.feature.restore.epoch.KnownMember;
+import io.raftkv.ctl.feature.restore.epoch.Survivor;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

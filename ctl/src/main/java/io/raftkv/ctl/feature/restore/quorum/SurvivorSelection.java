@@ -1,9 +1,9 @@
 package io.raftkv.ctl.feature.restore.quorum;
 
-import io.raftkv.ctl.feature.restore.epoch.Survivor;
-import io.raftkv.ctl.feature.restore.epoch.SurvivorHealth;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.feature.restore.epoch.Survivor;
+import io.raftkv.ctl.feature.restore.epoch.SurvivorHealth;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

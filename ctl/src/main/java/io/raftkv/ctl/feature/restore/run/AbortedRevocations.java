@@ -1,8 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
-import io.raftkv.ctl.feature.restore.epoch.OfflineTokens;
-import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.access.SecretHash;
@@ -11,6 +8,9 @@ import io.raftkv.api.access.TokensResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
+import io.raftkv.ctl.feature.restore.epoch.OfflineTokens;
+import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

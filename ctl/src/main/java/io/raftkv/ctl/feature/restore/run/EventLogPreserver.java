@@ -1,7 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.epoch.UnpackedDirectory;
-import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.event.EventRecord;
 import io.raftkv.api.event.EventRecords;
@@ -11,6 +9,8 @@ import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
+import io.raftkv.ctl.feature.restore.epoch.UnpackedDirectory;
 import io.raftkv.ctl.service.history.ClusterEventLog;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,8 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.epoch.Survivor;
-import io.raftkv.ctl.feature.restore.epoch.OfflineRecoveryRunner;
-import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
@@ -14,9 +11,12 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.StepProgressDisplay;
+import io.raftkv.ctl.feature.restore.epoch.OfflineRecoveryRunner;
+import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
+import io.raftkv.ctl.feature.restore.epoch.Survivor;
 import io.raftkv.ctl.service.backup.BackupFetcher;
 import io.raftkv.ctl.service.backup.OfflineBackupFetcher;
-import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import io.raftkv.util.DaemonThreads;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.point.RestoreSelection;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.BackupProgressListener;
@@ -10,13 +9,14 @@ import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.feature.restore.point.RestoreSelection;
 import io.raftkv.ctl.service.backup.BackupFetcher;
 import io.raftkv.ctl.service.backup.ChainWriter;
 import io.raftkv.ctl.service.backup.VerifyingBackupWriter;
 import io.raftkv.ctl.service.repository.BranchTree;
-import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLock;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;

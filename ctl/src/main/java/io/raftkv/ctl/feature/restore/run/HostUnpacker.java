@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.point.RestoreCost;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.DecryptingInputStream;
 import io.raftkv.backup.RestorePoint;
@@ -13,6 +12,7 @@ import io.raftkv.ctl.base.host.HostFileSpec;
 import io.raftkv.ctl.base.host.HostFileView;
 import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.feature.restore.point.RestoreCost;
 import io.raftkv.disk.LocalDisk;
 import java.io.FilterInputStream;
 import java.io.IOException;

@@ -1,9 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.point.RestoreSelection;
-import io.raftkv.ctl.feature.restore.point.RestorePreview;
-import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
-import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
@@ -29,6 +25,10 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
+import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
+import io.raftkv.ctl.feature.restore.point.RestorePreview;
+import io.raftkv.ctl.feature.restore.point.RestoreSelection;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import java.io.Closeable;
@@ -64,7 +64,8 @@ public record PreparedRestore(
      * @param verify whether to read every byte up front, even if a manifest suffices for the plan; the restore itself
      *     always verifies. For a remote repository, the catalog suffices
      */
-    public static PreparedRestore prepare(Invocation invocation, RestoreOptions options, boolean verify) throws IOException {
+    public static PreparedRestore prepare(Invocation invocation, RestoreOptions options, boolean verify)
+            throws IOException {
         invocation.allowAnyCluster();
         ClusterStatus status = invocation.clusterProbe().collect();
         RestoreNodeSelector selector = new RestoreNodeSelector(invocation, status);

@@ -1,9 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.point.RestorePreview;
-import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
-import io.raftkv.ctl.feature.restore.epoch.StoredLog;
-import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.cluster.HistoryPoint;
@@ -12,6 +8,10 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
+import io.raftkv.ctl.feature.restore.epoch.StoredLog;
+import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
+import io.raftkv.ctl.feature.restore.point.RestorePreview;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
 import static io.raftkv.ctl.base.remedy.ActionKind.ABORT;
 import static io.raftkv.ctl.base.remedy.ActionKind.RESTORE;
 
@@ -12,6 +11,7 @@ import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.StepPhase;
 import io.raftkv.ctl.base.remedy.Remedy;
+import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +24,8 @@ import java.util.function.Function;
  *
  * @param configFile locates a node's configuration file
  */
-public record RestoreAdoption(Context context, Cluster cluster, Function<NodeEntry, String> configFile) implements Adoption {
+public record RestoreAdoption(Context context, Cluster cluster, Function<NodeEntry, String> configFile)
+        implements Adoption {
     @Override
     public Optional<Remedy> missingInput(Operation recorded) {
         return recorded.aborting() || recorded.steps().get(0).progress() == StepPhase.DONE
@@ -54,7 +55,8 @@ public record RestoreAdoption(Context context, Cluster cluster, Function<NodeEnt
     }
 
     /** Keeps only the last archive's file name, for the plan. */
-    public static RestoreParameters withoutSources(RestoreParameters restore, RecordCheck check, String bootstrapConfig) {
+    public static RestoreParameters withoutSources(
+            RestoreParameters restore, RecordCheck check, String bootstrapConfig) {
         return new RestoreParameters(
                 Path.of(restore.archive()).getFileName().toString(),
                 List.of(),

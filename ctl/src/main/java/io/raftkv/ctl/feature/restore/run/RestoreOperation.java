@@ -1,17 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.point.RestoreSelection;
-import io.raftkv.ctl.feature.restore.epoch.NewEpochStarter;
-import io.raftkv.ctl.feature.restore.point.ChainConnector;
-import io.raftkv.ctl.feature.restore.epoch.HostStateCheck;
-import io.raftkv.ctl.feature.restore.epoch.RestoredLocks;
-import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
-import io.raftkv.ctl.feature.restore.epoch.LostNodeRemedy;
-import io.raftkv.ctl.feature.restore.epoch.OfflineTokens;
-import io.raftkv.ctl.feature.restore.epoch.ReplacedRevisions;
-import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
-import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
-import io.raftkv.ctl.feature.restore.epoch.RestoredLock;
 import static io.raftkv.ctl.base.remedy.ActionKind.RESTORE;
 
 import io.raftkv.api.ExitCode;
@@ -39,6 +27,18 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.feature.restore.epoch.HostStateCheck;
+import io.raftkv.ctl.feature.restore.epoch.LostNodeRemedy;
+import io.raftkv.ctl.feature.restore.epoch.NewEpochStarter;
+import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
+import io.raftkv.ctl.feature.restore.epoch.OfflineTokens;
+import io.raftkv.ctl.feature.restore.epoch.ReplacedRevisions;
+import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
+import io.raftkv.ctl.feature.restore.epoch.RestoredLock;
+import io.raftkv.ctl.feature.restore.epoch.RestoredLocks;
+import io.raftkv.ctl.feature.restore.point.ChainConnector;
+import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
+import io.raftkv.ctl.feature.restore.point.RestoreSelection;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.datadir.DataMove;

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.point.RestorePointOptions;
 import io.raftkv.ctl.cli.BackupIdCompletions;
+import io.raftkv.ctl.feature.restore.point.RestorePointOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

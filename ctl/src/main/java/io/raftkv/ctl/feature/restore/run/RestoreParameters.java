@@ -1,9 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.point.RestoreSelection;
-import io.raftkv.ctl.feature.restore.point.RestorePreview;
-import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
-import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.RestorePoint;
@@ -11,6 +7,10 @@ import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
+import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
+import io.raftkv.ctl.feature.restore.point.RestorePreview;
+import io.raftkv.ctl.feature.restore.point.RestoreSelection;
 import io.raftkv.ctl.service.repository.Repository;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.point.RestoreCost;
-import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
+import io.raftkv.ctl.feature.restore.point.RestoreCost;
 import io.raftkv.datadir.FileView;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,8 +27,8 @@ public final class RestoreSpaceCheck {
      *
      * @throws CtlException {@link ExitCode#NO_ROOM} if any destination has too little space
      */
-    public static void requireOnAll(Invocation invocation, RestoreParameters restore, String operation, RestoreCost cost)
-            throws IOException {
+    public static void requireOnAll(
+            Invocation invocation, RestoreParameters restore, String operation, RestoreCost cost) throws IOException {
         List<String> shortages = new ArrayList<>();
         for (RestoreDestination place : restore.places()) {
             Path directory = place.forOperation(operation).workDirectory();

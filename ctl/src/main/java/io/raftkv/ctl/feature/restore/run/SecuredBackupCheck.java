@@ -1,8 +1,8 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.epoch.OfflineTokens;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Hazard;
+import io.raftkv.ctl.feature.restore.epoch.OfflineTokens;
 import io.raftkv.snapshot.SnapshotMember;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.epoch.Survivor;
-import io.raftkv.ctl.feature.restore.epoch.KnownMember;
 import io.raftkv.api.Quorum;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.command.LogPosition;
+import io.raftkv.ctl.feature.restore.epoch.KnownMember;
+import io.raftkv.ctl.feature.restore.epoch.Survivor;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

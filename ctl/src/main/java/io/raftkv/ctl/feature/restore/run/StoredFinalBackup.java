@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.restore.run;
 
 import io.raftkv.command.LogPosition;
-import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,8 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.point.RestoreSelection;
-import io.raftkv.ctl.feature.restore.epoch.HostState;
-import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.cluster.HistoryPoint;
@@ -14,12 +11,15 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.feature.restore.epoch.HostState;
+import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
+import io.raftkv.ctl.feature.restore.point.RestoreSelection;
 import io.raftkv.ctl.service.repository.BranchTree;
-import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.Rollback;
 import io.raftkv.ctl.service.repository.SuccessionFile;
 import io.raftkv.ctl.service.repository.Successor;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;

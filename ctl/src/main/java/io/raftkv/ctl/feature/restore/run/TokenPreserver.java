@@ -1,15 +1,15 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.epoch.OfflineTokens;
-import io.raftkv.ctl.feature.restore.epoch.UnpackedDirectory;
-import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
-import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.access.TokensResponse;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.restore.epoch.NodeGroup;
+import io.raftkv.ctl.feature.restore.epoch.OfflineTokens;
+import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
+import io.raftkv.ctl.feature.restore.epoch.UnpackedDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;

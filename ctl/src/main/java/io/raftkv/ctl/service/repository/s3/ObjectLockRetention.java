@@ -1,7 +1,7 @@
 package io.raftkv.ctl.service.repository.s3;
 
 import io.raftkv.ctl.base.output.RemoteStorageException;
-import io.raftkv.ctl.service.repository.ObjectRetention;
+import io.raftkv.ctl.service.repository.storage.ObjectRetention;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

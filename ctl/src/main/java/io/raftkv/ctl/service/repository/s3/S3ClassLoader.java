@@ -1,9 +1,9 @@
 package io.raftkv.ctl.service.repository.s3;
 
 import io.raftkv.ctl.base.context.RepositoryAddress;
-import io.raftkv.ctl.service.repository.LocalArchiveCache;
-import io.raftkv.ctl.service.repository.RemoteStorageFactory;
-import io.raftkv.ctl.service.repository.RepositoryStorage;
+import io.raftkv.ctl.service.repository.storage.LocalArchiveCache;
+import io.raftkv.ctl.service.repository.storage.RemoteStorageFactory;
+import io.raftkv.ctl.service.repository.storage.RepositoryStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;

@@ -3,8 +3,8 @@ package io.raftkv.ctl.feature.backup.create;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import io.raftkv.ctl.service.repository.s3.FakeS3;
 import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.it.cluster.Await;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.ctl.service.backup.ChainWriter;
-import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupRetentionPolicy;
-import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLock;
+import io.raftkv.ctl.service.repository.catalog.BackupChain;
+import io.raftkv.ctl.service.repository.catalog.CatalogEntry;
 import io.raftkv.ctl.service.repository.s3.FakeS3;
 import java.io.IOException;
 import java.nio.file.Path;

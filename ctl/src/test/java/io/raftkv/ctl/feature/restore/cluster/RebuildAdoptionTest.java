@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.cluster;
 
-import io.raftkv.ctl.feature.restore.run.InterruptedRecoveryFixture;
 import static io.raftkv.ctl.testing.TwoAdministrators.FIRST;
 import static io.raftkv.ctl.testing.TwoAdministrators.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +11,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.cli.ClusterProvisioner;
 import io.raftkv.ctl.cli.ProvisioningRequest;
 import io.raftkv.ctl.cli.ProvisioningSteps;
+import io.raftkv.ctl.feature.restore.run.InterruptedRecoveryFixture;
 import io.raftkv.ctl.testing.NoOpStep;
 import io.raftkv.ctl.testing.TwoAdministrators;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.epoch;
 
-import io.raftkv.ctl.feature.restore.run.RestoreSteps;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,6 +17,7 @@ import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.feature.restore.run.RestoreSteps;
 import io.raftkv.ctl.testing.SimulatedCluster;
 import io.raftkv.datadir.DataLocation;
 import java.io.IOException;

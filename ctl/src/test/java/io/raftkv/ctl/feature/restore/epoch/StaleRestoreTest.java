@@ -1,7 +1,5 @@
 package io.raftkv.ctl.feature.restore.epoch;
 
-import io.raftkv.ctl.feature.restore.run.RestoreParameters;
-import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
@@ -14,6 +12,8 @@ import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.remedy.ActionKind;
 import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
+import io.raftkv.ctl.feature.restore.run.RestoreParameters;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
 import io.raftkv.ctl.testing.FakeHosts;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.service.repository.DirectoryStorage;
 import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.repository.storage.DirectoryStorage;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;

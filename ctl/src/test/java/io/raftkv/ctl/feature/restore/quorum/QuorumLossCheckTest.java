@@ -1,15 +1,15 @@
 package io.raftkv.ctl.feature.restore.quorum;
 
-import io.raftkv.ctl.feature.restore.epoch.SurvivorLogExtent;
-import io.raftkv.ctl.feature.restore.epoch.SurvivorHealth;
-import io.raftkv.ctl.feature.restore.epoch.Survivor;
-import io.raftkv.ctl.feature.restore.epoch.KnownMember;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.feature.restore.epoch.KnownMember;
+import io.raftkv.ctl.feature.restore.epoch.Survivor;
+import io.raftkv.ctl.feature.restore.epoch.SurvivorHealth;
+import io.raftkv.ctl.feature.restore.epoch.SurvivorLogExtent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package io.raftkv.ctl.feature.restore.quorum;
 
-import io.raftkv.ctl.feature.restore.run.InterruptedRecoveryFixture;
-import io.raftkv.ctl.feature.restore.run.DirectoryService;
 import static io.raftkv.ctl.testing.TwoAdministrators.FIRST;
 import static io.raftkv.ctl.testing.TwoAdministrators.ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.ctl.base.cluster.PlacementClient;
+import io.raftkv.ctl.feature.restore.run.DirectoryService;
+import io.raftkv.ctl.feature.restore.run.InterruptedRecoveryFixture;
 import io.raftkv.ctl.testing.TwoAdministrators;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.raftkv.ctl.feature.restore.quorum;
 
+import io.raftkv.ctl.feature.restore.epoch.KnownMember;
+import io.raftkv.ctl.feature.restore.epoch.Survivor;
 import io.raftkv.ctl.feature.restore.epoch.SurvivorHealth;
 import io.raftkv.ctl.feature.restore.epoch.SurvivorLogExtent;
-import io.raftkv.ctl.feature.restore.epoch.Survivor;
-import io.raftkv.ctl.feature.restore.epoch.KnownMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

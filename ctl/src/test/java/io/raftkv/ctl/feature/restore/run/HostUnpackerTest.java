@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.backup.BackupProgressListener;
@@ -13,6 +12,7 @@ import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.disk.LocalDisk;
 import java.nio.file.Files;

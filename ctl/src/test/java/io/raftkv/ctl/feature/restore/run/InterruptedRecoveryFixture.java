@@ -1,8 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.epoch.HostState;
-import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
-import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
 import static io.raftkv.ctl.testing.TwoAdministrators.ID;
 import static io.raftkv.ctl.testing.TwoAdministrators.takeover;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +13,9 @@ import io.raftkv.ctl.base.journal.LockedOperation;
 import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.feature.restore.epoch.HostState;
+import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
+import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.ctl.testing.TwoAdministrators;
 import io.raftkv.ctl.testing.TwoAdministrators.Loss;

@@ -1,8 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.point.RestoreCost;
-import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
-import io.raftkv.ctl.feature.restore.point.RestorePreview;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
@@ -13,6 +10,9 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.feature.restore.point.RestoreCost;
+import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
+import io.raftkv.ctl.feature.restore.point.RestorePreview;
 import io.raftkv.ctl.feature.restore.run.ReplacedCluster.ReplacedState;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.wal.Wal;

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
 import static io.raftkv.ctl.testing.TwoAdministrators.FIRST;
 import static io.raftkv.ctl.testing.TwoAdministrators.ID;
 import static io.raftkv.ctl.testing.TwoAdministrators.SECOND;
@@ -13,6 +12,7 @@ import io.raftkv.ctl.base.cluster.HeldLease;
 import io.raftkv.ctl.base.journal.OperationState;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.OperationCatalog;
+import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
 import io.raftkv.ctl.testing.SimulatedKind;
 import io.raftkv.ctl.testing.TwoAdministrators;
 import java.io.IOException;

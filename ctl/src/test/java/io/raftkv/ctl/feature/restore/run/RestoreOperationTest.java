@@ -1,7 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
-import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Json;
@@ -13,6 +11,8 @@ import io.raftkv.ctl.base.journal.OperationStore;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
+import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
 import io.raftkv.ctl.testing.NoOpStep;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;

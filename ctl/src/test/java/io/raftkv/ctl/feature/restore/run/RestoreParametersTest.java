@@ -1,11 +1,11 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
-import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.feature.restore.epoch.RestoreDestination;
+import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;

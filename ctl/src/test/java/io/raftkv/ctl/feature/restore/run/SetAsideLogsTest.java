@@ -1,13 +1,13 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.feature.restore.epoch.SurvivorLogExtent;
-import io.raftkv.ctl.feature.restore.epoch.Survivor;
-import io.raftkv.ctl.feature.restore.epoch.SurvivorHealth;
-import io.raftkv.ctl.feature.restore.epoch.KnownMember;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.command.LogPosition;
+import io.raftkv.ctl.feature.restore.epoch.KnownMember;
+import io.raftkv.ctl.feature.restore.epoch.Survivor;
+import io.raftkv.ctl.feature.restore.epoch.SurvivorHealth;
+import io.raftkv.ctl.feature.restore.epoch.SurvivorLogExtent;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

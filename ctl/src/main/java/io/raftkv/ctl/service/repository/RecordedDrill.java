@@ -1,8 +1,0 @@
-package io.raftkv.ctl.service.repository;
-
-/**
- * The recorded result of one drill.
- *
- * @param backup the ID of the restored backup
- */
-public record RecordedDrill(String backup, BackupCheckResult outcome) {}
