@@ -3,6 +3,7 @@ package io.raftkv.http;
 import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.api.cluster.BackupPositionStatus;
 import io.raftkv.api.cluster.BackupPositionsResponse;
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.node.BackupPositionService;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,11 @@ record FakeBackupPositions(FakeRecords records) implements BackupPositionService
     @Override
     public BackupPositionsResponse current(Optional<Long> afterIndex) {
         return new BackupPositionsResponse(
-                new UUID(0, 1), 1, 7, afterIndex.map(index -> 0L).orElse(null), recent(), null);
+                new UUID(0, 1),
+                1,
+                7,
+                afterIndex.map(index -> 0L).orElse(null),
+                recent(),
+                HistoryPoint.startOfEpoch(new UUID(0, 1).toString(), 1));
     }
 }

@@ -9,7 +9,7 @@ import java.util.Map;
  * @param code a machine-readable {@link ErrorCode}
  * @param revision for {@code CONDITION_FAILED}, the key's current revision; for {@code COMPACTED}, the oldest revision
  *     that a watch can start after
- * @param details machine-readable values from the message, by name; {@code null} from agents before version 1.6
+ * @param details machine-readable values from the message, by name
  */
 public record ApiError(String error, String code, String requestId, Long revision, Map<String, String> details) {
     /** The message that a TLS-only port returns for a plaintext request. */

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  * @param bootCounter the number of starts; incremented and fsynced as the first step of each start
  * @param epoch the cluster epoch that this node belongs to
  * @param foundings the epochs that this node bootstrapped, oldest first
- * @param fence the strongest fence in {@code evidence}, or {@code null}. Versions before 1.6 read only this field and
- *     {@code ahead}, and never lift a fence
+ * @param fence the strongest fence in {@code evidence}, or {@code null}. Files from before 1.6 have only this field
+ *     and {@code ahead}
  * @param ahead the witnesses of a higher epoch in {@code evidence}. Omitted from the file if empty
  * @param evidence the reports that stop this node; see {@link #allEvidence}. Omitted from the file if empty
  */
@@ -92,7 +92,7 @@ public record StoredIdentity(
         return with(bootCounter, strongest, witnesses, all);
     }
 
-    /** Returns the identity as a version before 1.6 reads it. */
+    /** Returns the identity that the file's first checksum covers. */
     StoredIdentity withoutEvidence() {
         return with(bootCounter, fence, ahead, List.of());
     }

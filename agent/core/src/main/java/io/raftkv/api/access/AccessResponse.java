@@ -14,6 +14,6 @@ public record AccessResponse(
         String nodeId, List<CertificateInUse> certificates, List<InsecureRequestSummary> unprotected, long watchedMs) {
     public AccessResponse {
         certificates = List.copyOf(certificates);
-        unprotected = unprotected == null ? List.of() : List.copyOf(unprotected);
+        unprotected = List.copyOf(unprotected);
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
  * @param caFile {@code null} if the port uses the JVM's trust store
  * @param trusted the SHA-256 of each CA loaded from the CA file
  * @param problem the reason that the current files are not in use; {@code null} if they are
- * @param firstToExpire the leaf, intermediate or root that expires first; {@code null} from an older agent
+ * @param firstToExpire the leaf, intermediate or root that expires first
  * @param warnings reasons why peers may reject the active certificate
  */
 public record CertificateInUse(
@@ -27,7 +27,7 @@ public record CertificateInUse(
         List<String> warnings) {
     public CertificateInUse {
         names = List.copyOf(names);
-        trusted = trusted == null ? List.of() : List.copyOf(trusted);
-        warnings = warnings == null ? List.of() : List.copyOf(warnings);
+        trusted = List.copyOf(trusted);
+        warnings = List.copyOf(warnings);
     }
 }

@@ -9,7 +9,7 @@ import java.util.UUID;
  *
  * @param lagMs the age of the first change after the requested index, or 0 if there is none; {@code null} if no index
  *     was requested or this node's WAL does not contain it
- * @param history the node's current state; only the start of its epoch if the agent is older than 1.3.0
+ * @param history the node's current state
  */
 public record BackupPositionsResponse(
         UUID clusterId,
@@ -18,10 +18,6 @@ public record BackupPositionsResponse(
         Long lagMs,
         List<BackupPositionStatus> positions,
         HistoryPoint history) {
-
-    public BackupPositionsResponse {
-        history = history == null ? HistoryPoint.startOfEpoch(String.valueOf(clusterId), epoch) : history;
-    }
 
     public Optional<BackupPosition> find(UUID repository) {
         return positions.stream()

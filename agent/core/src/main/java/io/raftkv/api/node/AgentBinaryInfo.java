@@ -16,9 +16,8 @@ public record AgentBinaryInfo(
         Map<String, Integer> formats,
         Map<String, Integer> oldest,
         Map<String, Integer> onRequest) {
-    /** Defaults {@code onRequest} to empty, because version 1.1 omits it. */
     public AgentBinaryInfo {
-        onRequest = onRequest == null ? Map.of() : onRequest;
+        onRequest = Map.copyOf(onRequest);
     }
 
     public boolean canRead(String format, int written) {

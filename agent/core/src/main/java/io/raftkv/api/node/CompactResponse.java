@@ -6,8 +6,7 @@ import java.util.List;
  * The response to {@code POST /admin/compact}.
  *
  * @param warning describes {@code retained}; {@code null} if that list is empty
- * @param retained the files that may still hold deleted values; {@code null} from agents up to 1.3.0, which do not
- *     check all of their files
+ * @param retained the files that may still hold deleted values
  */
 public record CompactResponse(
         String nodeId,

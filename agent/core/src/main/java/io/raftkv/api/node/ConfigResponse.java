@@ -10,9 +10,8 @@ import java.util.Optional;
  * @param doubts warnings about settings that are probably mistakes, and that would prevent a new node from starting
  */
 public record ConfigResponse(String nodeId, String file, List<ReportedSetting> settings, List<String> doubts) {
-    /** Defaults {@code doubts} to empty, because versions 1.0 and 1.1 omit it. */
     public ConfigResponse {
-        doubts = doubts == null ? List.of() : List.copyOf(doubts);
+        doubts = List.copyOf(doubts);
     }
 
     /** Returns a setting's value, if it has one. */

@@ -5,7 +5,7 @@ package io.raftkv.api.node;
  *
  * @param bootId a decimal number that increases with each start on the same data directory
  * @param draining whether the node is draining or drained
- * @param standalone whether {@code raft.enabled} is false; not reported before version 1.5
+ * @param standalone whether {@code raft.enabled} is false
  */
 public record NodeStats(
         String id,

@@ -8,8 +8,7 @@ import java.util.List;
  * @param tolerates the number of voters that may still fail; the leader counts reachable voters, and other nodes count
  *     all configured voters
  * @param logVoters the voters' Raft addresses at the end of this node's log, which a restarted node knows before it has
- *     a leader; empty before version 1.5
- *
+ *     a leader
  */
 public record RaftStats(
         String state,
@@ -24,6 +23,6 @@ public record RaftStats(
         int tolerates,
         List<String> logVoters) {
     public RaftStats {
-        logVoters = logVoters == null ? List.of() : List.copyOf(logVoters);
+        logVoters = List.copyOf(logVoters);
     }
 }

@@ -6,7 +6,7 @@ package io.raftkv.api.node;
  * @param snapshot the absolute path on the node
  * @param sha256 the hash of the manifest, which lists every file's SHA-256
  * @param warning describes what the snapshot may lack; {@code null} if it contains every write acknowledged before the
- *     request, and always from version 1.0.0
+ *     request
  */
 public record SnapshotResponse(
         String snapshot,

@@ -75,7 +75,7 @@ record SpareFindings(ClusterStatus status) {
                 remedy(step.reason(), step.members(), step));
     }
 
-    /** @param step {@code null} if the leader's version is older than 1.6 */
+    /** @param step {@code null} if the leader has not reported its next step */
     private static Remedy remedy(PlacementReason reason, List<String> members, PlacementStep step) {
         if (reason == null) {
             return INSPECT.run("raftkvctl cluster placement");

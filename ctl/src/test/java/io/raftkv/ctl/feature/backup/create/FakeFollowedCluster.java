@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.backup.create;
 import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.api.cluster.BackupPositionStatus;
 import io.raftkv.api.cluster.BackupPositionsResponse;
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupContent;
 import io.raftkv.backup.BackupSource;
@@ -69,7 +70,7 @@ final class FakeFollowedCluster implements FollowedCluster, BackupFetcher {
                 Stream.ofNullable(position)
                         .map(known -> new BackupPositionStatus(known, 0, true, false))
                         .toList(),
-                null);
+                HistoryPoint.startOfEpoch(DataDirectoryFixture.CLUSTER.toString(), 1));
     }
 
     @Override
