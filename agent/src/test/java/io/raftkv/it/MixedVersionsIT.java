@@ -3,6 +3,7 @@ package io.raftkv.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.auth.Tokens;
 import io.raftkv.command.FormatVersions;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -70,31 +72,49 @@ class MixedVersionsIT {
     /** An operator's join request creates the record of a stopped old member, which is all that the leader knows of it. */
     @Test
     void shouldWriteNothingThatAnOldMemberCannotRead() throws IOException {
-        TestNode node = cluster.newNode("node1").set("raft.bootstrap", "true");
+        TestNode node = cluster.newNode("node1")
+                .set("raft.bootstrap", "true")
+                .set("auth.enabled", "true")
+                .setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET);
         cluster.awaitReady(node.start());
         TestNode stopped = cluster.newNode("old");
         String join = """
                 {"node_id": "old", "addr": "%s", "http": "%s", "nonvoter": true, "version": "1.1.0", "auto": %%s}""".formatted(stopped.raftAddress(), stopped.url(""));
 
-        assertThat(node.post("/cluster/join", join.formatted(true)).text()).contains("upgrade to 1.6.0 first");
-        assertThat(node.post("/cluster/join", join.formatted(false)).status()).isEqualTo(200);
+        assertThat(send(node, "POST", "/cluster/join", join.formatted(true)).text())
+                .contains("upgrade to 1.6.0 first");
+        assertThat(send(node, "POST", "/cluster/join", join.formatted(false)).status())
+                .isEqualTo(200);
         cluster.awaitReady(node.kill9().start());
 
-        assertThat(node.put("permanent", "v").status()).isEqualTo(201);
+        assertThat(send(node, "PUT", "/keys/permanent", "v").status()).isEqualTo(201);
         for (TestResponse refused : List.of(
-                node.put("a?ttl=1h", "v"),
-                node.post("/sessions", ""),
-                Http.send("PUT", node.url("/admin/consul"), null),
-                Http.send("PUT", node.url("/admin/revisions"), null),
-                Http.send("DELETE", node.url("/admin/tokens?name=ada&jwt=true"), null))) {
+                send(node, "PUT", "/keys/a?ttl=1h", "v"),
+                send(node, "POST", "/sessions", ""),
+                send(node, "PUT", "/admin/consul", ""),
+                send(node, "PUT", "/admin/revisions", ""),
+                send(node, "DELETE", "/admin/tokens?name=ada&jwt=true", ""))) {
             assertThat(refused.code()).isEqualTo("NOT_SUPPORTED");
             assertThat(refused.text()).contains("old runs raftkv-agent 1.1.0", "upgrade to 1.6.0 first");
         }
         assertThat(commandVersion(node)).isEqualTo(FormatVersions.INITIAL);
 
-        assertThat(node.post("/cluster/remove", "{\"node_id\": \"old\"}").status())
+        assertThat(send(node, "POST", "/cluster/remove", "{\"node_id\": \"old\"}")
+                        .status())
                 .isEqualTo(200);
-        assertThat(node.put("a?ttl=1h", "v").status()).isEqualTo(201);
+        assertThat(send(node, "PUT", "/keys/a?ttl=1h", "v").status()).isEqualTo(201);
+    }
+
+    private static TestResponse send(TestNode node, String method, String path, String body) throws IOException {
+        String admin = "Bearer " + Tokens.until("admin", Instant.now().getEpochSecond() + 3600);
+        return Http.send(
+                method,
+                node.url(path),
+                body.getBytes(StandardCharsets.UTF_8),
+                "Authorization",
+                admin,
+                "Content-Type",
+                "application/json");
     }
 
     /** Sends the first write of each format through a follower, which must then report that format. */

@@ -83,8 +83,8 @@ public final class UpgradeCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             AgentPackage agent = subject.agent();
+            UpgradePreflight.requireSupported(invocation.client());
             ClusterStatus status = invocation.clusterProbe().collect();
-            UpgradePreflight.requireSupported(status);
             RollingUpdatePlan rolling = planRestarts(invocation, status, subject.nodes);
             UpgradePreflightResult checked =
                     new UpgradePreflight(invocation, status).checkPackage(rolling.ids(), agent);
@@ -135,8 +135,8 @@ public final class UpgradeCommand extends GroupCommand {
         @Override
         protected Change prepare(Invocation invocation) throws IOException {
             AgentPackage agent = subject.agent();
+            UpgradePreflight.requireSupported(invocation.client());
             ClusterStatus status = invocation.clusterProbe().collect();
-            UpgradePreflight.requireSupported(status);
             Adoption adoption =
                     new UpgradeAdoption(invocation.context(), invocation.cluster(), Optional.of(agent), subject.nodes);
             return Change.takeOverOr(

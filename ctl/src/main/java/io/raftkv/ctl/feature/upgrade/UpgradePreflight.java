@@ -4,8 +4,10 @@ import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.MinimumVersion;
+import io.raftkv.api.cluster.NodeView;
 import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.api.node.VersionResponse;
+import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.cluster.AgentVersions;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -47,9 +49,12 @@ final class UpgradePreflight {
         this.addresses = new ListenAddressCheck(invocation);
     }
 
-    /** Refuses a cluster with a member that is older than the {@link MinimumVersion}. */
-    static void requireSupported(ClusterStatus status) {
-        for (NodeStatus member : status.members()) {
+    /**
+     * Refuses a cluster with a member that is older than the {@link MinimumVersion}. Only the member list is read, because
+     * the other responses of such a member may be unreadable.
+     */
+    static void requireSupported(AgentClient cluster) {
+        for (NodeView member : cluster.nodes().nodes()) {
             if (AgentVersions.isOlder(member.version(), MinimumVersion.NUMBER)) {
                 throw new CtlException(
                         ExitCode.REFUSED,
