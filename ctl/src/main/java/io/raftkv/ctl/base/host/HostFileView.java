@@ -12,7 +12,7 @@ import java.util.Set;
  * Inspects a host's files using its shell and GNU tools, so the agent need not be installed. Paths are passed as
  * arguments and never embedded in a script.
  */
-public final class HostFileView implements FileView {
+public record HostFileView(Host host) implements FileView {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** EX_NOINPUT from sysexits.h, which the scripts return for "not found". */
@@ -22,12 +22,6 @@ public final class HostFileView implements FileView {
 
     /** Prints the directory's canonical path, a NUL and the mount table. */
     private static final String MOUNTS = "set -e; readlink -ez -- \"$1\"; cat " + MountPoints.FILE;
-
-    private final Host host;
-
-    public HostFileView(Host host) {
-        this.host = host;
-    }
 
     @Override
     public boolean exists(Path path) throws IOException {

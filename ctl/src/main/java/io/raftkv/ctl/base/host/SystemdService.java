@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** Controls a node's systemd unit on its host. */
-public final class SystemdService implements HostService {
+public record SystemdService(Host host, String unit) implements HostService {
     private static final int JOURNAL_TAIL_LINES = 10;
     /** systemctl(1), EXIT STATUS: the unit is not loaded. */
     private static final int NOT_LOADED_STATUS = 5;
@@ -21,14 +21,6 @@ public final class SystemdService implements HostService {
     private static final Pattern UNKNOWN = Pattern.compile("Unit \\S+ (not found|not loaded|could not be found)");
     private static final Pattern JOURNAL_ACCESS_DENIED =
             Pattern.compile("not seeing messages from other users|insufficient permissions");
-
-    private final Host host;
-    private final String unit;
-
-    public SystemdService(Host host, String unit) {
-        this.host = host;
-        this.unit = unit;
-    }
 
     /**
      * Starts the unit, which can take as long as the unit's own timeout. With {@code Type=notify}, the start completes

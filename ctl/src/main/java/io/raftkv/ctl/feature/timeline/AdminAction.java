@@ -192,11 +192,9 @@ final class AdminAction {
 
     /** Returns the entry for the repeated requests of a continuous backup. */
     static TimelineEntry repeated(AuditEntry request, AuditSummary totals) {
-        return TimelineEntry.at(
+        return TimelineEntry.action(
                         totals.first(),
-                        TimelineCategory.ACTION,
                         TimelineSeverity.ROUTINE,
-                        null,
                         actor(request) + ": " + REQUESTS.getOrDefault(request.action(), request.action()))
                 .append(totals.requests() == 1 ? "" : ", " + TimelineEntry.pluralize(totals.requests(), "time"))
                 .withEnd(totals.last())
@@ -340,8 +338,7 @@ final class AdminAction {
                 ? TimelineSeverity.WARNING
                 : routine ? TimelineSeverity.ROUTINE : TimelineSeverity.NOTICE;
         String result = describeResult();
-        TimelineEntry entry = TimelineEntry.at(
-                        since, TimelineCategory.ACTION, timelineSeverity, null, actor + ": " + name + result)
+        TimelineEntry entry = TimelineEntry.action(since, timelineSeverity, actor + ": " + name + result)
                 .withText(actor + ": " + description + describeOperations() + result)
                 .withEnd(outcome != null && outcome.known().isUnfinished() ? null : until);
         if (!otherActors.isEmpty()) {

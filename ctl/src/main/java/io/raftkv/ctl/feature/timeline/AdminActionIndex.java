@@ -199,11 +199,9 @@ final class AdminActionIndex {
 
     /** Another node may have supplied the log, so only the repository shows whether there is a gap. */
     private static TimelineEntry refusedIncremental(TimelineAuditEntry request) {
-        return TimelineEntry.at(
+        return TimelineEntry.action(
                 request.time(),
-                TimelineCategory.ACTION,
                 TimelineSeverity.NOTICE,
-                null,
                 AdminAction.actor(request.entry())
                         + ": a node lacked the log for an incremental backup, as a new member does"
                         + " ('raftkvctl backup status' shows whether the recovery window has a gap)");
@@ -216,7 +214,7 @@ final class AdminActionIndex {
     private static TimelineEntry denial(TimelineAuditEntry request) {
         AuditEntry entry = request.entry();
         String summary = AdminAction.actor(entry) + " was denied access (" + entry.code() + ")";
-        return TimelineEntry.at(request.time(), TimelineCategory.ACTION, TimelineSeverity.ROUTINE, null, summary)
+        return TimelineEntry.action(request.time(), TimelineSeverity.ROUTINE, summary)
                 .append(": " + entry.action())
                 .withAmount(1L + Objects.requireNonNullElse(entry.suppressed(), 0), Duration.ZERO);
     }

@@ -43,12 +43,7 @@ record LeadershipChangeFormatter(String before, NodeEvent end, NodeEvent won) {
     }
 
     private TimelineEntry leaderless() {
-        return TimelineEntry.at(
-                        end.time(),
-                        TimelineCategory.LEADER,
-                        TimelineSeverity.FAILURE,
-                        null,
-                        "the cluster had no leader")
+        return TimelineEntry.clusterOutage(end.time(), "the cluster had no leader")
                 .append(" after " + before + " lost leadership")
                 .withEnd(won == null ? null : won.time());
     }

@@ -13,9 +13,7 @@ record NodeEventFormatter(NodeEvent event) {
     /** Converts the event to a standalone timeline entry. */
     TimelineEntry entry() {
         if (event.is(HistoryEvent.PROBLEM_BEGAN)) {
-            return TimelineEntry.at(
-                            event.time(),
-                            TimelineCategory.NODE,
+            return nodeEntry(
                             event.problem().disablesNode() ? TimelineSeverity.FAILURE : TimelineSeverity.WARNING,
                             event.problem().isAboutBackup() ? null : event.node(),
                             event.problem().describe(event.node()))
@@ -25,12 +23,7 @@ record NodeEventFormatter(NodeEvent event) {
             return historyLossEntry();
         }
         if (event.isRemoval()) {
-            return TimelineEntry.at(
-                    event.time(),
-                    TimelineCategory.NODE,
-                    TimelineSeverity.NOTICE,
-                    event.node(),
-                    event.node() + " learned that it had been removed");
+            return nodeEntry(TimelineSeverity.NOTICE, event.node(), event.node() + " learned that it had been removed");
         }
         TimelineCategory timelineCategory = event.is(HistoryEvent.LEADER_WON)
                         || event.is(HistoryEvent.LEADER_LOST)
@@ -40,6 +33,10 @@ record NodeEventFormatter(NodeEvent event) {
         return TimelineEntry.at(
                         event.time(), timelineCategory, severity(), event.node(), event.node() + " " + summary())
                 .append(describeDetails());
+    }
+
+    private TimelineEntry nodeEntry(TimelineSeverity severity, String node, String gist) {
+        return TimelineEntry.at(event.time(), TimelineCategory.NODE, severity, node, gist);
     }
 
     private TimelineEntry historyLossEntry() {
@@ -56,9 +53,7 @@ record NodeEventFormatter(NodeEvent event) {
         };
         boolean requested =
                 List.of("COMPACTION", "NEW_EPOCH", "REVISION_RAISED").contains(cause);
-        return TimelineEntry.at(
-                event.time(),
-                TimelineCategory.NODE,
+        return nodeEntry(
                 requested ? TimelineSeverity.NOTICE : TimelineSeverity.WARNING,
                 null,
                 "the revision history was erased on all nodes: " + reason);

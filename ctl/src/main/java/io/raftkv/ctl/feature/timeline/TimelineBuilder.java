@@ -178,12 +178,7 @@ final class TimelineBuilder {
         if (entries.stream()
                 .noneMatch(entry ->
                         entry.kind() == TimelineCategory.LEADER && entry.node() == null && entry.overlaps(range))) {
-            entries.add(TimelineEntry.at(
-                            period.since(),
-                            TimelineCategory.LEADER,
-                            TimelineSeverity.FAILURE,
-                            null,
-                            "the cluster had no leader")
+            entries.add(TimelineEntry.clusterOutage(period.since(), "the cluster had no leader")
                     .withEnd(period.until()));
         }
     }

@@ -42,6 +42,14 @@ record TimelineEntry(
                 time, time, Duration.ZERO, timelineCategory, timelineSeverity, node, gist, gist, 0, 1, false);
     }
 
+    static TimelineEntry action(Instant time, TimelineSeverity severity, String gist) {
+        return at(time, TimelineCategory.ACTION, severity, null, gist);
+    }
+
+    static TimelineEntry clusterOutage(Instant since, String gist) {
+        return at(since, TimelineCategory.LEADER, TimelineSeverity.FAILURE, null, gist);
+    }
+
     TimelineEntry withEnd(Instant end) {
         return new TimelineEntry(time, end, grain, kind, weight, node, text, gist, amount, count, lacksOutcome);
     }

@@ -46,11 +46,8 @@ record TotalOutage(Instant since, Instant until) {
     }
 
     TimelineEntry entry() {
-        return TimelineEntry.at(
+        return TimelineEntry.clusterOutage(
                         since,
-                        TimelineCategory.LEADER,
-                        TimelineSeverity.FAILURE,
-                        null,
                         "every node was down until the restore; this is the last recorded activity, so the outage may"
                                 + " have begun later")
                 .withEnd(until)
