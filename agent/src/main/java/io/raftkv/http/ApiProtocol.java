@@ -70,9 +70,6 @@ public sealed interface ApiProtocol permits NativeProtocol, ConsulProtocol, Etcd
     /** Returns the query with which a request is forwarded to the leader, with its question mark, or an empty string. */
     String forwardedQuery(Exchange exchange);
 
-    /** Returns whether the response to a write can contain values, and therefore be large. */
-    boolean writesReturnValues();
-
     /** Returns whether clients try another node. Otherwise, a drained node keeps serving, and reads wait for an election. */
     boolean clientsFailOver();
 

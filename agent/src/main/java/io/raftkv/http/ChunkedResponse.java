@@ -4,6 +4,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.auth.AuthException;
 import io.raftkv.command.Bytes;
+import io.raftkv.limit.MemoryShortage;
 import io.raftkv.limit.Permit;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.TransactionService;
@@ -70,14 +71,14 @@ public final class ChunkedResponse {
             HttpField contentType,
             Function<KeySpaceReader, HttpField> extraHeader) {
         return views.openView(consistency)
-                .thenCompose(view -> views.scan(exchange.client(), view, first).whenComplete((chunk, failure) -> {
+                .thenCompose(view -> views.scan(exchange.memory(), view, first).whenComplete((chunk, failure) -> {
                     if (failure != null) {
                         view.close();
                         return;
                     }
                     new ChunkedResponse(
                                     exchange,
-                                    from -> views.scan(exchange.client(), view, state -> next.apply(state, from)),
+                                    from -> views.scan(exchange.memory(), view, state -> next.apply(state, from)),
                                     view::close)
                             .start(chunk, contentType, extraHeader.apply(view));
                 }));
@@ -88,7 +89,7 @@ public final class ChunkedResponse {
         if (tryReserve(first)) {
             response = exchange.response().stream(contentType);
         } else {
-            exchange.response().repeatWithMemory(first.content().length());
+            exchange.response().awaitMemory(first.content().length(), 0, exchange::serve);
         }
         if (response == null) {
             closeSource.run();
@@ -116,8 +117,9 @@ public final class ChunkedResponse {
 
     private void produce(Bytes from) {
         source.apply(from).whenComplete((chunk, failure) -> {
+            exchange.memory().release();
             if (failure != null) {
-                abort(LeaderTracker.unwrap(failure));
+                retryOrAbort(from, LeaderTracker.unwrap(failure));
             } else if (!exchange.isStillAuthorized()) {
                 abort(new ApiException(ErrorCode.UNAUTHENTICATED, AuthException.INVALID_TOKEN));
             } else if (!tryReserve(chunk)) {
@@ -126,6 +128,14 @@ public final class ChunkedResponse {
                 write(chunk);
             }
         });
+    }
+
+    private void retryOrAbort(Bytes from, Throwable cause) {
+        if (cause instanceof MemoryShortage shortage && exchange.memory().canAwait(shortage)) {
+            exchange.memory().await(shortage, () -> produce(from));
+        } else {
+            abort(cause);
+        }
     }
 
     /** Grows the reservation to the largest chunk so far. It never shrinks, so that new responses cannot take it. */

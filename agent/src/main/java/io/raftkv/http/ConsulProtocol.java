@@ -74,11 +74,6 @@ enum ConsulProtocol implements ApiProtocol {
         return "?" + exchange.parameters().encode();
     }
 
-    @Override
-    public boolean writesReturnValues() {
-        return true;
-    }
-
     /** A Consul client knows only one address. It counts errors, and then gives up its lock. */
     @Override
     public boolean clientsFailOver() {

@@ -1,10 +1,14 @@
 package io.raftkv.http;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ApiError;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
+import io.raftkv.limit.WorkingMemory;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.PreEncodedHttpField;
@@ -23,11 +27,7 @@ final class ErrorBodyEncoder {
     private ErrorBodyEncoder() {}
 
     static byte[] of(ApiError error) {
-        return of(error, null);
-    }
 
-    /** @param current the field's JSON value, or {@code null} to omit it */
-    static byte[] of(ApiError error, String current) {
         StringBuilder text = new StringBuilder(192);
         JsonStringEncoder encoder = JsonStringEncoder.getInstance();
         text.append(BODY_START);
@@ -41,10 +41,25 @@ final class ErrorBodyEncoder {
             text.append(",\"revision\":").append(error.revision().longValue());
         }
         text.append(",\"details\":").append(error.details().isEmpty() ? "{}" : Json.text(error.details()));
-        if (current != null) {
-            text.append(",\"current\":").append(current);
-        }
+
         return text.append("}\n").toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Adds the field {@code current}, which can be as large as any other response. */
+    static byte[] of(ApiError error, Optional<JsonBuffer.Content> current, WorkingMemory memory) {
+        return JsonBuffer.encode(memory, json -> {
+            json.writeStartObject();
+            for (Map.Entry<String, JsonNode> field :
+                    Json.mapper().<JsonNode>valueToTree(error).properties()) {
+                json.writeObjectField(field.getKey(), field.getValue());
+            }
+            if (current.isPresent()) {
+                json.writeFieldName("current");
+                current.get().writeTo(json);
+            }
+            json.writeEndObject();
+            json.writeRaw('\n');
+        });
     }
 
     /**

@@ -115,11 +115,6 @@ enum EtcdProtocol implements ApiProtocol {
         return "";
     }
 
-    @Override
-    public boolean writesReturnValues() {
-        return true;
-    }
-
     /** The Go client spreads its requests over all nodes, and does not retry a write that it has sent. */
     @Override
     public boolean clientsFailOver() {

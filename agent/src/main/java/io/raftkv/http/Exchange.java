@@ -3,18 +3,19 @@ package io.raftkv.http;
 import io.raftkv.api.ApiError;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.Json;
 import io.raftkv.auth.AuthException;
 import io.raftkv.auth.Caller;
 import io.raftkv.command.Bytes;
 import io.raftkv.limit.Client;
+import io.raftkv.limit.MemoryShortage;
+import io.raftkv.limit.WorkingMemory;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.write.RequestTrace;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpField;
@@ -39,6 +40,9 @@ public final class Exchange {
 
     public static final String REQUEST_ID = "X-Request-ID";
     public static final byte[] EMPTY = new byte[0];
+
+    /** A body is copied while it is parsed, and again into the log entry and the state. */
+    private static final int BODY_COPIES = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
@@ -197,6 +201,11 @@ public final class Exchange {
         permits = new RequestPermits(this);
     }
 
+    /** Returns the account to which the request's reads and encoders charge their memory. */
+    public WorkingMemory memory() {
+        return permits.working();
+    }
+
     RequestPermits permits() {
         return permits;
     }
@@ -211,13 +220,37 @@ public final class Exchange {
         return permits != null && connection.isRpc() ? permits.resumedNanos() : startNanos;
     }
 
-    /** Calls the endpoint. The call may be repeated as long as the request has had no effect. */
+    /** Calls the endpoint on its route's thread. The call may be repeated as long as the request {@link #isRepeatable}. */
     void serve() {
+        if (route.execution() == EndpointExecutionMode.IN_POOL) {
+            serveInPool();
+        } else {
+            callEndpoint();
+        }
+    }
+
+    void serveInPool() {
         try {
+            context.pool().execute(this::callEndpoint);
+        } catch (RejectedExecutionException e) {
+            error(ErrorCode.OVERLOADED, "too many requests are waiting for a thread", null);
+        }
+    }
+
+    private void callEndpoint() {
+        memory().reuse();
+        try {
+            memory().charge((long) BODY_COPIES * body().length);
+            body.decode();
             route.handler().serve(this);
         } catch (RuntimeException e) {
             rerouteOrFail(e);
         }
+    }
+
+    /** Returns false if the request is a write that may have taken effect. */
+    boolean isRepeatable() {
+        return effect() == RouteEffect.READS || requestProgress.stage() == RequestStage.OPEN;
     }
 
     /**
@@ -358,7 +391,7 @@ public final class Exchange {
      */
     public <T> T json(Class<T> type) {
         try {
-            return JsonBodyParser.read(body(), type);
+            return JsonBodyParser.read(body(), type, memory());
         } catch (IOException e) {
             throw new ApiException(
                     ErrorCode.BAD_REQUEST,
@@ -377,11 +410,39 @@ public final class Exchange {
                 return;
             }
             try {
-                onValue.accept(value);
+                if (effect() == RouteEffect.READS) {
+                    onValue.accept(value);
+                } else {
+                    respondToWrite(() -> onValue.accept(value));
+                }
             } catch (RuntimeException e) {
                 rerouteOrFail(e);
             }
         });
+    }
+
+    /** Keeps a write's result while it waits for memory, because a write cannot be repeated as a read can. */
+    private void respondToWrite(Runnable responder) {
+        memory().reuse();
+        try {
+            responder.run();
+        } catch (MemoryShortage e) {
+            awaitWorkingMemory(memory().chargedBytes(), e, () -> respondToWrite(responder));
+        }
+    }
+
+    /** Runs the next step once the missing memory is reserved, or fails the request if it cannot wait. */
+    void awaitWorkingMemory(long retainedBytes, MemoryShortage shortage, Runnable next) {
+        try {
+            permits.awaitWorkingMemory(shortage, retainedBytes, next);
+        } catch (ApiException rejection) {
+            failAtLimit(rejection);
+        }
+    }
+
+    /** Reports a limit's rejection, which must not claim that a submitted write had no effect. */
+    void failAtLimit(ApiException rejection) {
+        error(isRepeatable() ? rejection.code() : ErrorCode.OUTCOME_UNKNOWN, rejection.getMessage(), null);
     }
 
     /** Calls {@link #rerouteOrFail} if a task that sends its own response fails. */
@@ -395,14 +456,10 @@ public final class Exchange {
 
     /** Sends a JSON response with a trailing newline, so that output after curl starts on a new line. */
     public void respondJson(int status, Object value) {
-        try {
-            byte[] json = Json.mapper().writeValueAsBytes(value);
-            byte[] line = Arrays.copyOf(json, json.length + 1);
-            line[json.length] = '\n';
-            respond(status, JSON, line);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        respond(status, JSON, JsonBuffer.encode(memory(), json -> {
+            json.writeObject(value);
+            json.writeRaw('\n');
+        }));
     }
 
     /**
@@ -419,10 +476,14 @@ public final class Exchange {
         response.respond(status, contentType, content, extraHeader);
     }
 
-    /** Passes the request to the {@link LeaderForwarder} if it failed for lack of a leader, and otherwise fails it. */
+    /** Repeats a request that lacked memory, passes one that lacked a leader to the {@link LeaderForwarder}, or fails it. */
     public void rerouteOrFail(Throwable failure) {
         Throwable cause = LeaderTracker.unwrap(failure);
-        if (!context.forwarder().tryReroute(this, cause)) {
+        if (cause instanceof MemoryShortage shortage && isRepeatable()) {
+            awaitWorkingMemory(0, shortage, this::serve);
+        } else if (cause instanceof MemoryShortage) {
+            error(ErrorCode.OUTCOME_UNKNOWN, cause.getMessage(), null);
+        } else if (!context.forwarder().tryReroute(this, cause)) {
             fail(cause);
         }
     }
@@ -430,7 +491,7 @@ public final class Exchange {
     /** Responds with the error that corresponds to {@code cause}. */
     public void fail(Throwable cause) {
         if (cause instanceof ApiException apiException) {
-            error(apiException.code(), apiException.getMessage(), null, null, apiException.details());
+            error(apiException.code(), apiException.getMessage(), null, apiException.details());
         } else if (body.isBeingRead()) {
             // Truncated, badly chunked or too slow: the connection cannot be used again, and nothing was stored.
             error(ErrorCode.BAD_REQUEST, "the body ended before it was complete", null);
@@ -445,16 +506,19 @@ public final class Exchange {
 
     /** @param revision see {@link ApiError} */
     public void error(ErrorCode code, String message, Long revision) {
-        error(code, message, revision, null);
+        error(code, message, revision, Map.of());
     }
 
-    /** @param current the key whose condition failed, as JSON; {@code null} for none */
-    public void error(ErrorCode code, String message, Long revision, String current) {
-        error(code, message, revision, current, Map.of());
+    /** Responds with CONDITION_FAILED, and optionally with the key whose condition failed. */
+    public void conditionFailed(String message, long revision, Optional<JsonBuffer.Content> current) {
+        ErrorCode code = ErrorCode.CONDITION_FAILED;
+        byte[] content =
+                ErrorBodyEncoder.of(new ApiError(message, code.name(), requestId, revision), current, memory());
+        respond(code.httpStatus(), JSON, content, ErrorBodyEncoder.headerFor(code, revision));
     }
 
-    private void error(ErrorCode code, String message, Long revision, String current, Map<String, String> details) {
-        byte[] content = ErrorBodyEncoder.of(new ApiError(message, code.name(), requestId, revision, details), current);
+    private void error(ErrorCode code, String message, Long revision, Map<String, String> details) {
+        byte[] content = ErrorBodyEncoder.of(new ApiError(message, code.name(), requestId, revision, details));
         respond(code.httpStatus(), JSON, content, ErrorBodyEncoder.headerFor(code, revision));
     }
 

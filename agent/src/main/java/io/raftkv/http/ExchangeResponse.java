@@ -78,32 +78,27 @@ public final class ExchangeResponse implements Callback {
             }
             return;
         }
-        int bytes = isChargedToBudget(status) ? weight(content) : 0;
+        int bytes = exchange.permits() == null ? 0 : weight(content);
         if (bytes == 0 || exchange.permits().response().tryGrowTo(bytes)) {
             if (progress.claimResponse()) {
                 send(status, contentType, content, extraHeader);
             }
-        } else if (exchange.effect() == RouteEffect.READS) {
-            repeatWithMemory(bytes);
+        } else if (exchange.isRepeatable()) {
+            awaitMemory(bytes, 0, exchange::serve);
         } else {
-            try {
-                exchange.permits()
-                        .awaitResponseMemory(bytes, bytes, () -> respond(status, contentType, content, extraHeader));
-            } catch (ApiException overloaded) {
-                exchange.error(ErrorCode.OUTCOME_UNKNOWN, overloaded.getMessage(), null);
-            }
+            awaitMemory(bytes, bytes, () -> respond(status, contentType, content, extraHeader));
         }
     }
 
-    /** Drops a read's result, and repeats the read once the memory is reserved. Rejects a read that cannot wait. */
-    void repeatWithMemory(int bytes) {
+    /** Runs the next step once the response memory is reserved, or fails the request if it cannot wait. */
+    void awaitMemory(int bytes, int retainedBytes, Runnable next) {
         if (progress.hasResponded()) {
             return;
         }
         try {
-            exchange.permits().awaitResponseMemory(bytes, 0, exchange::serve);
-        } catch (ApiException overloaded) {
-            exchange.fail(overloaded);
+            exchange.permits().awaitResponseMemory(bytes, retainedBytes, next);
+        } catch (ApiException rejection) {
+            exchange.failAtLimit(rejection);
         }
     }
 
@@ -112,14 +107,6 @@ public final class ExchangeResponse implements Callback {
         return exchange.connection().isMultiplexed() && content.length >= MULTIPLEXED_LARGE_BYTES
                 ? content.length
                 : ResponseWriter.weight(content);
-    }
-
-    /** Returns true for responses that contain values. A native write's response is sent regardless of its size. */
-    private boolean isChargedToBudget(int status) {
-        return status == 200
-                && exchange.route() != null
-                && (exchange.effect() == RouteEffect.READS
-                        || exchange.protocol().writesReturnValues());
     }
 
     /**
@@ -131,6 +118,7 @@ public final class ExchangeResponse implements Callback {
         if (exchange.rejectIfRevoked() || !progress.claimResponse()) {
             return null;
         }
+        exchange.memory().release();
         // Blocking is safe: backups are the only audited streams, and they run on their own threads.
         context.recorder().audit(exchange, 200, Exchange.EMPTY).ifPresent(CompletableFuture::join);
         setHeaders(contentType, null);
@@ -150,6 +138,9 @@ public final class ExchangeResponse implements Callback {
 
     /** Writes the response, usually on the connection's thread, so that the thread that produced it can continue. */
     private void send(int status, HttpField contentType, byte[] content, HttpField extraHeader) {
+        if (exchange.permits() != null) {
+            exchange.memory().release();
+        }
         Runnable sending = () -> {
             if (status >= 400 && sendTranslated(status, content, extraHeader)) {
                 return;

@@ -3,6 +3,8 @@ package io.raftkv.http;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -15,6 +17,8 @@ import io.raftkv.api.Json;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.config.NameSuggester;
+import io.raftkv.limit.MemoryShortage;
+import io.raftkv.limit.WorkingMemory;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,7 +29,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Parses JSON request bodies and describes parse errors. */
-final class JsonBodyParser {
+public final class JsonBodyParser {
     /**
      * Messages between agents, to which a newer agent may add fields. Client requests are parsed strictly, so a
      * misspelled field is an error.
@@ -38,17 +42,40 @@ final class JsonBodyParser {
     private static final String BYTE_ORDER_MARK = "\ufeff";
     private static final int NAME_LENGTH_MAX = 64;
 
+    /** The objects that a token causes until the response is sent. A deletion in a batch has six tokens. */
+    private static final int TOKEN_BYTES = 64;
+
     private JsonBodyParser() {}
 
-    static <T> T read(byte[] body, Class<T> type) throws IOException {
+    static <T> T read(byte[] body, Class<T> type, WorkingMemory memory) throws IOException {
         if (body.length == 0) {
             throw new EOFException("empty");
         }
-        T value = (LENIENT.contains(type) ? Json.mapper() : STRICT).readValue(text(body), type);
+        ObjectMapper mapper = LENIENT.contains(type) ? Json.mapper() : STRICT;
+        T value = bind(mapper, mapper.createParser(text(body)), type, memory);
         if (value == null) {
             throw new EOFException("null");
         }
         return value;
+    }
+
+    /** Reads a value, and closes the parser. Every token is charged, because two bytes of JSON can create an object. */
+    public static <T> T bind(ObjectMapper mapper, JsonParser source, Class<T> type, WorkingMemory memory)
+            throws IOException {
+        try (JsonParser metered = new JsonParserDelegate(source) {
+            @Override
+            public JsonToken nextToken() throws IOException {
+                memory.charge(TOKEN_BYTES);
+                return super.nextToken();
+            }
+        }) {
+            return mapper.readValue(metered, type);
+        } catch (JsonMappingException e) {
+            if (e.getCause() instanceof MemoryShortage shortage) {
+                throw shortage;
+            }
+            throw e;
+        }
     }
 
     /**

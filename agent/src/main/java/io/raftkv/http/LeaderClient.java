@@ -27,6 +27,7 @@ import org.eclipse.jetty.http.HttpCookieStore;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.ClientConnector;
+import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 import org.slf4j.Logger;
@@ -142,6 +143,11 @@ public final class LeaderClient implements AutoCloseable {
 
     private void sendSingle(PendingForward forward) {
         submit(forward.request(), List.of(forward), new BufferingResponseListener(RESPONSE_BYTES_MAX) {
+            @Override
+            public void onContentSource(Response response, Content.Source content) {
+                forward.whenBufferable(response, () -> super.onContentSource(response, content));
+            }
+
             @Override
             public void onComplete(Result result) {
                 if (result.isSucceeded()) {

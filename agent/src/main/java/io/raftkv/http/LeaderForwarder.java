@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,19 +23,19 @@ import org.slf4j.LoggerFactory;
  * it is safe to send them later or reject them.
  */
 public final class LeaderForwarder {
-    /** The maximum number of requests waiting for a leader. Further requests are rejected immediately. */
-    static final int WAITING_MAX = 2048;
-
     private static final Logger LOG = LoggerFactory.getLogger(LeaderForwarder.class);
     private static final Duration ELECTION_WAIT_MAX = Duration.ofSeconds(3);
     private static final Duration PRECONNECT_INTERVAL = LeaderClient.IDLE_TIMEOUT.dividedBy(2);
 
     private final ClusterService cluster;
     private final LeaderClient client;
-    private final Executor pool;
+
     private final Executor timer;
     private final long waitNanosMax;
+
+    /** Each waiter holds a slot of the {@link ServerLimits}, which therefore bound this queue and keep its reserve. */
     private final Queue<Waiter> waiting = new ConcurrentLinkedQueue<>();
+
     private final AtomicInteger waitingCount = new AtomicInteger();
     private final OnDemandPoller nextPoll;
     private final AtomicLong nextPreconnectNanos = new AtomicLong(System.nanoTime());
@@ -45,14 +44,11 @@ public final class LeaderForwarder {
     private record Waiter(Exchange exchange, ApiException readFailure) {}
 
     public LeaderForwarder(
-            ClusterService cluster,
-            LeaderClient client,
-            Executor pool,
-            ScheduledExecutorService timer,
-            Duration requestTimeout) {
+            ClusterService cluster, LeaderClient client, ScheduledExecutorService timer, Duration requestTimeout) {
+
         this.cluster = cluster;
         this.client = client;
-        this.pool = pool;
+
         this.timer = timer;
         this.nextPoll = new OnDemandPoller(timer, this::poll);
         this.waitNanosMax = Math.min(ELECTION_WAIT_MAX.toNanos(), requestTimeout.toNanos() / 2);
@@ -79,6 +75,7 @@ public final class LeaderForwarder {
     /** Forwards an exchange to the leader, or queues it until a leader is known. */
     private void forward(Exchange exchange, NotLeaderException notLeader) {
         exchange.unmarkSubmitted();
+        exchange.memory().release();
         if (ForwardingAuthenticator.isPresentIn(exchange.request().getHeaders())) {
             exchange.error(
                     ErrorCode.NO_LEADER,
@@ -151,7 +148,7 @@ public final class LeaderForwarder {
         if (exchange.hasResponded()) {
             return;
         }
-        if (waitedTooLong(exchange) || waitingCount.get() >= WAITING_MAX) {
+        if (waitedTooLong(exchange)) {
             reject(waiter);
             return;
         }
@@ -177,18 +174,10 @@ public final class LeaderForwarder {
             if (!isKnown(leader)) {
                 await(waiter);
             } else if (isLocal(leader) || waiter.readFailure() != null) {
-                serveLocally(waiter.exchange());
+                waiter.exchange().serveInPool();
             } else {
                 send(waiter.exchange(), leader.leaderHttp());
             }
-        }
-    }
-
-    private void serveLocally(Exchange exchange) {
-        try {
-            pool.execute(exchange::serve);
-        } catch (RejectedExecutionException e) {
-            exchange.error(ErrorCode.OVERLOADED, "too many requests are waiting for a thread", null);
         }
     }
 

@@ -1,12 +1,8 @@
 package io.raftkv.http;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
-import io.raftkv.api.Json;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyRange;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.raftkv.limit.WorkingMemory;
 import java.util.Optional;
 
 /** Encodes one chunk of a JSON array. Only the last chunk closes the array, so a truncated list is not valid JSON. */
@@ -16,27 +12,17 @@ public final class ListEncoder {
     /** Later chunks fit into the first chunk's reservation in the response budget, unless an element is large. */
     private static final int CHUNK_BYTES = FIRST_CHUNK_BYTES / 2;
 
-    private final ByteArrayBuilder body = new ByteArrayBuilder();
-    private final JsonGenerator json;
+    private final JsonBuffer body;
     private final boolean first;
     private boolean empty;
     private Bytes position;
 
-    @FunctionalInterface
-    public interface Element {
-        void writeTo(JsonGenerator json) throws IOException;
-    }
-
     /** Starts a chunk at a key, which is empty for the list's first chunk. */
-    public ListEncoder(Bytes from) {
+    public ListEncoder(Bytes from, WorkingMemory memory) {
         position = from;
         first = from.isEmpty();
         empty = first;
-        try {
-            json = Json.mapper().createGenerator(body).setRootValueSeparator(null);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        body = new JsonBuffer(memory);
     }
 
     /** Returns the part of a range that the list does not cover yet. */
@@ -45,9 +31,8 @@ public final class ListEncoder {
     }
 
     /** Adds an element that covers the keys before {@code next}. */
-    public void add(Element element, Bytes next) {
-        write(out -> out.writeRaw(empty ? '[' : ','));
-        write(element);
+    public void add(JsonBuffer.Content element, Bytes next) {
+        body.write(json -> json.writeRaw(empty ? '[' : ',')).write(element);
         empty = false;
         position = next;
     }
@@ -58,24 +43,16 @@ public final class ListEncoder {
     }
 
     public boolean isFull() {
-        return body.size() + json.getOutputBuffered() >= (first ? FIRST_CHUNK_BYTES : CHUNK_BYTES);
+        return body.size() >= (first ? FIRST_CHUNK_BYTES : CHUNK_BYTES);
     }
 
     /** Returns the chunk, which ends the list unless it is full. */
     public ResponseChunk finish() {
         boolean last = !isFull();
         if (last) {
-            write(out -> out.writeRaw(empty ? "[]" : "]"));
+            body.write(json -> json.writeRaw(empty ? "[]" : "]"));
         }
-        write(JsonGenerator::close);
-        return new ResponseChunk(Bytes.wrap(body.toByteArray()), last ? Optional.empty() : Optional.of(position));
-    }
 
-    private void write(Element element) {
-        try {
-            element.writeTo(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new ResponseChunk(Bytes.wrap(body.toBytes()), last ? Optional.empty() : Optional.of(position));
     }
 }

@@ -52,11 +52,6 @@ enum NativeProtocol implements ApiProtocol {
     }
 
     @Override
-    public boolean writesReturnValues() {
-        return false;
-    }
-
-    @Override
     public boolean clientsFailOver() {
         return true;
     }

@@ -5,6 +5,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.kv.BatchRequest;
+import io.raftkv.limit.MemoryShortage;
 import io.raftkv.node.write.RequestPhase;
 import java.io.IOException;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLHandshakeException;
 import org.eclipse.jetty.client.Connection;
+import org.eclipse.jetty.client.Response;
 import org.eclipse.jetty.client.Result;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
@@ -101,6 +103,19 @@ final class PendingForward {
         begun = false;
         written = false;
         exchange.unmarkSubmitted();
+    }
+
+    /** Leaves the leader's response unread until there is memory to collect and copy it. */
+    void whenBufferable(Response response, Runnable read) {
+        try {
+            exchange.memory().charge(2 * Math.max(0, response.getHeaders().getLongField(HttpHeader.CONTENT_LENGTH)));
+            read.run();
+        } catch (MemoryShortage e) {
+            exchange.awaitWorkingMemory(0, e, read);
+            if (exchange.hasResponded()) {
+                response.abort(e);
+            }
+        }
     }
 
     void relay(int status, HttpFields headers, byte[] body) {

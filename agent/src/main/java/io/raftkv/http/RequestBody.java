@@ -1,6 +1,5 @@
 package io.raftkv.http;
 
-import io.raftkv.api.ApiException;
 import java.util.function.Consumer;
 import org.eclipse.jetty.server.Request;
 
@@ -9,6 +8,7 @@ final class RequestBody {
     private final Request request;
     private final Exchange exchange;
     private byte[] content = Exchange.EMPTY;
+    private boolean decoded;
     private BodyReader reader;
     private volatile boolean complete;
     private volatile RequestBodyDrainer drainer;
@@ -24,16 +24,19 @@ final class RequestBody {
                 limit,
                 received -> {
                     complete = true;
-                    try {
-                        content = request instanceof RpcRequest rpc ? rpc.toFrame(received) : received;
-                    } catch (ApiException invalid) {
-                        onFailure.accept(invalid);
-                        return;
-                    }
+                    content = received;
                     next.run();
                 },
                 onFailure);
         reader.start();
+    }
+
+    /** Converts a unary RPC's body to a gRPC frame, unless an earlier call has done so. */
+    void decode() {
+        if (complete && !decoded && request instanceof RpcRequest rpc) {
+            content = rpc.toFrame(content);
+            decoded = true;
+        }
     }
 
     byte[] content() {

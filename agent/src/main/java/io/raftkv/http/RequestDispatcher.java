@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
@@ -146,10 +145,10 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
                             exchange.isParked()
                                     ? waitingBodyLimit
                                     : exchange.protocol().bodyLimit(exchange, bodyLimit),
-                            () -> exchange.permits().whenAdmitted(() -> serve(exchange)),
+                            () -> exchange.permits().whenAdmitted(exchange::serve),
                             exchange::fail);
         } else {
-            serve(exchange);
+            exchange.serve();
         }
     }
 
@@ -174,17 +173,5 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
             exchange.error(ErrorCode.METHOD_NOT_ALLOWED, "this path accepts only " + allowed, null);
         }
         return route;
-    }
-
-    private void serve(Exchange exchange) {
-        if (exchange.route().execution() != EndpointExecutionMode.IN_POOL) {
-            exchange.serve();
-            return;
-        }
-        try {
-            context.pool().execute(exchange::serve);
-        } catch (RejectedExecutionException e) {
-            exchange.error(ErrorCode.OVERLOADED, "too many requests are waiting for a thread", null);
-        }
     }
 }

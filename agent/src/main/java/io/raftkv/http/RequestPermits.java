@@ -1,18 +1,22 @@
 package io.raftkv.http;
 
+import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
 import io.raftkv.auth.AuthException;
+import io.raftkv.limit.MemoryShortage;
 import io.raftkv.limit.Permit;
 import io.raftkv.limit.SharedLimit;
+import io.raftkv.limit.WorkingMemory;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Holds one request's share of the {@link ServerLimits}, and queues the request if its client would not retry a rejection.
  *
- * <p>A request waits for the memory of its body, then for a slot among the running requests, for its turn to be
- * forwarded, and for the memory of its response. It never waits for one of these while it holds a later one, so
- * requests cannot deadlock.
+ * <p>A request waits for the memory of its body, then for a slot among the running requests, and then for its turn to be
+ * forwarded, for working memory or for the memory of its response. It holds no working memory while it waits, and never
+ * waits for its body or slot while it holds a later permit, so requests cannot deadlock.
  */
 final class RequestPermits {
     /** The approximate heap of a request, including the part of its body that is not counted as request memory. */
@@ -21,6 +25,7 @@ final class RequestPermits {
     private final Exchange exchange;
     private final ServerLimits limits;
     private final Permit body;
+    private final WorkingMemory working;
     private final Permit response;
 
     // Each step of a request starts the next, so only one thread at a time writes these fields.
@@ -41,12 +46,17 @@ final class RequestPermits {
         this.exchange = exchange;
         this.limits = exchange.context().limits();
         this.body = limits.requestMemory().permitFor(exchange.client());
+        this.working = new WorkingMemory(limits.workingMemory(), exchange.client());
         this.response = limits.responseMemory().permitFor(exchange.client());
         this.resumedNanos = exchange.startNanos();
     }
 
     Permit body() {
         return body;
+    }
+
+    WorkingMemory working() {
+        return working;
     }
 
     Permit response() {
@@ -80,7 +90,8 @@ final class RequestPermits {
         if (exchange.isParked() || exchange.route().role() == Role.PUBLIC) {
             throw slot.reject();
         }
-        reserveQueueMemory(slot, 1, 0);
+        requireWaiting(slot);
+        reserveQueueMemory(0);
     }
 
     /** Runs the next step once the request has a slot. Must be called after the body has been read. */
@@ -101,7 +112,7 @@ final class RequestPermits {
         if (slot.tryGrowTo(1)) {
             admit.run();
         } else {
-            await(slot, 1, admit);
+            await(granted -> slot.await(1, granted), admit);
         }
     }
 
@@ -112,10 +123,11 @@ final class RequestPermits {
      * @throws ApiException OVERLOADED if the request cannot wait
      */
     void awaitBodyMemory(long bytes, long retainedBytes, Runnable next) {
-        reserveQueueMemory(body, bytes, retainedBytes);
+        requireWaiting(body);
+        reserveQueueMemory(retainedBytes);
         needsSlot = true;
         slot.shrinkTo(0);
-        await(body, bytes, next);
+        await(granted -> body.await(bytes, granted), next);
     }
 
     /** Runs the next step once the permit holds the weight. A request of any API waits, because its slot bounds the memory. */
@@ -126,19 +138,36 @@ final class RequestPermits {
         } else if (turn.tryGrowInTurn(weight)) {
             next.run();
         } else {
-            await(turn, weight, next);
+            await(granted -> turn.await(weight, granted), next);
         }
     }
 
-    /** Queues the request until its response fits; see {@link #awaitBodyMemory}. */
+    /** Queues a request of any API until the missing memory is reserved; see {@link #awaitBodyMemory}. */
+    void awaitWorkingMemory(MemoryShortage shortage, long retainedBytes, Runnable next) {
+        if (!working.canAwait(shortage)) {
+            throw neverFits();
+        }
+        reserveQueueMemory(retainedBytes);
+        await(granted -> working.await(shortage, granted), next);
+    }
+
+    /** Queues the request until its response fits; see {@link #awaitBodyMemory}. A write's result always waits. */
     void awaitResponseMemory(long bytes, long retainedBytes, Runnable next) {
-        reserveQueueMemory(response, bytes, retainedBytes);
-        await(response, bytes, next);
+        if (!response.canAwait(bytes)) {
+            throw neverFits();
+        }
+        if (exchange.isRepeatable()) {
+            requireWaiting(response);
+        }
+        reserveQueueMemory(retainedBytes);
+        working.release();
+        await(granted -> response.await(bytes, granted), next);
     }
 
     void close() {
         closed = true;
         response.close();
+        working.close();
         body.close();
         if (slot != null) {
             slot.close();
@@ -151,10 +180,20 @@ final class RequestPermits {
         }
     }
 
-    private void reserveQueueMemory(Permit awaited, long amount, long retainedBytes) {
-        if (!exchange.protocol().waitsAtLimits() || !awaited.canAwait(amount)) {
-            throw awaited.reject();
+    private static ApiException neverFits() {
+        return new ApiException(
+                ErrorCode.TOO_LARGE,
+                "this request needs more memory than this node has: send or read less at once, or raise limits.memory");
+    }
+
+    private void requireWaiting(Permit exhausted) {
+        if (!exchange.protocol().waitsAtLimits()) {
+            throw exhausted.reject();
         }
+        exhausted.recordDelay();
+    }
+
+    private void reserveQueueMemory(long retainedBytes) {
         if (queue == null) {
             queue = limits.queueMemory().permitFor(exchange.client());
             if (closed) {
@@ -165,10 +204,10 @@ final class RequestPermits {
         if (!queue.tryGrowTo(QUEUED_REQUEST_BYTES + retainedBytes) && !closed) {
             throw queue.reject();
         }
-        awaited.recordDelay();
     }
 
-    private void await(Permit permit, long amount, Runnable next) {
+    /** @param grant starts the wait, and runs its argument at the end */
+    private void await(Consumer<Runnable> grant, Runnable next) {
         queued = true;
         if (!cancelable && !closed) {
             cancelable = true;
@@ -176,7 +215,7 @@ final class RequestPermits {
         }
 
         ClientSocket socket = exchange.connection().socket();
-        permit.await(amount, () -> socket.execute(() -> resume(next)));
+        grant.accept(() -> socket.execute(() -> resume(next)));
     }
 
     private void resume(Runnable next) {

@@ -1,5 +1,6 @@
 package io.raftkv.http;
 
+import io.raftkv.config.MemoryBudget;
 import io.raftkv.api.usage.LimitKind;
 import io.raftkv.limit.LimitLog;
 import io.raftkv.limit.SharedLimit;
@@ -11,8 +12,9 @@ import io.raftkv.limit.SharedLimit;
  * @param controlRequests further renewals and requests for cluster management
  * @param logins etcd logins, which need no credentials and therefore must not use up {@code requests}
  * @param watches watches and other requests that wait for a change
+ * @param workingMemory the {@link io.raftkv.limit.WorkingMemory} of all requests, for which every API waits
  * @param responseMemory large responses that their clients have not yet read
- * @param queueMemory etcd requests that are waiting for one of the other limits
+ * @param queueMemory requests that are waiting for one of the other limits
  */
 public record ServerLimits(
         SharedLimit requests,
@@ -22,6 +24,7 @@ public record ServerLimits(
         SharedLimit watches,
         SharedLimit renewalStreams,
         SharedLimit requestMemory,
+        SharedLimit workingMemory,
         SharedLimit responseMemory,
         SharedLimit queueMemory) {
     /** Enough for four followers, each forwarding on all of its connections. */
@@ -45,18 +48,14 @@ public record ServerLimits(
      * @param streamsMax {@code watch.max_streams}
      */
     public static ServerLimits of(
-            int connectionsMax,
-            int streamsMax,
-            long requestBytesMax,
-            long responseBytesMax,
-            long heapBytes,
-            LimitLog log) {
+            int connectionsMax, int streamsMax, long requestBytesMax, long heapBytes, LimitLog log) {
+
         int requestsMax = Math.min(connectionsMax, REQUESTS_MAX);
         String tooManyRequests =
                 "more than " + requestsMax + " requests at once (limits.max_connections = " + connectionsMax + ")";
         long requestMemory =
-                Math.min(Math.max(REQUEST_MEMORY_MIN_BYTES, heapBytes / 8), heapBytes / 4 - 2 * requestBytesMax);
-        long responseMemory = Math.max(heapBytes / 8, 4 * responseBytesMax);
+                Math.max(heapBytes / 8, Math.min(REQUEST_MEMORY_MIN_BYTES, MemoryBudget.heapShare(heapBytes) - 2 * requestBytesMax));
+        long responseMemory = Math.max(heapBytes / 8, 4 * requestBytesMax);
         return new ServerLimits(
                 limit(LimitKind.REQUESTS, requestsMax, tooManyRequests, log),
                 limit(LimitKind.REQUESTS, RESERVED_FOR_MEMBERS, tooManyRequests, log),
@@ -77,6 +76,7 @@ public record ServerLimits(
                         requestMemory,
                         "too many request bodies are being received at once",
                         log),
+                SharedLimit.unreported(heapBytes / 4, heapBytes / 16),
                 // This reserve is larger, so that it can hold a whole page of a list.
                 new SharedLimit(
                         LimitKind.RESPONSE_MEMORY,

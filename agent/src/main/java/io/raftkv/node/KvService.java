@@ -4,7 +4,7 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
 import io.raftkv.command.Mutation;
-import io.raftkv.limit.Client;
+import io.raftkv.limit.WorkingMemory;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.StoredValue;
@@ -24,11 +24,8 @@ public interface KvService {
     /** Applies all mutations in order if every condition holds. See {@link io.raftkv.command.Command.Write}. */
     CompletableFuture<CommandResult> write(List<Condition> conditions, List<Mutation> mutations, RequestTrace trace);
 
-    CompletableFuture<ListPage> list(Client client, ListQuery query, ReadConsistency consistency);
+    CompletableFuture<ListPage> list(WorkingMemory memory, ListQuery query, ReadConsistency consistency);
 
-    /** Runs a query of named keys on a view, without waiting behind scans. */
-    <T> CompletableFuture<T> lookUp(ReadConsistency consistency, Function<KeySpaceReader, T> query);
-
-    /** Runs a query that may read many keys on a view, which is valid only during the call. */
-    <T> CompletableFuture<T> scan(Client client, ReadConsistency consistency, Function<KeySpaceReader, T> query);
+    /** Runs a query of several keys on a view, which is valid only during the call and charges what it returns. */
+    <T> CompletableFuture<T> scan(WorkingMemory memory, ReadConsistency consistency, Function<KeySpaceReader, T> query);
 }

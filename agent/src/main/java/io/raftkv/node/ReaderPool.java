@@ -10,7 +10,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A thread pool for reads that may block on the disk. It rejects reads when its queue is full, so that clients see the
+ * A thread pool for short reads that may block on the disk. It rejects reads when its queue is full, so that clients see the
  * overload.
  */
 final class ReaderPool implements Executor, AutoCloseable {

@@ -9,6 +9,7 @@ import io.raftkv.command.Condition;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
 import io.raftkv.limit.Client;
+import io.raftkv.limit.WorkingMemory;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.write.CommandSubmitter;
 import io.raftkv.node.write.RequestPhase;
@@ -114,9 +115,9 @@ final class ReplicatedKvService implements KvService, TransactionService {
     }
 
     @Override
-    public CompletableFuture<ListPage> list(Client client, ListQuery query, ReadConsistency consistency) {
+    public CompletableFuture<ListPage> list(WorkingMemory memory, ListQuery query, ReadConsistency consistency) {
         return scan(
-                client, consistency, view -> ListPage.read(view, view.header().revision(), query));
+                memory, consistency, view -> ListPage.read(view, view.header().revision(), query));
     }
 
     @Override
@@ -126,14 +127,15 @@ final class ReplicatedKvService implements KvService, TransactionService {
 
     @Override
     public <T> CompletableFuture<T> scan(
-            Client client, ReadConsistency consistency, Function<KeySpaceReader, T> query) {
-        return readView(consistency, query, scanners.apply(client));
+            WorkingMemory memory, ReadConsistency consistency, Function<KeySpaceReader, T> query) {
+        return readView(
+                consistency, view -> query.apply(new MeteredReader(view, memory)), scanners.apply(memory.client()));
     }
 
     @Override
-    public <T> CompletableFuture<T> scan(Client client, KeySpaceView view, Function<KeySpaceReader, T> query) {
+    public <T> CompletableFuture<T> scan(WorkingMemory memory, KeySpaceView view, Function<KeySpaceReader, T> query) {
         try {
-            return read(() -> query.apply(view), scanners.apply(client));
+            return read(() -> query.apply(new MeteredReader(view, memory)), scanners.apply(memory.client()));
         } catch (ApiException overloaded) {
             return CompletableFuture.failedFuture(overloaded);
         }

@@ -13,7 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 
-/** Runs lists on threads of their own. Some threads are reserved, so that a list need not wait for another client's lists. */
+/** Runs lists and other reads of several keys on threads of their own. Some threads are reserved, so that a list need not wait for another client's lists. */
 final class ScannerPool implements AutoCloseable {
     private static final int RESERVED_THREADS = 2;
     /** Shorter waits for a thread are normal. */

@@ -4,7 +4,7 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.StepType;
 import io.raftkv.command.TransactionStep;
-import io.raftkv.limit.Client;
+import io.raftkv.limit.WorkingMemory;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.KeySpaceView;
@@ -14,14 +14,14 @@ import java.util.function.Function;
 
 /** Runs transactions and reads consistent views of the state. Futures fail as those of {@link KvService} do. */
 public interface TransactionService {
-    /** Runs a query of a few keys on a view, which is valid only during the call. */
+    /** Runs a query of one key on a view, which is valid only during the call. */
     <T> CompletableFuture<T> lookUp(ReadConsistency consistency, Function<KeySpaceReader, T> query);
 
-    /** Runs a query that may read many keys, on threads that lookups do not wait for. */
-    <T> CompletableFuture<T> scan(Client client, ReadConsistency consistency, Function<KeySpaceReader, T> query);
+    /** Works like {@link KvService#scan}, on threads that have a reserve and that lookups do not wait for. */
+    <T> CompletableFuture<T> scan(WorkingMemory memory, ReadConsistency consistency, Function<KeySpaceReader, T> query);
 
     /** Runs a query on the threads for scans. The view must stay open until the future completes. */
-    <T> CompletableFuture<T> scan(Client client, KeySpaceView view, Function<KeySpaceReader, T> query);
+    <T> CompletableFuture<T> scan(WorkingMemory memory, KeySpaceView view, Function<KeySpaceReader, T> query);
 
     /** Opens a view for a series of scans. The caller must close the view. */
     CompletableFuture<KeySpaceView> openView(ReadConsistency consistency);

@@ -4,6 +4,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.command.KeyRange;
 import io.raftkv.limit.Client;
 import io.raftkv.limit.LimitLog;
+import io.raftkv.limit.WorkingMemory;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.revision.RevisionPruner;
@@ -67,7 +68,10 @@ final class WatchNodeAdapter implements WatchBackend {
     public CompletableFuture<RangeContents> readRange(
             Client client, KeyRange range, boolean values, int keysMax, long bytesMax) {
         return running.keys()
-                .list(client, new ListQuery(range, false, keysMax, values, bytesMax), ReadConsistency.STALE)
+                .list(
+                        WorkingMemory.unlimited(client),
+                        new ListQuery(range, false, keysMax, values, bytesMax),
+                        ReadConsistency.STALE)
                 .thenApply(page -> new RangeContents(
                         page.revision(),
                         page.items().stream()

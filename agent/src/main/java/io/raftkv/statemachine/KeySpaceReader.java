@@ -67,6 +67,9 @@ public interface KeySpaceReader {
         return max[0];
     }
 
+    /** Announces memory that a query is about to allocate for something other than the keys and values that it reads. */
+    default void reserveMemory(long bytes) {}
+
     /** Estimates the size of a range's client keys in the database files, without reading them. It is 0 without files. */
     default long estimateDiskBytes(KeyRange range) {
         return 0;

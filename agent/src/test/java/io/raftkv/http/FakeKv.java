@@ -13,6 +13,7 @@ import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
 import io.raftkv.limit.Client;
 import io.raftkv.limit.LimitLog;
+import io.raftkv.limit.WorkingMemory;
 import io.raftkv.node.KvService;
 import io.raftkv.node.ListItem;
 import io.raftkv.node.ListPage;
@@ -99,20 +100,15 @@ public final class FakeKv implements KvService, WatchBackend {
     }
 
     @Override
-    public CompletableFuture<ListPage> list(Client client, ListQuery query, ReadConsistency consistency) {
+    public CompletableFuture<ListPage> list(WorkingMemory memory, ListQuery query, ReadConsistency consistency) {
         lastConsistency = consistency;
         return before.get().thenApply(ignored -> page(query));
     }
 
     @Override
     public <T> CompletableFuture<T> scan(
-            Client client, ReadConsistency consistency, Function<KeySpaceReader, T> query) {
-        return views.scan(client, consistency, query);
-    }
-
-    @Override
-    public <T> CompletableFuture<T> lookUp(ReadConsistency consistency, Function<KeySpaceReader, T> query) {
-        return views.lookUp(consistency, query);
+            WorkingMemory memory, ReadConsistency consistency, Function<KeySpaceReader, T> query) {
+        return views.scan(memory, consistency, query);
     }
 
     public synchronized Optional<StoredValue> find(Bytes key) {

@@ -11,7 +11,7 @@ import io.raftkv.command.LogPosition;
 import io.raftkv.command.StateHeader;
 import io.raftkv.command.StepType;
 import io.raftkv.command.TransactionStep;
-import io.raftkv.limit.Client;
+import io.raftkv.limit.WorkingMemory;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.StalenessMeter;
 import io.raftkv.node.TransactionService;
@@ -98,13 +98,13 @@ public final class FakeTransactions implements TransactionService {
 
     @Override
     public <T> CompletableFuture<T> scan(
-            Client client, ReadConsistency consistency, Function<KeySpaceReader, T> query) {
+            WorkingMemory memory, ReadConsistency consistency, Function<KeySpaceReader, T> query) {
         return openView(consistency)
-                .thenCompose(view -> scan(client, view, query).whenComplete((result, failure) -> view.close()));
+                .thenCompose(view -> scan(memory, view, query).whenComplete((result, failure) -> view.close()));
     }
 
     @Override
-    public <T> CompletableFuture<T> scan(Client client, KeySpaceView view, Function<KeySpaceReader, T> query) {
+    public <T> CompletableFuture<T> scan(WorkingMemory memory, KeySpaceView view, Function<KeySpaceReader, T> query) {
         return beforeScan.get().thenApply(ready -> query.apply(view));
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyRange;
 import io.raftkv.limit.Client;
+import io.raftkv.limit.WorkingMemory;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.raft.RaftEngineStub;
 import io.raftkv.statemachine.MemoryKeySpace;
@@ -25,14 +26,15 @@ final class ReadQueuesTest {
     void shouldServeAGetWhileListsAreQueued() {
         KvService service = service(Duration.ofHours(1));
 
-        assertThat(service.list(Client.UNKNOWN, ALL, ReadConsistency.STALE)).isNotDone();
+        assertThat(service.list(WorkingMemory.unlimited(Client.UNKNOWN), ALL, ReadConsistency.STALE))
+                .isNotDone();
         assertThat(service.get(Bytes.utf8("a"), ReadConsistency.STALE, new RequestTrace()))
                 .isCompleted();
     }
 
     @Test
     void shouldSkipAListThatExpiredInTheQueue() {
-        var page = service(Duration.ZERO).list(Client.UNKNOWN, ALL, ReadConsistency.STALE);
+        var page = service(Duration.ZERO).list(WorkingMemory.unlimited(Client.UNKNOWN), ALL, ReadConsistency.STALE);
 
         queuedLists.forEach(Runnable::run);
 

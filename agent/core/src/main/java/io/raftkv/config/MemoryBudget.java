@@ -13,6 +13,14 @@ public record MemoryBudget(
         long totalBytes, long heapBytes, long blockCacheBytes, long memtableBytes, long readCacheBytes) {
     private static final long STORE_BYTES_MIN = 32L << 20;
 
+/** The heap that the agent's own objects and one applied entry need. */
+private static final long FIXED_HEAP_BYTES = 48L << 20;
+
+/** Returns a quarter of the heap, or less if the heap is so small that its fixed part matters. */
+public static long heapShare(long heapBytes) {
+    return Math.max(0, Math.min(heapBytes / 4, (heapBytes - FIXED_HEAP_BYTES) / 3));
+}
+
     /** Returns the heap size to start the JVM with. */
     public static long heapBytes(long totalBytes) {
         return totalBytes / 2;
@@ -20,14 +28,14 @@ public record MemoryBudget(
 
     /**
      * Computes the budget. RocksDB gets half of the non-heap memory, two thirds of it for the block cache. The other
-     * half is left for network buffers, code and thread stacks. The read cache gets {@code cache.max_bytes}, up to a
-     * quarter of the heap.
+     * half is left for network buffers, code and thread stacks. The read cache gets {@code cache.max_bytes}, up to one
+     * {@link #heapShare}.
      */
     public static MemoryBudget of(AgentConfig config, long heapBytes) {
         long totalBytes = config.limits().memoryBytes();
         long storeBytes = Math.max(STORE_BYTES_MIN, (totalBytes - heapBytes) / 2);
         long memtableBytes = storeBytes / 3;
-        long readCacheBytes = config.cache().enabled() ? Math.min(config.cache().maxBytes(), heapBytes / 4) : 0;
+        long readCacheBytes = config.cache().enabled() ? Math.min(config.cache().maxBytes(), heapShare(heapBytes)) : 0;
         return new MemoryBudget(totalBytes, heapBytes, storeBytes - memtableBytes, memtableBytes, readCacheBytes);
     }
 }

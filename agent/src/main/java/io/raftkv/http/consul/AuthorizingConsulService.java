@@ -74,8 +74,8 @@ final class AuthorizingConsulService {
         requirePermitted(exchange.caller(), steps);
         Function<KeySpaceReader, T> query = view -> mapper.apply(
                 TransactionEvaluator.read(view, steps), view.header().revision());
-        return steps.stream().anyMatch(step -> step.type().coversPrefix())
-                ? views.scan(exchange.client(), consistency, query)
+        return steps.size() > 1 || steps.stream().anyMatch(step -> step.type().coversPrefix())
+                ? views.scan(exchange.memory(), consistency, query)
                 : views.lookUp(consistency, query);
     }
 

@@ -9,7 +9,9 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
+import io.raftkv.http.JsonBodyParser;
 import io.raftkv.http.QueryParameters;
+import io.raftkv.limit.WorkingMemory;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -31,11 +33,11 @@ final class ConsulJson {
     private ConsulJson() {}
 
     /** Parses a body. An empty body is a missing node. */
-    static JsonNode parse(byte[] body) {
+    static JsonNode parse(byte[] body, WorkingMemory memory) {
         try (JsonParser parser = PARSERS.createParser(body)) {
             return parser.nextToken() == null
                     ? MissingNode.getInstance()
-                    : Json.mapper().readValue(parser, JsonNode.class);
+                    : JsonBodyParser.bind(Json.mapper(), parser, JsonNode.class, memory);
         } catch (StreamConstraintsException e) {
             throw new ApiException(ErrorCode.TOO_LARGE, "the JSON body has too many elements or is nested too deeply");
         } catch (IOException e) {

@@ -72,7 +72,7 @@ record ConsulKeyReader(
                         hub(),
                         writeScheduler,
                         KeyRange.prefix(prefix),
-                        required -> keys.recordList(() -> sharedScans.head(exchange.client(), listing, required)),
+                        required -> keys.recordList(() -> sharedScans.head(exchange.memory(), listing, required)),
                         head -> head.index().isUnchangedSince(knownIndex),
                         responder)
                 .begin(wait);
@@ -87,8 +87,8 @@ record ConsulKeyReader(
             throw QueryParameters.badRequest("Missing key name");
         }
         boolean raw = exchange.parameters().has("raw");
-        Function<StoredValue, byte[]> encoder =
-                value -> raw ? value.value().unsafeArray() : responses.singleEntry(value.toEntry(key));
+        Function<StoredValue, byte[]> encoder = value ->
+                raw ? value.value().unsafeArray() : responses.singleEntry(value.toEntry(key), exchange.memory());
         serve(exchange, KeyRange.only(key), raw ? Exchange.BINARY : Exchange.JSON, keys.reader(exchange, key, encoder));
     }
 

@@ -1,15 +1,14 @@
 package io.raftkv.http.consul;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
-import io.raftkv.api.Json;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyEntry;
 import io.raftkv.http.Exchange;
+import io.raftkv.http.JsonBuffer;
+import io.raftkv.limit.WorkingMemory;
 import io.raftkv.node.TransactionService;
 import io.raftkv.node.member.ClusterService;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -65,21 +64,16 @@ final class ConsulResponses {
         return new HttpField(LAST_CONTACT, Long.toString(Math.min(millis, Integer.MAX_VALUE)));
     }
 
-    byte[] singleEntry(KeyEntry entry) {
-        ByteArrayBuilder body = new ByteArrayBuilder();
-        try (JsonGenerator json = Json.mapper().getFactory().createGenerator(body)) {
+    byte[] singleEntry(KeyEntry entry, WorkingMemory memory) {
+        return JsonBuffer.encode(memory, json -> {
             json.writeStartArray();
             write(json, entry);
             json.writeEndArray();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return body.toByteArray();
+        });
     }
 
-    byte[] transactionResults(List<KeyEntry> entries) {
-        ByteArrayBuilder body = new ByteArrayBuilder();
-        try (JsonGenerator json = Json.mapper().getFactory().createGenerator(body)) {
+    byte[] transactionResults(List<KeyEntry> entries, WorkingMemory memory) {
+        return JsonBuffer.encode(memory, json -> {
             json.writeStartObject();
             json.writeArrayFieldStart("Results");
             for (KeyEntry entry : entries) {
@@ -93,10 +87,7 @@ final class ConsulResponses {
             json.writeEndArray();
             json.writeNullField("Errors");
             json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return body.toByteArray();
+        });
     }
 
     /** Checks whether a key is valid UTF-8. JSON cannot represent other keys. */

@@ -41,7 +41,7 @@ record ConsulSessionEndpoints(
 
     void create(Exchange exchange) {
         SessionCreateRequest request = SessionCreateRequest.parse(
-                ConsulJson.parse(exchange.body()),
+                ConsulJson.parse(exchange.body(), exchange.memory()),
                 exchange.contactedNode(),
                 id -> cluster.nodes().nodes().stream()
                         .anyMatch(member -> member.id().equals(id)));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.Json;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.KeyEntry;
 import io.raftkv.command.StepFailure;
 import io.raftkv.command.TransactionStep;
 import io.raftkv.http.Exchange;
@@ -15,7 +16,7 @@ import java.util.TreeMap;
 record ConsulTransactionEndpoint(TransactionParser parser, AuthorizingConsulService keys, ConsulResponses responses) {
 
     void run(Exchange exchange) {
-        List<TransactionStep> steps = parser.parse(ConsulJson.parse(exchange.body()));
+        List<TransactionStep> steps = parser.parse(ConsulJson.parse(exchange.body(), exchange.memory()));
         SortedMap<Integer, String> denied = new TreeMap<>();
         for (int i = 0; i < steps.size(); i++) {
             if (!AuthorizingConsulService.permits(exchange.caller(), steps.get(i))) {
@@ -27,7 +28,15 @@ record ConsulTransactionEndpoint(TransactionParser parser, AuthorizingConsulServ
         } else if (steps.stream().noneMatch(step -> step.type().writes())) {
             read(exchange, steps);
         } else if (exchange.tryMarkSubmitted()) {
-            exchange.respondWhen(keys.submit(exchange, steps), result -> respond(exchange, steps, result));
+            exchange.respondWhen(keys.submit(exchange, steps), result -> {
+                if (result instanceof CommandResult.Committed committed) {
+                    exchange.memory()
+                            .charge(committed.entries().stream()
+                                    .mapToLong(KeyEntry::sizeBytes)
+                                    .sum());
+                }
+                respond(exchange, steps, result);
+            });
         }
     }
 
@@ -44,7 +53,7 @@ record ConsulTransactionEndpoint(TransactionParser parser, AuthorizingConsulServ
 
     private void respond(Exchange exchange, List<TransactionStep> steps, CommandResult result) {
         if (result instanceof CommandResult.Committed committed) {
-            exchange.respond(200, Exchange.JSON, responses.transactionResults(committed.entries()));
+            exchange.respond(200, Exchange.JSON, responses.transactionResults(committed.entries(), exchange.memory()));
             return;
         }
         SortedMap<Integer, String> errors = new TreeMap<>();

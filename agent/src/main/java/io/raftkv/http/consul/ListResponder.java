@@ -38,18 +38,20 @@ record ListResponder(TransactionService views, ConsulResponses responses) {
 
     /** Closes the view unless more chunks follow. */
     private CompletableFuture<ListHead> readHead(Exchange exchange, Listing listing, KeySpaceView view) {
-        return views.scan(exchange.client(), view, listing::head).whenComplete((head, failure) -> {
-            if (failure != null || head.chunk().isLast()) {
-                view.close();
-            }
-        });
+        return views.scan(exchange.memory(), view, reader -> listing.head(reader, exchange.memory()))
+                .whenComplete((head, failure) -> {
+                    if (failure != null || head.chunk().isLast()) {
+                        view.close();
+                    }
+                });
     }
 
     private void stream(Exchange exchange, Listing listing, KeySpaceView view, ListHead head) {
         responses.addLeaderHeaders(exchange);
         new ChunkedResponse(
                         exchange,
-                        from -> views.scan(exchange.client(), view, reader -> listing.chunk(reader, from)),
+                        from -> views.scan(
+                                exchange.memory(), view, reader -> listing.chunk(reader, from, exchange.memory())),
                         view::close)
                 .start(
                         head.chunk(),

@@ -3,6 +3,7 @@ package io.raftkv.http.consul;
 import io.raftkv.command.Bytes;
 import io.raftkv.http.ListEncoder;
 import io.raftkv.http.ResponseChunk;
+import io.raftkv.limit.WorkingMemory;
 import io.raftkv.statemachine.KeySpaceReader;
 
 /** A query whose result is a JSON array of any size. All chunks of one response must come from the same view. */
@@ -21,15 +22,15 @@ interface Listing {
         return true;
     }
 
-    default ListHead head(KeySpaceReader view) {
-        ListEncoder list = new ListEncoder(Bytes.EMPTY);
+    default ListHead head(KeySpaceReader view, WorkingMemory memory) {
+        ListEncoder list = new ListEncoder(Bytes.EMPTY, memory);
         fill(view, list);
         boolean found = !list.isEmpty() || allowsEmpty();
         return new ListHead(ConsulIndex.of(view, index(view)), found, list.finish());
     }
 
-    default ResponseChunk chunk(KeySpaceReader view, Bytes from) {
-        ListEncoder list = new ListEncoder(from);
+    default ResponseChunk chunk(KeySpaceReader view, Bytes from, WorkingMemory memory) {
+        ListEncoder list = new ListEncoder(from, memory);
         fill(view, list);
         return list.finish();
     }

@@ -1,6 +1,6 @@
 package io.raftkv.http.consul;
 
-import io.raftkv.limit.Client;
+import io.raftkv.limit.WorkingMemory;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.TransactionService;
 import java.util.HashMap;
@@ -28,12 +28,12 @@ final class SharedScans {
         this.views = views;
     }
 
-    CompletableFuture<ListHead> head(Client client, Listing listing, ReadConsistency consistency) {
+    CompletableFuture<ListHead> head(WorkingMemory memory, Listing listing, ReadConsistency consistency) {
         return views.lookUp(consistency, view -> view.header().applied().index())
-                .thenCompose(appliedIndex -> join(client, listing, appliedIndex));
+                .thenCompose(appliedIndex -> join(memory, listing, appliedIndex));
     }
 
-    private CompletableFuture<ListHead> join(Client client, Listing listing, long appliedIndex) {
+    private CompletableFuture<ListHead> join(WorkingMemory memory, Listing listing, long appliedIndex) {
         Scan previous;
         Scan scan = new Scan();
         synchronized (this) {
@@ -46,26 +46,27 @@ final class SharedScans {
             latest.put(listing, scan);
         }
         if (previous == null) {
-            run(client, listing, scan);
+            run(memory, listing, scan);
         } else {
-            previous.result.whenComplete((head, failure) -> run(client, listing, scan));
+            previous.result.whenComplete((head, failure) -> run(memory, listing, scan));
         }
         return scan.result;
     }
 
-    private void run(Client client, Listing listing, Scan scan) {
+    private void run(WorkingMemory memory, Listing listing, Scan scan) {
         synchronized (this) {
             scan.started = true;
         }
-        views.scan(client, ReadConsistency.STALE, listing::head).whenComplete((head, failure) -> {
-            synchronized (this) {
-                latest.remove(listing, scan);
-            }
-            if (failure == null) {
-                scan.result.complete(head);
-            } else {
-                scan.result.completeExceptionally(failure);
-            }
-        });
+        views.scan(memory, ReadConsistency.STALE, view -> listing.head(view, memory))
+                .whenComplete((head, failure) -> {
+                    synchronized (this) {
+                        latest.remove(listing, scan);
+                    }
+                    if (failure == null) {
+                        scan.result.complete(head);
+                    } else {
+                        scan.result.completeExceptionally(failure);
+                    }
+                });
     }
 }

@@ -72,13 +72,14 @@ public final class AuthorizingKvService {
 
     /** Runs a query on one view. The query must read only the given keys. */
     <T> CompletableFuture<T> getAll(
-            Caller caller, List<Bytes> keys, ReadConsistency consistency, Function<KeySpaceReader, T> query) {
+            Exchange exchange, List<Bytes> keys, ReadConsistency consistency, Function<KeySpaceReader, T> query) {
+        Caller caller = exchange.caller();
         for (int i = 0; i < keys.size(); i++) {
             if (!permits(caller, Role.READ, keys.get(i))) {
                 throw forbidden(caller, "keys[" + i + "]: ", Role.READ, "read");
             }
         }
-        return kv.lookUp(consistency, query);
+        return kv.scan(exchange.memory(), consistency, query);
     }
 
     /** Reads a key as of a revision. The future fails as {@link RevisionReader#at} does. */
@@ -86,7 +87,7 @@ public final class AuthorizingKvService {
             Exchange exchange, Bytes key, long revision, ReadConsistency consistency) {
         requireReadable(exchange.caller(), key);
         return kv.scan(
-                exchange.client(),
+                exchange.memory(),
                 consistency,
                 view -> Optional.ofNullable(
                         RevisionReader.at(view, revision, KeyRange.only(key)).get(KeyNamespace.DATA, key)));
@@ -133,7 +134,7 @@ public final class AuthorizingKvService {
         requireWritable(exchange.caller(), List.of(), mutations);
         Command write = new Command.Write(KeyNamespace.DATA, List.of(), mutations);
         return kv.scan(
-                exchange.client(),
+                exchange.memory(),
                 ReadConsistency.STALE,
                 view -> RevisionsRecord.read(view).isEmpty()
                         || new HistoryGrowth(view).of(write) <= HistoryGrowth.BATCH_BYTES_MAX);
@@ -141,7 +142,7 @@ public final class AuthorizingKvService {
 
     CompletableFuture<ListPage> list(Exchange exchange, ListQuery query, ReadConsistency consistency) {
         requireReadable(exchange.caller(), query.range(), "list");
-        return kv.list(exchange.client(), query, consistency);
+        return kv.list(exchange.memory(), query, consistency);
     }
 
     /**
@@ -152,7 +153,7 @@ public final class AuthorizingKvService {
     CompletableFuture<ListPage> listAt(
             Exchange exchange, ListQuery query, Optional<Long> revision, ReadConsistency consistency) {
         requireReadable(exchange.caller(), query.range(), "list");
-        return kv.scan(exchange.client(), consistency, view -> {
+        return kv.scan(exchange.memory(), consistency, view -> {
             long pinned = revision.orElse(view.header().revision());
             return ListPage.read(RevisionReader.at(view, pinned, query.range()), pinned, query);
         });
@@ -181,7 +182,7 @@ public final class AuthorizingKvService {
     CompletableFuture<ChangesResponse> changes(Exchange exchange, KeyRange range, Optional<Long> after, int limit) {
         requireReadable(exchange.caller(), range, "list");
         return kv.scan(
-                exchange.client(),
+                exchange.memory(),
                 ReadConsistency.LINEARIZABLE,
                 view -> new ChangePageScan(range, limit).read(view, after));
     }

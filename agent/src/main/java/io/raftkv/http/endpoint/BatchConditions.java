@@ -4,13 +4,14 @@ import io.raftkv.api.kv.BatchCondition;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Condition;
 import io.raftkv.http.QueryParameters;
+import io.raftkv.node.ReadConsistency;
 import io.raftkv.statemachine.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -75,28 +76,36 @@ final class BatchConditions {
         return parsedConditions.stream().map(ParsedCondition::condition).toList();
     }
 
-    /** Reads the compared values and replaces each value condition with the key's current revision. */
-    CompletableFuture<ResolvedConditions> resolve(Function<Bytes, CompletableFuture<Optional<StoredValue>>> read) {
+    /**
+     * Reads the compared values and replaces each value condition with the key's current revision. The keys are read one
+     * at a time, so that a batch takes only one place in the read queue. Only the first read must wait for the leader.
+     */
+    CompletableFuture<ResolvedConditions> resolve(
+            BiFunction<Bytes, ReadConsistency, CompletableFuture<Optional<StoredValue>>> read) {
         List<Condition> conditions = new ArrayList<>(withoutValues());
         CompletableFuture<Optional<UnmetBatchCondition>> firstUnmet =
                 CompletableFuture.completedFuture(Optional.empty());
+        ReadConsistency next = ReadConsistency.LINEARIZABLE;
         for (int i = 0; i < parsedConditions.size(); i++) {
             if (comparesValue(i)) {
                 int index = i;
-                CompletableFuture<Optional<UnmetBatchCondition>> unmet = read.apply(key(index))
-                        .thenApply(stored -> {
-                            long revision = stored.map(StoredValue::revision).orElse(0L);
-                            conditions.set(index, new Condition.RevisionIs(key(index), revision));
-                            return stored.map(StoredValue::value)
-                                            .equals(Optional.of(
-                                                    parsedConditions.get(index).value()))
-                                    ? Optional.empty()
-                                    : Optional.of(new UnmetBatchCondition(index, revision));
-                        });
-                firstUnmet = firstUnmet.thenCombine(unmet, (earlier, later) -> earlier.or(() -> later));
+                ReadConsistency consistency = next;
+                next = ReadConsistency.STALE;
+                firstUnmet = firstUnmet.thenCompose(unmet -> unmet.isPresent()
+                        ? CompletableFuture.completedFuture(unmet)
+                        : read.apply(key(index), consistency).thenApply(stored -> compare(index, stored, conditions)));
             }
         }
         return firstUnmet.thenApply(unmet -> new ResolvedConditions(conditions, unmet));
+    }
+
+    private Optional<UnmetBatchCondition> compare(int index, Optional<StoredValue> stored, List<Condition> conditions) {
+        long revision = stored.map(StoredValue::revision).orElse(0L);
+        conditions.set(index, new Condition.RevisionIs(key(index), revision));
+        return stored.map(StoredValue::value)
+                        .equals(Optional.of(parsedConditions.get(index).value()))
+                ? Optional.empty()
+                : Optional.of(new UnmetBatchCondition(index, revision));
     }
 
     boolean comparesValue(int index) {

@@ -60,22 +60,26 @@ public final class BatchEndpoint {
 
     private void attempt(Batch batch, int attempt) {
         Exchange exchange = batch.exchange();
-        exchange.respondWhen(batch.conditions().resolve(key -> read(exchange, key)), resolvedConditions -> {
-            if (resolvedConditions.unmet().isPresent()) {
-                reject(batch, resolvedConditions.unmet().get());
-            } else if (attempt > KeyEndpoints.ATTEMPTS_MAX) {
-                exchange.error(
-                        ErrorCode.OVERLOADED, "a key is changing too fast to compare its value; try again", null);
-            } else if (exchange.tryMarkSubmitted()) {
-                exchange.respondWhen(
-                        kv.write(
-                                exchange.caller(),
-                                resolvedConditions.conditions(),
-                                batch.mutations(),
-                                exchange.trace()),
-                        result -> respond(batch, result, attempt));
-            }
-        });
+        exchange.respondWhen(
+                batch.conditions().resolve((key, consistency) -> read(exchange, key, consistency)),
+                resolvedConditions -> {
+                    if (resolvedConditions.unmet().isPresent()) {
+                        reject(batch, resolvedConditions.unmet().get());
+                    } else if (attempt > KeyEndpoints.ATTEMPTS_MAX) {
+                        exchange.error(
+                                ErrorCode.OVERLOADED,
+                                "a key is changing too fast to compare its value; try again",
+                                null);
+                    } else if (exchange.tryMarkSubmitted()) {
+                        exchange.respondWhen(
+                                kv.write(
+                                        exchange.caller(),
+                                        resolvedConditions.conditions(),
+                                        batch.mutations(),
+                                        exchange.trace()),
+                                result -> respond(batch, result, attempt));
+                    }
+                });
     }
 
     private void respond(Batch batch, CommandResult result, int attempt) {
@@ -97,19 +101,16 @@ public final class BatchEndpoint {
         Bytes key = batch.conditions().key(unmet.index());
         exchange.respondWhen(
                 batch.showCurrent()
-                        ? read(exchange, key)
+                        ? read(exchange, key, ReadConsistency.LINEARIZABLE)
                         : CompletableFuture.completedFuture(Optional.<StoredValue>empty()),
-                stored -> exchange.error(
-                        ErrorCode.CONDITION_FAILED,
+                stored -> exchange.conditionFailed(
                         message,
                         unmet.revision(),
-                        stored.map(now -> ListEndpoint.item(ListItem.of(key, now), kv))
-                                .orElse(null)));
+                        stored.map(now -> json -> ListEndpoint.writeItem(json, ListItem.of(key, now), kv))));
     }
 
-    /** Reads a key with a separate trace, because several reads run concurrently. */
-    private CompletableFuture<Optional<StoredValue>> read(Exchange exchange, Bytes key) {
-        return kv.get(exchange.caller(), key, ReadConsistency.LINEARIZABLE, new RequestTrace());
+    private CompletableFuture<Optional<StoredValue>> read(Exchange exchange, Bytes key, ReadConsistency consistency) {
+        return kv.get(exchange.caller(), key, consistency, new RequestTrace());
     }
 
     private List<Mutation> mutations(BatchRequest request) {

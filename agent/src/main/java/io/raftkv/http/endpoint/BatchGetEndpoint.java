@@ -1,26 +1,22 @@
 package io.raftkv.http.endpoint;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.Json;
 import io.raftkv.api.kv.BatchGetRequest;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.http.Exchange;
+import io.raftkv.http.JsonBuffer;
 import io.raftkv.http.QueryParameters;
 import io.raftkv.node.ListItem;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.StoredValue;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Serves {@code POST /batch/get}, which reads several named keys at one revision. */
 public final class BatchGetEndpoint {
-    /** Keeps a request short enough to share the threads of single gets. */
+
     static final int KEYS_MAX = 1000;
 
     private final AuthorizingKvService kv;
@@ -35,7 +31,10 @@ public final class BatchGetEndpoint {
         List<Bytes> keys = keys(exchange.json(BatchGetRequest.class));
         exchange.respondWhen(
                 kv.getAll(
-                        exchange.caller(), keys, ConsistencyParameterParser.parse(exchange), view -> read(view, keys)),
+                        exchange,
+                        keys,
+                        ConsistencyParameterParser.parse(exchange),
+                        view -> read(view, keys, new JsonBuffer(exchange.memory()))),
                 body -> exchange.respond(200, Exchange.JSON, body));
     }
 
@@ -54,13 +53,12 @@ public final class BatchGetEndpoint {
     }
 
     /** Serializes each value as soon as it is read. As in a listing, the last value may exceed the size limit. */
-    private byte[] read(KeySpaceReader view, List<Bytes> keys) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (JsonGenerator json = Json.mapper().createGenerator(out)) {
+    private byte[] read(KeySpaceReader view, List<Bytes> keys, JsonBuffer out) {
+        out.write(json -> {
             json.writeStartObject();
             json.writeArrayFieldStart("keys");
             for (Bytes key : keys) {
-                if (out.size() + json.getOutputBuffered() > ListEndpoint.PAGE_BYTES_MAX) {
+                if (out.size() > ListEndpoint.RESPONSE_BYTES_MAX) {
                     throw new ApiException(ErrorCode.TOO_LARGE, "the response would exceed 8 MiB: read fewer keys");
                 }
                 StoredValue stored = view.get(KeyNamespace.DATA, key);
@@ -73,9 +71,7 @@ public final class BatchGetEndpoint {
             json.writeEndArray();
             json.writeNumberField("revision", view.header().revision());
             json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return out.toByteArray();
+        });
+        return out.toBytes();
     }
 }

@@ -105,6 +105,7 @@ public final class BlockingRead<T> implements WatchSink {
     private synchronized boolean watchAfter(long revision) {
         long remainingNanos = deadlineNanos - System.nanoTime();
         if (remainingNanos > 0) {
+            exchange.memory().release();
             activeWatch = watches.open(untilChange(range, revision, remainingNanos), this);
         }
         return remainingNanos > 0;

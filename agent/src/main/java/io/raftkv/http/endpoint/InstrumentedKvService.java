@@ -6,7 +6,7 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
 import io.raftkv.command.Mutation;
 import io.raftkv.http.SlowOperationLog;
-import io.raftkv.limit.Client;
+import io.raftkv.limit.WorkingMemory;
 import io.raftkv.metrics.ProposalFailure;
 import io.raftkv.metrics.RaftMetrics;
 import io.raftkv.metrics.StorageMetrics;
@@ -117,20 +117,14 @@ public final class InstrumentedKvService implements KvService {
     }
 
     @Override
-    public CompletableFuture<ListPage> list(Client client, ListQuery query, ReadConsistency consistency) {
-        return recordList(() -> kv.list(client, query, consistency));
+    public CompletableFuture<ListPage> list(WorkingMemory memory, ListQuery query, ReadConsistency consistency) {
+        return recordList(() -> kv.list(memory, query, consistency));
     }
 
     @Override
     public <T> CompletableFuture<T> scan(
-            Client client, ReadConsistency consistency, Function<KeySpaceReader, T> query) {
-        return recordList(() -> kv.scan(client, consistency, query));
-    }
-
-    /** Counts as a list, because it would distort the latency and cache hit rate of single gets. */
-    @Override
-    public <T> CompletableFuture<T> lookUp(ReadConsistency consistency, Function<KeySpaceReader, T> query) {
-        return recordList(() -> kv.lookUp(consistency, query));
+            WorkingMemory memory, ReadConsistency consistency, Function<KeySpaceReader, T> query) {
+        return recordList(() -> kv.scan(memory, consistency, query));
     }
 
     /** Runs a read of one key that bypasses the read cache, and records its metrics. */

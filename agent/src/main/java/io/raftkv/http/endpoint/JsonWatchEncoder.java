@@ -1,6 +1,7 @@
 package io.raftkv.http.endpoint;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
@@ -11,7 +12,6 @@ import io.raftkv.node.watch.KeyChangeKind;
 import io.raftkv.node.watch.WatchEncoder;
 import io.raftkv.node.watch.WatchResponse;
 import io.raftkv.node.watch.WatchTermination;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -100,7 +100,7 @@ enum JsonWatchEncoder implements WatchEncoder {
 
     @Override
     public byte[] encode(WatchResponse watchResponse, boolean values) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+        ByteArrayBuilder bytes = new ByteArrayBuilder();
         try (JsonGenerator json = Json.mapper().createGenerator(bytes)) {
             json.setRootValueSeparator(null);
             write(new Output(json, bytes, values), watchResponse);
@@ -110,7 +110,7 @@ enum JsonWatchEncoder implements WatchEncoder {
         return bytes.toByteArray();
     }
 
-    record Output(JsonGenerator json, ByteArrayOutputStream bytes, boolean values) {
+    record Output(JsonGenerator json, ByteArrayBuilder bytes, boolean values) {
         /** @param changes {@code null} to omit the field */
         void writeLine(Optional<Long> bookmark, boolean reset, List<KeyChangeEvent> changes) throws IOException {
             json.writeStartObject();
@@ -132,10 +132,10 @@ enum JsonWatchEncoder implements WatchEncoder {
         }
 
         private void change(KeyChangeEvent change) throws IOException {
-            if (bytes.size() > ListEndpoint.PAGE_BYTES_MAX) {
+            if (bytes.size() > ListEndpoint.RESPONSE_BYTES_MAX) {
                 throw new ApiException(
                         ErrorCode.TOO_LARGE,
-                        "the response would exceed " + (ListEndpoint.PAGE_BYTES_MAX >> 20)
+                        "the response would exceed " + (ListEndpoint.RESPONSE_BYTES_MAX >> 20)
                                 + " MiB: watch fewer keys, or with values=false");
             }
             json.writeStartObject();

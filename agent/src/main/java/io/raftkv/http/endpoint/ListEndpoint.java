@@ -1,12 +1,12 @@
 package io.raftkv.http.endpoint;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.raftkv.api.Json;
 import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.KeyRange;
 import io.raftkv.http.Exchange;
+import io.raftkv.http.JsonBuffer;
 import io.raftkv.http.ListEncoder;
 import io.raftkv.http.PercentEncoding;
 import io.raftkv.http.QueryParameters;
@@ -14,10 +14,7 @@ import io.raftkv.node.ListItem;
 import io.raftkv.node.ListPage;
 import io.raftkv.node.ListQuery;
 import io.raftkv.node.ReadConsistency;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,7 +28,13 @@ import java.util.zip.CRC32C;
 public final class ListEndpoint {
     static final int LIMIT_DEFAULT = 1000;
     static final int LIMIT_MAX = 10_000;
-    public static final long PAGE_BYTES_MAX = 8 << 20;
+
+    /** A response that cannot be split may exceed this size only by its last value. */
+    static final long RESPONSE_BYTES_MAX = 8 << 20;
+
+    /** A page must fit into the working memory even if JSON makes its last value six times larger. */
+    private static final long PAGE_BYTES_MAX =
+            Math.min(RESPONSE_BYTES_MAX, Runtime.getRuntime().maxMemory() / 30);
 
     private final AuthorizingKvService kv;
 
@@ -50,7 +53,8 @@ public final class ListEndpoint {
         Optional<Long> revision = revision(parameters, cursor);
         boolean pinned = parameters.flag("pin_revision") || revision.isPresent();
         ReadConsistency consistency = ConsistencyParameterParser.parse(exchange);
-        Consumer<ListPage> respond = page -> exchange.respond(200, Exchange.JSON, page(page, reverse, values, pinned));
+        Consumer<ListPage> respond = page -> exchange.respond(
+                200, Exchange.JSON, page(new JsonBuffer(exchange.memory()), page, reverse, values, pinned));
         if (range.isEmpty()) {
             respond.accept(new ListPage(List.of(), false, 0));
             return;
@@ -65,7 +69,7 @@ public final class ListEndpoint {
         KeyRange range = range(exchange.parameters());
         exchange.respondOnFailure(kv.export(
                 exchange, range, ConsistencyParameterParser.parse(exchange), (view, from) -> {
-                    ListEncoder list = new ListEncoder(from);
+                    ListEncoder list = new ListEncoder(from, exchange.memory());
                     view.scan(KeyNamespace.DATA, list.remaining(range), false, (key, value) -> {
                         list.add(json -> writeItem(json, ListItem.of(key, value), kv), key.successor());
                         return !list.isFull();
@@ -128,12 +132,11 @@ public final class ListEndpoint {
      * Serializes a page. The page ends when its JSON reaches {@link #PAGE_BYTES_MAX}, even if the raw values are
      * smaller, because each control character takes six bytes.
      */
-    private byte[] page(ListPage page, boolean reverse, boolean values, boolean pinned) {
+    private byte[] page(JsonBuffer out, ListPage page, boolean reverse, boolean values, boolean pinned) {
         List<ListItem> items = page.items();
         List<Integer> percentEncoded = new ArrayList<>();
-        ByteArrayOutputStream out = new ByteArrayOutputStream(64 + 32 * items.size());
-        int written = 0;
-        try (JsonGenerator json = Json.mapper().createGenerator(out)) {
+        out.write(json -> {
+            int written = 0;
             json.writeStartObject();
             json.writeArrayFieldStart("keys");
             while (written < items.size() && out.size() <= PAGE_BYTES_MAX) {
@@ -166,10 +169,8 @@ public final class ListEndpoint {
                 json.writeEndArray();
             }
             json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return out.toByteArray();
+        });
+        return out.toBytes();
     }
 
     /** @return whether the key is text; other keys are percent-encoded */
@@ -180,16 +181,6 @@ public final class ListEndpoint {
     }
 
     /** Serializes one key as a JSON object, in the format of a listing with values. */
-    static String item(ListItem item, AuthorizingKvService kv) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = Json.mapper().createGenerator(text)) {
-            writeItem(json, item, kv);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return text.toString();
-    }
-
     static void writeItem(JsonGenerator json, ListItem item, AuthorizingKvService kv) throws IOException {
         json.writeStartObject();
         Optional<String> key = TextOrBase64Codec.text(item.key());

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 public record UsageEndpoint(LimitLog limits, WriterTally writers, TransactionService views) {
     void show(Exchange exchange) {
         CompletableFuture<List<PrefixUsage>> largest = exchange.parameters().flag("prefixes")
-                ? views.scan(exchange.client(), ReadConsistency.STALE, LargestPrefixes::find)
+                ? views.scan(exchange.memory(), ReadConsistency.STALE, LargestPrefixes::find)
                 : CompletableFuture.completedFuture(List.of());
         exchange.respondWhen(
                 largest,

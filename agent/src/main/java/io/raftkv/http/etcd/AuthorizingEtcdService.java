@@ -117,11 +117,12 @@ final class AuthorizingEtcdService {
                 view, transaction, read -> RangeListing.stateAt(view, revisions.get(read), read.range())));
         ReadConsistency consistency =
                 consistency(!requests.isEmpty() && requests.stream().allMatch(Etcd.RangeRequest::getSerializable));
-        boolean scans = transaction.anyOperation(read -> !read.range().isSingleKey() || revisions.get(read) > 0)
+        boolean scans = requests.size() + transaction.allConditions().size() > 2
+                || transaction.anyOperation(read -> !read.range().isSingleKey() || revisions.get(read) > 0)
                 || transaction.allConditions().stream()
                         .anyMatch(condition -> !condition.range().isSingleKey());
         return scans
-                ? metrics.recordList(() -> transactions.scan(exchange.client(), consistency, query))
+                ? metrics.recordList(() -> transactions.scan(exchange.memory(), consistency, query))
                 : metrics.recordUncachedGet(() -> transactions.lookUp(consistency, query));
     }
 

@@ -44,16 +44,23 @@ final class EtcdResponses {
     }
 
     static void respond(Exchange exchange, MessageLite.Builder message) {
-        exchange.respond(200, GrpcStatus.CONTENT_TYPE, GrpcFraming.encode(message.build()));
+        exchange.respond(200, GrpcStatus.CONTENT_TYPE, encode(exchange, message.build()));
     }
 
     /** Repeats the revision as an ETag, which a forwarding node reads without parsing the message. */
     static void respondToWrite(Exchange exchange, long revision, MessageLite.Builder message) {
+        MessageLite result = message.build();
+        exchange.memory().charge(result.getSerializedSize()); // the values that the state machine has returned
         exchange.respond(
                 200,
                 GrpcStatus.CONTENT_TYPE,
-                GrpcFraming.encode(message.build()),
+                encode(exchange, result),
                 exchange.connection().isRpc() ? null : ApiHeaders.etag(revision));
+    }
+
+    private static byte[] encode(Exchange exchange, MessageLite message) {
+        exchange.memory().charge(message.getSerializedSize());
+        return GrpcFraming.encode(message);
     }
 
     /** Responds to a write that has no result. */

@@ -60,6 +60,7 @@ final class RangeListing {
                 .setCount(scannedKeys + omittedKeys)
                 .setMore(firstOmitted != null && read.limit() > 0)
                 .build();
+        view.reserveMemory(chunk.bytes);
         return new ResponseChunk(
                 Bytes.wrap(GrpcFraming.encodeStart((int) unsentBytes, summary, chunk.fields.build())),
                 Optional.ofNullable(chunk.next));
@@ -86,6 +87,7 @@ final class RangeListing {
             KeyEntry entry = value.toEntry(key);
             return !key.equals(firstOmitted) && (!read.selects(entry) || chunk.tryAdd(entry));
         });
+        view.reserveMemory(chunk.bytes);
         return new ResponseChunk(Bytes.wrap(chunk.fields.build().toByteArray()), Optional.ofNullable(chunk.next));
     }
 

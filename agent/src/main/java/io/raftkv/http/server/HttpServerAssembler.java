@@ -203,19 +203,13 @@ final class HttpServerAssembler {
                 limits.requestTimeout(),
                 JettySetup.forwardedHeadBytesMax(limits.maxKeySizeBytes()));
         components.add(client);
-        LeaderForwarder forwarder = new LeaderForwarder(cluster, client, pool, timer, limits.requestTimeout());
+        LeaderForwarder forwarder = new LeaderForwarder(cluster, client, timer, limits.requestTimeout());
         cluster.onNewLeader(forwarder::wakeWaiters);
         ServerContext context = new ServerContext(
                 node,
                 pool,
                 recorder(table),
-                ServerLimits.of(
-                        limits.maxConnections(),
-                        streamsMax,
-                        bodyBytesMax,
-                        Math.max(bodyBytesMax, ListEndpoint.PAGE_BYTES_MAX),
-                        heapBytes,
-                        limitLog),
+                ServerLimits.of(limits.maxConnections(), streamsMax, bodyBytesMax, heapBytes, limitLog),
                 forwarder);
 
         ServerConnector connector = JettySetup.connector(server, config, certificates.http(), 1);

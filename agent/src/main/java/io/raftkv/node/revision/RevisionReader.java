@@ -72,10 +72,12 @@ public final class RevisionReader implements KeySpaceReader {
 
     private void add(ChangeRecord change) {
         ChangedKey earlier = changed.get(change.key());
+        int addedBytes = earlier == null ? HEAP_BYTES_PER_KEY + change.key().length() : 0;
+        view.reserveMemory(addedBytes);
         changed.put(
                 change.key(),
                 new ChangedKey(earlier == null ? change.previous() : earlier.revision(), !change.deleted()));
-        heapBytes += earlier == null ? HEAP_BYTES_PER_KEY + change.key().length() : 0;
+        heapBytes += addedBytes;
         if (heapBytes > HEAP_BYTES_MAX) {
             throw new ApiException(
                     ErrorCode.TOO_LARGE,

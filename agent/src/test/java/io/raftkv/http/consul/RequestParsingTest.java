@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.campaign.Campaign;
+import io.raftkv.limit.Client;
+import io.raftkv.limit.WorkingMemory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -99,13 +101,15 @@ final class RequestParsingTest {
                 "mutated transactions",
                 "[{'KV':{'Verb':'lock','Key':'k','Value':'dg==','Flags':1,'Index':2,'Session':'" + UUIDS.format(3)
                         + "'}}]",
-                text -> assertThat(parser.parse(ConsulJson.parse(text.getBytes(UTF_8))))
+                text -> assertThat(parser.parse(
+                                ConsulJson.parse(text.getBytes(UTF_8), WorkingMemory.unlimited(Client.UNKNOWN))))
                         .allSatisfy(step ->
                                 assertThat(step.key().toUtf8()).isNotEmpty().doesNotContain("//", "?")));
     }
 
     private static SessionCreateRequest session(String body) {
-        return SessionCreateRequest.parse(ConsulJson.parse(body.getBytes(UTF_8)), "a", "a"::equals);
+        return SessionCreateRequest.parse(
+                ConsulJson.parse(body.getBytes(UTF_8), WorkingMemory.unlimited(Client.UNKNOWN)), "a", "a"::equals);
     }
 
     /** Replaces one or two tokens of a valid input. Any exception other than a client error fails the test. */

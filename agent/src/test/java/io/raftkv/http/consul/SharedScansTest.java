@@ -9,6 +9,7 @@ import io.raftkv.command.Command;
 import io.raftkv.http.FakeKv;
 import io.raftkv.http.FakeTransactions;
 import io.raftkv.limit.Client;
+import io.raftkv.limit.WorkingMemory;
 import io.raftkv.node.ReadConsistency;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +69,7 @@ final class SharedScansTest {
 
     private CompletableFuture<String> listKeys(String readablePrefix) {
         Listing listing = new PrefixListing(Bytes.EMPTY, List.of(Bytes.utf8(readablePrefix)), Optional.of("/"), null);
-        return shared.head(Client.UNKNOWN, listing, ReadConsistency.LINEARIZABLE)
+        return shared.head(WorkingMemory.unlimited(Client.UNKNOWN), listing, ReadConsistency.LINEARIZABLE)
                 .thenApply(head -> head.chunk().content().toUtf8().replace("\"", ""));
     }
 }
