@@ -1,7 +1,8 @@
 package io.raftkv.http;
 
 import ch.qos.logback.classic.Level;
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkv.api.Json;
 import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,24 +19,18 @@ final class AccessLog {
     }
 
     static void write(Exchange exchange, long nanos) {
-        StringBuilder line = new StringBuilder(256);
-        line.append("{\"time\":\"").append(Instant.now()).append('"');
-        appendField(line, "request_id", exchange.requestId());
-        appendField(line, "method", exchange.method());
-        appendField(
-                line, "route", exchange.route() == null ? "" : exchange.route().template());
-        appendField(line, "caller", exchange.caller().name());
-        appendField(line, "remote", exchange.connection().remoteAddress());
-        line.append(",\"status\":").append(exchange.response().status());
-        line.append(",\"duration_ms\":").append(nanos / 1000 / 1000.0);
-        line.append(",\"request_bytes\":").append(exchange.body().length);
-        line.append(",\"response_bytes\":").append(exchange.response().bytes()).append('}');
-        LOG.info("{}", line);
-    }
-
-    private static void appendField(StringBuilder line, String name, String value) {
-        line.append(",\"").append(name).append("\":\"");
-        JsonStringEncoder.getInstance().quoteAsString(value, line);
-        line.append('"');
+        ObjectNode line = Json.mapper()
+                .createObjectNode()
+                .put("time", Instant.now().toString())
+                .put("request_id", exchange.requestId())
+                .put("method", exchange.method())
+                .put("route", exchange.route() == null ? "" : exchange.route().template())
+                .put("caller", exchange.caller().name())
+                .put("remote", exchange.connection().remoteAddress())
+                .put("status", exchange.response().status())
+                .put("duration_ms", nanos / 1000 / 1000.0)
+                .put("request_bytes", exchange.body().length)
+                .put("response_bytes", exchange.response().bytes());
+        LOG.info("{}", Json.text(line));
     }
 }

@@ -1,6 +1,5 @@
 package io.raftkv.http;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ApiError;
 import io.raftkv.api.ErrorCode;
@@ -13,10 +12,7 @@ import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.PreEncodedHttpField;
 
-/**
- * Serializes an {@link ApiError} as JSON and selects the accompanying header. It avoids the object mapper because
- * errors can occur at high rates.
- */
+/** Serializes an {@link ApiError} as JSON and selects the accompanying header. */
 final class ErrorBodyEncoder {
     static final String BODY_START = "{\"error\":\"";
 
@@ -28,21 +24,7 @@ final class ErrorBodyEncoder {
 
     static byte[] of(ApiError error) {
 
-        StringBuilder text = new StringBuilder(192);
-        JsonStringEncoder encoder = JsonStringEncoder.getInstance();
-        text.append(BODY_START);
-        encoder.quoteAsString(error.error(), text);
-        text.append("\",\"code\":\"");
-        encoder.quoteAsString(error.code(), text);
-        text.append("\",\"request_id\":\"");
-        encoder.quoteAsString(error.requestId(), text);
-        text.append('"');
-        if (error.revision() != null) {
-            text.append(",\"revision\":").append(error.revision().longValue());
-        }
-        text.append(",\"details\":").append(error.details().isEmpty() ? "{}" : Json.text(error.details()));
-
-        return text.append("}\n").toString().getBytes(StandardCharsets.UTF_8);
+        return (Json.text(error) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /** Adds the field {@code current}, which can be as large as any other response. */

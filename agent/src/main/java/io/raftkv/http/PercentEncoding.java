@@ -1,11 +1,13 @@
 package io.raftkv.http;
 
 import io.raftkv.command.Bytes;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** Converts between arbitrary bytes and percent-encoded text (RFC 3986, section 2.1). Every byte value is allowed. */
 public final class PercentEncoding {
-    private static final char[] HEX = "0123456789ABCDEF".toCharArray();
+
     private static final char REPLACEMENT = '\uFFFD';
 
     private PercentEncoding() {}
@@ -48,25 +50,12 @@ public final class PercentEncoding {
 
     /** Percent-encodes every byte except unreserved characters (RFC 3986, section 2.3). */
     public static String encode(Bytes bytes) {
-        StringBuilder text = new StringBuilder(bytes.length() + 16);
-        for (byte b : bytes.unsafeArray()) {
-            if (isUnreserved(b)) {
-                text.append((char) b);
-            } else {
-                text.append('%').append(HEX[b >> 4 & 0xf]).append(HEX[b & 0xf]);
-            }
-        }
-        return text.toString();
-    }
-
-    private static boolean isUnreserved(byte b) {
-        return b >= 'a' && b <= 'z'
-                || b >= 'A' && b <= 'Z'
-                || b >= '0' && b <= '9'
-                || b == '-'
-                || b == '.'
-                || b == '_'
-                || b == '~';
+        // ISO 8859-1 maps each byte to one character. URLEncoder writes forms, which differ in three characters.
+        return URLEncoder.encode(
+                        new String(bytes.unsafeArray(), StandardCharsets.ISO_8859_1), StandardCharsets.ISO_8859_1)
+                .replace("+", "%20")
+                .replace("*", "%2A")
+                .replace("%7E", "~");
     }
 
     private static int digit(char c) {
