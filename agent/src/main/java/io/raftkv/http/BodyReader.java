@@ -77,7 +77,9 @@ final class BodyReader implements Runnable, Invocable {
                 }
             }
         } catch (ApiException e) {
+            // Discarding the rest takes time, during which the other partly received bodies need this memory.
             buffer = EMPTY;
+            exchange.permits().body().shrinkTo(0);
             onFailure.accept(e);
             return;
         }

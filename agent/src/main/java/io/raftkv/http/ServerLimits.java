@@ -1,7 +1,7 @@
 package io.raftkv.http;
 
-import io.raftkv.config.MemoryBudget;
 import io.raftkv.api.usage.LimitKind;
+import io.raftkv.config.MemoryBudget;
 import io.raftkv.limit.LimitLog;
 import io.raftkv.limit.SharedLimit;
 
@@ -53,8 +53,9 @@ public record ServerLimits(
         int requestsMax = Math.min(connectionsMax, REQUESTS_MAX);
         String tooManyRequests =
                 "more than " + requestsMax + " requests at once (limits.max_connections = " + connectionsMax + ")";
-        long requestMemory =
-                Math.max(heapBytes / 8, Math.min(REQUEST_MEMORY_MIN_BYTES, MemoryBudget.heapShare(heapBytes) - 2 * requestBytesMax));
+        long requestMemory = Math.max(
+                heapBytes / 8,
+                Math.min(REQUEST_MEMORY_MIN_BYTES, MemoryBudget.heapShare(heapBytes) - 2 * requestBytesMax));
         long responseMemory = Math.max(heapBytes / 8, 4 * requestBytesMax);
         return new ServerLimits(
                 limit(LimitKind.REQUESTS, requestsMax, tooManyRequests, log),

@@ -13,13 +13,13 @@ public record MemoryBudget(
         long totalBytes, long heapBytes, long blockCacheBytes, long memtableBytes, long readCacheBytes) {
     private static final long STORE_BYTES_MIN = 32L << 20;
 
-/** The heap that the agent's own objects and one applied entry need. */
-private static final long FIXED_HEAP_BYTES = 48L << 20;
+    /** The heap that the agent's own objects and one applied entry need. */
+    private static final long FIXED_HEAP_BYTES = 48L << 20;
 
-/** Returns a quarter of the heap, or less if the heap is so small that its fixed part matters. */
-public static long heapShare(long heapBytes) {
-    return Math.max(0, Math.min(heapBytes / 4, (heapBytes - FIXED_HEAP_BYTES) / 3));
-}
+    /** Returns a quarter of the heap, or less if the heap is so small that its fixed part matters. */
+    public static long heapShare(long heapBytes) {
+        return Math.max(0, Math.min(heapBytes / 4, (heapBytes - FIXED_HEAP_BYTES) / 3));
+    }
 
     /** Returns the heap size to start the JVM with. */
     public static long heapBytes(long totalBytes) {

@@ -54,9 +54,8 @@ record HeavyClient(int httpPort, int etcdPort, String token, EtcdClient etcd) im
         }
     }
 
-    void cancelRpcs() {
-etcd.close();
-}
-
-@Override public void close() { cancelRpcs(); }
+    @Override
+    public void close() {
+        etcd.close();
+    }
 }

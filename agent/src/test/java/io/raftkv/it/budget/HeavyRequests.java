@@ -47,16 +47,19 @@ final class HeavyRequests {
     private static final String UUID = "00000000-0000-0000-0000-000000000000";
 
     private final Map<String, List<HeavyRequest>> byRoute = new LinkedHashMap<>();
+    private final boolean withSlowVariants;
     private String route;
 
     /** @param expected the outcome that at least one client must get, which shows that the request does its work */
     record HeavyRequest(String description, String expected, Function<HeavyClient, String> send) {}
 
-    private HeavyRequests() {}
+    private HeavyRequests(boolean withSlowVariants) {
+        this.withSlowVariants = withSlowVariants;
+    }
 
     /** Returns the requests by their route's method and template. */
-    static Map<String, List<HeavyRequest>> byRoute() {
-        HeavyRequests requests = new HeavyRequests();
+    static Map<String, List<HeavyRequest>> byRoute(boolean withSlowVariants) {
+        HeavyRequests requests = new HeavyRequests(withSlowVariants);
         requests.addNative();
         requests.addConsul();
         requests.addEtcd();
@@ -71,6 +74,7 @@ final class HeavyRequests {
         route("DELETE /keys/{key}").send("/keys/absent", LARGE_VALUE, 204);
         route("GET /keys")
                 .get("/keys?prefix=large/&values=true", 200)
+                .slow()
                 .get("/keys?prefix=escaped&values=true", 200)
                 .get("/keys?prefix=small/&values=true&limit=10000&pin_revision=true", 200);
         route("GET /export").get("/export?start=large/0&end=large/10", 200);
@@ -83,7 +87,8 @@ final class HeavyRequests {
                 .send("/batch", array("{'operations':[%s]}", BODY_BYTES / 3 - 10, "{}"), 413)
                 .send("/batch", "{'conditions':[{'key':'escaped','exists':false}],'show_current':true}", 412);
         route("POST /batch/get")
-                .send("/batch/get", "{'keys':['large/0','large/1','escaped']}", 413).send("/batch/get", array("{'keys':[%s]}", 1000, "'small/0'"), 200);
+                .send("/batch/get", "{'keys':['large/0','large/1','escaped']}", 413)
+                .send("/batch/get", array("{'keys':[%s]}", 1000, "'small/0'"), 200);
         route("GET /sessions").get("/sessions?limit=10000", 200);
         route("POST /sessions").send("/sessions?ttl=60s", "", 201).send("/sessions?ttl=60s", LARGE_VALUE, 400);
         route("PUT /sessions").get("/sessions?session=1", 409);
@@ -97,9 +102,9 @@ final class HeavyRequests {
         route("PUT /v1/kv/{key}").send("/v1/kv/written", LARGE_VALUE, 200);
         route("DELETE /v1/kv/{key}").send("/v1/kv/absent?recurse", LARGE_VALUE, 200);
         route("PUT /v1/txn")
-                
                 .send("/v1/txn", array("[%s]", 7, get), 413)
-                .send("/v1/txn", array("[" + set + ",%s]", 4, get), 200);
+                .send("/v1/txn", array("[" + set + ",%s]", 4, get), 200)
+                .slow();
         route("PUT /v1/session/create").send("/v1/session/create", padded(array("{'x':[%s]}", 8000, "{}")), 200);
         route("PUT /v1/session/renew/{id}").send("/v1/session/renew/" + UUID, LARGE_VALUE, 404);
         route("PUT /v1/session/destroy/{id}").send("/v1/session/destroy/" + UUID, LARGE_VALUE, 200);
@@ -111,14 +116,18 @@ final class HeavyRequests {
     private void addEtcd() {
         RequestOp[] reads = Collections.nCopies(7, op(rangeOf("large/0"))).toArray(RequestOp[]::new);
         etcd("KV/Range")
+                .rpc(prefixOf("large/").setLimit(2), "OK")
                 .rpc(prefixOf("large/1"), "OK")
+                .slow()
                 .rpc(prefixOf("small/").setSortTarget(RangeRequest.SortTarget.VALUE), "OK")
-                .send("/v3/kv/range", "{'key':'bGFyZ2UvMA=='}", 200);
+                .send("/v3/kv/range", "{'key':'bGFyZ2UvMA=='}", 200)
+                .slow();
         etcd("KV/Put")
                 .rpc(putOf("written", "x".repeat(RPC_BYTES)).setPrevKv(true), "OK")
-                .send("/v3/kv/put", "{'key':'d3JpdHRlbg==','value':'" + "x".repeat(RPC_BYTES / 3 * 4) + "'}", 200);
+                .send("/v3/kv/put", "{'key':'d3JpdHRlbg==','value':'" + "x".repeat(RPC_BYTES / 3 * 4) + "'}", 200)
+                .slow();
         etcd("KV/DeleteRange").rpc(padded(deleteOf(prefixOf("absent")).setPrevKv(true)), "OK");
-        etcd("KV/Txn").rpc(txnOf(reads), "OK").rpc(txnOf(reads).addSuccess(op(putOf("written", ""))), "OK");
+        etcd("KV/Txn").rpc(txnOf(reads), "OK").slow().rpc(txnOf(reads).addSuccess(op(putOf("written", ""))), "OK");
         etcd("Watch/Watch").rpc(create(watchOf("large/").setStartRevision(2).setPrevKv(true)).toBuilder(), "OK");
         etcd("Lease/LeaseGrant").rpc(padded(LeaseGrantRequest.newBuilder().setTTL(3600)), "OK");
         etcd("Lease/LeaseKeepAlive").rpc(LeaseKeepAliveRequest.newBuilder().setID(1), "OK");
@@ -188,6 +197,14 @@ final class HeavyRequests {
     private HeavyRequests route(String methodAndTemplate) {
         route = methodAndTemplate;
         byRoute.put(route, new ArrayList<>());
+        return this;
+    }
+
+    /** Marks the last request as a variant that takes too long for CI. */
+    private HeavyRequests slow() {
+        if (!withSlowVariants) {
+            byRoute.get(route).remove(byRoute.get(route).size() - 1);
+        }
         return this;
     }
 

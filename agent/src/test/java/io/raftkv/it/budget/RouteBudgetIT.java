@@ -7,7 +7,6 @@ import io.raftkv.auth.Tokens;
 import io.raftkv.http.endpoint.AllRoutes;
 import io.raftkv.http.etcd.EtcdRoutes;
 import io.raftkv.it.budget.HeavyRequests.HeavyRequest;
-import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.FreePorts;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
@@ -36,11 +35,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** No route lets 64 connections of one client exhaust the heap of the smallest agent, or keep another client out. */
 final class RouteBudgetIT {
     private static final int CONNECTIONS = 64;
-    
-/** Once this many requests have ended, all have been queued, and the remaining RPCs are canceled to save time. */
-private static final int AWAITED_RPCS = 16;
 
-private static final long EXPIRY = Instant.now().getEpochSecond() + 7200;
+    /** Once this many requests have ended, all have been queued, and the remaining RPCs are canceled to save time. */
+    private static final int AWAITED_RPCS = 16;
+
+    private static final long EXPIRY = Instant.now().getEpochSecond() + 7200;
     private static final String HEAVY = Tokens.until("admin", EXPIRY);
     private static final String[] OTHER = {"Authorization", "Bearer " + Tokens.ofWriter("other", "", EXPIRY)};
 
@@ -52,7 +51,7 @@ private static final long EXPIRY = Instant.now().getEpochSecond() + 7200;
 
     private final Map<String, Integer> etcdPorts = new HashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
-private int otherKeys;
+    private int otherKeys;
 
     @BeforeEach
     void configure() {
@@ -72,7 +71,7 @@ private int otherKeys;
 
     @Test
     void shouldListRequestsForEveryRoute() {
-        assertThat(HeavyRequests.byRoute().keySet())
+        assertThat(HeavyRequests.byRoute(true).keySet())
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.concat(AllRoutes.list().stream(), new EtcdRoutes(null).list().stream())
                                 .map(route -> route.method() + " " + route.template())
@@ -81,14 +80,14 @@ private int otherKeys;
 
     @Test
     void shouldSurviveEveryRouteOnOneNode() throws IOException {
-        sendAll(cluster.voters(1).get(0));
+        sendAll(cluster.voters(1).get(0), HeavyRequests.byRoute(false));
     }
 
     @Test
     @Tag("release-processes")
     void shouldSurviveEveryRouteThroughAFollower() throws IOException {
         cluster.voters(3);
-        sendAll(cluster.awaitFollower());
+        sendAll(cluster.awaitFollower(), HeavyRequests.byRoute(true));
     }
 
     @Test
@@ -101,7 +100,8 @@ private int otherKeys;
         String transaction = HeavyRequests.array("[%s]", 7, "{\"KV\":{\"Verb\":\"get\",\"Key\":\"large/0\"}}");
         String batchGet = HeavyRequests.array("{\"keys\":[%s]}", 1000, "\"medium\"");
 
-        assertThat(send(node, CONNECTIONS, request("PUT", "/v1/txn", transaction))).containsKey("200");
+        assertThat(send(node, CONNECTIONS, request("PUT", "/v1/txn", transaction)))
+                .containsKey("200");
         assertThat(send(node, 900, request("POST", "/batch/get", batchGet))).containsKey("200");
     }
 
@@ -109,10 +109,10 @@ private int otherKeys;
         return new HeavyRequest(path, "200", client -> client.http(method, path, body.getBytes(UTF_8), true));
     }
 
-    private void sendAll(TestNode node) throws IOException {
+    private void sendAll(TestNode node, Map<String, List<HeavyRequest>> byRoute) throws IOException {
         fill(node);
         SoftAssertions softly = new SoftAssertions();
-        for (List<HeavyRequest> requests : HeavyRequests.byRoute().values()) {
+        for (List<HeavyRequest> requests : byRoute.values()) {
             for (HeavyRequest request : requests) {
                 softly.assertThat(send(node, CONNECTIONS, request))
                         .as(request.description())
@@ -128,22 +128,26 @@ private int otherKeys;
         long startNanos = System.nanoTime();
         List<CompletableFuture<String>> outcomes;
         try (HeavyClient heavy = HeavyClient.connect(node.httpPort(), etcdPorts.get(node.id()), HEAVY)) {
-            outcomes = Stream.generate(() -> CompletableFuture.supplyAsync(() -> request.send().apply(heavy), threads))
+            outcomes = Stream.generate(() ->
+                            CompletableFuture.supplyAsync(() -> request.send().apply(heavy), threads))
                     .limit(copies)
                     .toList();
             CompletableFuture<Void> all = CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new));
             do {
                 requireOtherClientServed(node, request);
-                all.copy().completeOnTimeout(null, OTHER_PAUSE_MILLIS, TimeUnit.MILLISECONDS).join();
-                if (outcomes.stream().filter(each -> request.expected().equals(each.getNow(""))).count() >= AWAITED_RPCS) {
-                    heavy.cancelRpcs();
-                }
+                all.copy()
+                        .completeOnTimeout(null, OTHER_PAUSE_MILLIS, TimeUnit.MILLISECONDS)
+                        .join();
+
             } while (!all.isDone());
         }
         Map<String, Long> counts = outcomes.stream()
                 .collect(Collectors.groupingBy(CompletableFuture::join, TreeMap::new, Collectors.counting()));
-        System.out.println(request.description() + ": " + counts + " in " + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
-        assertThat(cluster.alive()).as("the nodes that survive " + request.description()).isEqualTo(cluster.nodes());
+        System.out.println(
+                request.description() + ": " + counts + " in " + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
+        assertThat(cluster.alive())
+                .as("the nodes that survive " + request.description())
+                .isEqualTo(cluster.nodes());
         return counts;
     }
 
@@ -179,7 +183,9 @@ private int otherKeys;
     }
 
     private static void prepare(TestNode node, String request, String body) {
-        node.await(request, Duration.ofMinutes(1),
+        node.await(
+                request,
+                Duration.ofMinutes(1),
                 () -> TokenAdministrator.send(node, HEAVY, request, body).status() < 300);
     }
 }
