@@ -3,8 +3,8 @@ package io.raftkv.ctl.feature.kv;
 import io.raftkv.api.ExitCode;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.keys.AgentKeyState;
 import io.raftkv.ctl.service.keys.KeyCursor;
@@ -19,12 +19,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The base class of {@code kv copy} and {@code kv move}. */
-abstract class KeyCopyCommand extends CtlCommand {
+abstract class KeyCopyCommand extends ChangeCommand {
     private static final String HELP = "Keys keep their flags and remaining TTL. If a target has another value, flags"
             + " or TTL, nothing is written unless you pass --overwrite. Exits with code 4 if the source does not exist.";
     /** A copy expires after its source by the time between reading and writing it. */
@@ -47,9 +46,6 @@ abstract class KeyCopyCommand extends CtlCommand {
     @Option(names = "--accept-incomplete", description = "Split an atomic change if the agent rejects it as too large.")
     private boolean acceptIncomplete;
 
-    @Mixin
-    private ChangeOptions change;
-
     private KeyListPreview occupied = KeyListPreview.NONE;
     private boolean anySource;
     private boolean anyTarget;
@@ -60,7 +56,7 @@ abstract class KeyCopyCommand extends CtlCommand {
             footer = {"raftkvctl kv copy config/color config/color.old", "raftkvctl kv copy --prefix staging/ prod/"})
     static final class KvCopyCommand extends KeyCopyCommand {
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             return copy(invocation, /* move= */ false);
         }
     }
@@ -77,12 +73,12 @@ abstract class KeyCopyCommand extends CtlCommand {
             footer = {"raftkvctl kv move config/colour config/color", "raftkvctl kv move --prefix old/ new/ --dry-run"})
     static final class KvMoveCommand extends KeyCopyCommand {
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             return copy(invocation, /* move= */ true);
         }
     }
 
-    final ExitCode copy(Invocation invocation, boolean move) throws IOException {
+    final Change copy(Invocation invocation, boolean move) throws IOException {
         checkArguments();
         KeyState cluster = new AgentKeyState(invocation.client());
         KeyCursor sources = prefix ? KeyScan.atOneRevision(invocation.client(), source) : select(cluster, source);
@@ -105,9 +101,8 @@ abstract class KeyCopyCommand extends CtlCommand {
                     ExitCode.REFUSED, "this would overwrite " + occupied.describe("existing"), "--overwrite");
         }
         String title = (move ? "Move " : "Copy ") + source + " to " + target;
-        return update.confirm(change, title, prefix && (move || overwrite))
-                ? update.write(acceptIncomplete, Optional::empty)
-                : ExitCode.OK;
+        return update.toChange(
+                title, prefix && (move || overwrite), () -> update.write(acceptIncomplete, Optional::empty));
     }
 
     private void checkArguments() {

@@ -11,8 +11,8 @@ import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.OutputFormat;
 import io.raftkv.ctl.base.output.ProgressBar;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.keys.KeyDiffKind;
 import io.raftkv.ctl.service.keys.KeyListPreview;
@@ -120,24 +120,27 @@ final class KeyUpdate {
 
     /**
      * @param destructive whether even an unprotected cluster needs confirmation
-     * @return false after a dry run
+     * @param action calls {@link #write}
      */
-    boolean confirm(ChangeOptions change, String title, boolean destructive) throws IOException {
+    Change toChange(String title, boolean destructive, Change.Action<ExitCode> action) {
         List<String> remarks = new ArrayList<>();
         remarks.add(atomic ? "the change is atomic" : "the change is not atomic, because it does not fit one batch");
         remarks.addAll(skippedLines());
         Plan plan = new Plan(
                 title + " in " + invocation.context().name(), writeLines("create", "change", "delete"), remarks);
-        ConfirmationPrompt prompt = new ConfirmationPrompt(invocation, change).showConsequences();
-        if (!change.dryRun()) {
-            return count() == 0 || (destructive ? prompt.confirm(plan) : prompt.confirmIfProtected(plan));
-        }
-        CommandReport report = report(count() > 0, Optional.empty());
-        diff.ifPresent(values -> values.addDiffs(report));
+        Consent consent = destructive ? Consent.IRREVERSIBLE : Consent.IF_PROTECTED.showingConsequences();
+        Change change = Change.printing(invocation, count() == 0 ? Plan.NONE : plan, consent, action);
+        CommandReport planned = report(count() > 0, Optional.empty());
         diff.flatMap(KeyDiffReport::truncationWarning).ifPresent(invocation::warn);
-        invocation.print(report);
         OutputFormat format = invocation.output().format();
-        return format != OutputFormat.JSON && format != OutputFormat.YAML && prompt.confirm(plan);
+        if (format == OutputFormat.JSON || format == OutputFormat.YAML) {
+            return change.preview(planned);
+        }
+        diff.ifPresent(values -> {
+            values.addDiffs(planned);
+            invocation.print(planned);
+        });
+        return change;
     }
 
     /**

@@ -17,8 +17,9 @@ import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.base.output.OutputFormat;
 import io.raftkv.ctl.base.output.Table;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -216,7 +217,7 @@ public final class KvCommand extends GroupCommand {
                 "raftkvctl kv put config/app --file app.json --if-absent",
                 "raftkvctl kv put flags/maintenance on --ttl 30m"
             })
-    static final class KvPutCommand extends CtlCommand {
+    static final class KvPutCommand extends ChangeCommand {
         @Mixin
         private KeyArgument key;
 
@@ -237,13 +238,10 @@ public final class KvCommand extends GroupCommand {
         @ArgGroup
         private ConditionOptions condition;
 
-        @Mixin
-        private ChangeOptions change;
-
         private record Written(String key, long revision, int sizeBytes, Long ttlMs) {}
 
         @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
+        protected Change prepare(Invocation invocation) throws IOException {
             KeyTtl keyTtl = TtlOption.parse("--ttl", ttl);
             byte[] content = content(invocation);
             String expirySuffix = keyTtl.ttl()
@@ -253,17 +251,14 @@ public final class KvCommand extends GroupCommand {
                     "Put " + key.text() + " in " + invocation.context().name(),
                     List.of("write " + content.length + " bytes" + expirySuffix),
                     List.of());
-            if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)) {
-                return ExitCode.OK;
-            }
             WriteCondition writeCondition = condition == null ? WriteCondition.ALWAYS : condition.toCondition();
-            long revision = invocation.client().put(key.bytes(), content, writeCondition, keyTtl.ttl());
-            Long ttlMillis = keyTtl.ttl().map(Duration::toMillis).orElse(null);
-            invocation.print(
-                    CommandReport.of("KeyWritten", new Written(key.text(), revision, content.length, ttlMillis))
-                            .line(key.text(), "  revision ", revision, expirySuffix)
-                            .name(key.text()));
-            return ExitCode.OK;
+            return Change.of(invocation, plan, Consent.IF_PROTECTED, () -> {
+                long revision = invocation.client().put(key.bytes(), content, writeCondition, keyTtl.ttl());
+                Long ttlMillis = keyTtl.ttl().map(Duration::toMillis).orElse(null);
+                return CommandReport.of("KeyWritten", new Written(key.text(), revision, content.length, ttlMillis))
+                        .line(key.text(), "  revision ", revision, expirySuffix)
+                        .name(key.text());
+            });
         }
 
         private byte[] content(Invocation invocation) throws IOException {

@@ -8,16 +8,14 @@ import io.raftkv.ctl.base.client.WriteCondition;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefixResolver;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -31,7 +29,7 @@ import picocli.CommandLine.Parameters;
                     + " batches. It exits with code 3 if only some keys were deleted; run it again to delete the rest."
         },
         footer = {"raftkvctl kv delete config/color", "raftkvctl kv delete --prefix cache/ --dry-run"})
-final class KvDeleteCommand extends CtlCommand {
+final class KvDeleteCommand extends ChangeCommand {
     private static final WriteCondition IF_PRESENT = new WriteCondition(Map.of("If-Match", "*"));
 
     @Parameters(
@@ -53,40 +51,33 @@ final class KvDeleteCommand extends CtlCommand {
     @Option(names = "--if-revision", paramLabel = "N", description = "Delete only if the key has this revision.")
     private Long revision;
 
-    @Mixin
-    private ChangeOptions change;
-
     private record KeyDeleted(String key, boolean existed) {}
 
     private record KeysDeleted(String prefix, long deleted) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) {
         if (prefixOption != null) {
-            deletePrefix(
+            return deletePrefix(
                     invocation,
                     KeyPrefixResolver.choose(invocation, key, prefixOption).orElseThrow());
-        } else if (key != null) {
-            deleteKey(invocation);
-        } else {
+        }
+        if (key == null) {
             throw new CtlException(ExitCode.USAGE, "no key was given", "specify a KEY or --prefix PREFIX");
         }
-        return ExitCode.OK;
-    }
-
-    private void deleteKey(Invocation invocation) throws IOException {
         Plan plan =
                 new Plan("Delete " + key + " in " + invocation.context().name(), List.of("delete the key"), List.of());
-        if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)) {
-            return;
-        }
+        return Change.of(invocation, plan, Consent.IF_PROTECTED, () -> deleteKey(invocation));
+    }
+
+    private CommandReport deleteKey(Invocation invocation) {
         boolean existed = delete(invocation.client());
-        invocation.print(CommandReport.of("KeyDeleted", new KeyDeleted(key, existed))
-                .line(key, existed ? "  deleted" : "  no such key existed")
-                .name(key));
         if (!existed && !base64) {
             KeyPrefixResolver.warnIfPrefix(invocation, key);
         }
+        return CommandReport.of("KeyDeleted", new KeyDeleted(key, existed))
+                .line(key, existed ? "  deleted" : "  no such key existed")
+                .name(key);
     }
 
     /** Returns whether the key existed, which the response to an unconditional DELETE does not reveal. */
@@ -104,7 +95,7 @@ final class KvDeleteCommand extends CtlCommand {
         }
     }
 
-    private void deletePrefix(Invocation invocation, String prefix) throws IOException {
+    private Change deletePrefix(Invocation invocation, String prefix) {
         if (revision != null || base64) {
             throw new CtlException(ExitCode.USAGE, "--if-revision and --key-base64 cannot be combined with --prefix");
         }
@@ -119,22 +110,26 @@ final class KvDeleteCommand extends CtlCommand {
         if (count == 0 && prefix.endsWith("*")) {
             throw new CtlException(ExitCode.USAGE, "nothing was deleted, because * is not a wildcard", "remove the *");
         }
-        String matching = "with the prefix '" + prefix + "'";
-        Plan plan = new Plan(
-                "Delete " + ExpiryFormat.keys(count, matching, matching) + " in "
-                        + invocation.context().name(),
-                count == 0 ? List.of() : List.of("delete the keys " + deletion.range()),
-                count == 0
-                        ? List.of()
-                        : List.of(
-                                "the deletion is not atomic: keys that are written meanwhile may or may not be deleted",
-                                "locks with this prefix are deleted too"));
-        if ((count > 0 || change.dryRun()) && !new ConfirmationPrompt(invocation, change).confirm(plan)) {
-            return;
+        if (count == 0) {
+            return Change.none(invocation, report(prefix, 0));
         }
-        long deleted = count == 0 ? 0 : deletion.run();
-        invocation.print(CommandReport.of("KeysDeleted", new KeysDeleted(prefix, deleted))
-                .line("deleted " + ExpiryFormat.keys(deleted, matching, matching))
-                .name(String.valueOf(deleted)));
+        Plan plan = new Plan(
+                "Delete " + describe(count, prefix) + " in "
+                        + invocation.context().name(),
+                List.of("delete the keys " + deletion.range()),
+                List.of(
+                        "the deletion is not atomic: keys that are written meanwhile may or may not be deleted",
+                        "locks with this prefix are deleted too"));
+        return Change.of(invocation, plan, Consent.ALWAYS, () -> report(prefix, deletion.run()));
+    }
+
+    private static CommandReport report(String prefix, long deleted) {
+        return CommandReport.of("KeysDeleted", new KeysDeleted(prefix, deleted))
+                .line("deleted " + describe(deleted, prefix))
+                .name(String.valueOf(deleted));
+    }
+
+    private static String describe(long count, String prefix) {
+        return ExpiryFormat.keys(count, "with", "with") + " the prefix '" + prefix + "'";
     }
 }

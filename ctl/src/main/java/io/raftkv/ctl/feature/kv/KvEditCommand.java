@@ -11,10 +11,11 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -37,17 +38,14 @@ import picocli.CommandLine.Mixin;
                     + " or if a session holds the key."
         },
         footer = "raftkvctl kv edit config/app.yaml")
-final class KvEditCommand extends CtlCommand {
+final class KvEditCommand extends ChangeCommand {
     @Mixin
     private KeyArgument key;
-
-    @Mixin
-    private ChangeOptions change;
 
     private record KeyEdited(String key, boolean changed, long revision) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         String editor = Stream.of("VISUAL", "EDITOR")
                 .map(name -> invocation.environment().getOrDefault(name, ""))
                 .filter(command -> !command.isBlank())
@@ -59,44 +57,52 @@ final class KvEditCommand extends CtlCommand {
             throw new CtlException(ExitCode.REFUSED, "a session holds " + key.text() + ", so it cannot be edited");
         }
         EditedFile file = EditedFile.create(key.text(), original.value());
-        String kept = "the edited text is in " + file.path();
-        try (InterruptHook ignored = InterruptHook.withMessage(invocation.output(), () -> "interrupted; " + kept)) {
-            int status = file.edit(editor);
-            byte[] value = file.read();
-            boolean changed = !Arrays.equals(value, original.value());
-            if (!changed) {
-                file.delete();
-            }
-            if (status != 0) {
-                throw new CtlException(ExitCode.FAILURE, "nothing was written: the editor exited with code " + status);
-            }
-            long revision = original.revision();
-            String outcome = changed ? "would be changed" : "unchanged";
-            if (changed && !change.dryRun()) {
-                revision = write(invocation, original, value);
-                outcome = "revision " + revision;
-                file.delete();
-            }
-            invocation.print(CommandReport.of("KeyEdited", new KeyEdited(key.text(), changed, revision))
-                    .line(key.text(), "  ", outcome)
-                    .name(key.text()));
-            return ExitCode.OK;
-        } finally {
-            if (Files.exists(file.path())) {
-                invocation.warn(kept);
-            }
+        hold(reportIfKept(invocation, file));
+        int status = file.edit(editor);
+        byte[] value = file.read();
+        boolean changed = !Arrays.equals(value, original.value());
+        if (!changed) {
+            file.delete();
         }
-    }
-
-    private long write(Invocation invocation, StoredEntry original, byte[] value) throws IOException {
+        if (status != 0) {
+            throw new CtlException(ExitCode.FAILURE, "nothing was written: the editor exited with code " + status);
+        }
+        if (!changed) {
+            return Change.readOnly(invocation, report(false, original.revision(), "unchanged"));
+        }
         if (value.length == 0) {
             throw new CtlException(
                     ExitCode.REFUSED, "nothing was written: the file is empty", "raftkvctl kv put KEY ''");
         }
         String title = "Edit " + key.text() + " in " + invocation.context().name();
-        new ConfirmationPrompt(invocation, change)
-                .confirmIfProtected(new Plan(title, List.of("write " + value.length + " bytes"), List.of()));
-        AgentClient client = invocation.client();
+        Plan plan = new Plan(title, List.of("write " + value.length + " bytes"), List.of());
+        Change change = Change.of(invocation, plan, Consent.IF_PROTECTED, () -> {
+            long revision = write(invocation.client(), original, value);
+            file.delete();
+            return report(true, revision, "revision " + revision);
+        });
+        return change.preview(report(true, original.revision(), "would be changed"));
+    }
+
+    /** Prints the file's path after Ctrl-C, or if the file still exists when the result is closed. */
+    private static Closeable reportIfKept(Invocation invocation, EditedFile file) {
+        String kept = "the edited text is in " + file.path();
+        InterruptHook hook = InterruptHook.withMessage(invocation.output(), () -> "interrupted; " + kept);
+        return () -> {
+            hook.close();
+            if (Files.exists(file.path())) {
+                invocation.warn(kept);
+            }
+        };
+    }
+
+    private CommandReport report(boolean changed, long revision, String outcome) {
+        return CommandReport.of("KeyEdited", new KeyEdited(key.text(), changed, revision))
+                .line(key.text(), "  ", outcome)
+                .name(key.text());
+    }
+
+    private long write(AgentClient client, StoredEntry original, byte[] value) {
         try {
             // The TTL is read again, so that the time in the editor does not extend it.
             Optional<Duration> ttl = client.read(key.bytes(), false).life().ttl();

@@ -11,8 +11,7 @@ import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.Change;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.keys.KeyRecord;
@@ -143,16 +142,9 @@ final class KvImportCommand extends SetupCommand {
                     + " because 'etcdctl get --keys-only' produces the same output.")
     private boolean allowEmptyValues;
 
-    private ChangeOptions change;
-
     @Override
-    protected Change prepare(Invocation invocation) {
-        change = invocation.changeOptions();
-        return Change.readOnly(invocation, () -> runImport(invocation));
-    }
-
-    private ExitCode runImport(Invocation invocation) throws IOException {
-        if (diff && !(prune && change.dryRun())) {
+    protected Change prepare(Invocation invocation) throws IOException {
+        if (diff && !(prune && isDryRun())) {
             throw new CtlException(ExitCode.USAGE, "--diff needs --prune and --dry-run");
         }
         if (prune && (skipExisting || skipLeased)) {
@@ -164,59 +156,58 @@ final class KvImportCommand extends SetupCommand {
         if (prune) {
             KeyArgument.requireDelimitedPrefix(prefix);
         }
-        try (RecordSource source = source(invocation)) {
-            if (source instanceof ValidatedImportFile checked) {
-                checked.warnings().forEach(invocation::warn);
-            }
-            if (change.dryRun() || prune) {
-                source.skipped().forEach(reason -> invocation.warn("skipped " + reason));
-            }
-            if (count(source) == 0) {
-                String problem =
-                        include == null ? name() + " has no keys" : "no file in " + name() + " matches " + include;
-                if (prune) {
-                    throw new CtlException(
-                            ExitCode.USAGE,
-                            problem + ", so --prune would only delete keys",
-                            "check the source; to delete all keys with a prefix, use raftkvctl kv delete --prefix");
-                }
-                invocation.warn(problem);
-            }
-            boolean withFlags =
-                    source instanceof ValidatedImportFile checked && checkFlags(invocation, checked.flaggedKeys());
+        RecordSource source = hold(source(invocation));
+        if (source instanceof ValidatedImportFile checked) {
+            checked.warnings().forEach(invocation::warn);
+        }
+        if (isDryRun() || prune) {
+            source.skipped().forEach(reason -> invocation.warn("skipped " + reason));
+        }
+        if (count(source) == 0) {
+            String problem = include == null ? name() + " has no keys" : "no file in " + name() + " matches " + include;
             if (prune) {
-                PruningImport pruning = new PruningImport(invocation, prefix, glob(), withFlags);
-                KeyUpdate update = pruning.plan(source, count(source), diff);
-                if (!update.confirm(change, "Import " + name() + " and prune " + prefix, true)) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        problem + ", so --prune would only delete keys",
+                        "check the source; to delete all keys with a prefix, use raftkvctl kv delete --prefix");
+            }
+            invocation.warn(problem);
+        }
+        boolean withFlags =
+                source instanceof ValidatedImportFile checked && checkFlags(invocation, checked.flaggedKeys());
+        if (prune) {
+            PruningImport pruning = new PruningImport(invocation, prefix, glob(), withFlags);
+            KeyUpdate update = pruning.plan(source, count(source), diff);
+            return update.toChange(
+                    "Import " + name() + " and prune " + prefix, true, () -> pruning.write(update, acceptIncomplete));
+        }
+        List<String> consequences = new ArrayList<>();
+        consequences.add(
+                "existing keys are " + (skipExisting ? "skipped" : "overwritten, unless a session holds them"));
+        if (source instanceof ValidatedImportFile checked && checked.ttlKeys() > 0) {
+            consequences.add(ExpiryFormat.keys(checked.ttlKeys(), "gets", "get") + " a TTL, counted from the import");
+        }
+        Plan plan = new Plan(
+                "Import into " + invocation.context().name(),
+                List.of("write the contents of " + name() + contents(source)),
+                consequences);
+        return Change.printing(invocation, plan, Consent.IF_PROTECTED, () -> write(invocation, source, withFlags))
+                .preview(() -> {
+                    invocation.print(plan.report());
+                    checkSizes(invocation, source);
                     return ExitCode.OK;
-                }
-                return pruning.write(update, acceptIncomplete);
-            }
-            List<String> consequences = new ArrayList<>();
-            consequences.add(
-                    "existing keys are " + (skipExisting ? "skipped" : "overwritten, unless a session holds them"));
-            if (source instanceof ValidatedImportFile checked && checked.ttlKeys() > 0) {
-                consequences.add(
-                        ExpiryFormat.keys(checked.ttlKeys(), "gets", "get") + " a TTL, counted from the import");
-            }
-            Plan plan = new Plan(
-                    "Import into " + invocation.context().name(),
-                    List.of("write the contents of " + name() + contents(source)),
-                    consequences);
-            if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)) {
-                checkSizes(invocation, source);
-                return ExitCode.OK;
-            }
-            try (ProgressBar progress = invocation.output().progress("import", source.totalBytes());
-                    KeyImporter importer = new KeyImporter(invocation.client(), progress, skipExisting, withFlags);
-                    InterruptHook ignored = InterruptHook.withMessage(
-                            invocation.output(),
-                            () -> "interrupted after " + importer.written()
-                                    + " keys; to continue, repeat the command")) {
-                ImportSummary summary = importer.run(source);
-                progress.close();
-                return reportResult(invocation, summary, importer);
-            }
+                });
+    }
+
+    private ExitCode write(Invocation invocation, RecordSource source, boolean withFlags) {
+        try (ProgressBar progress = invocation.output().progress("import", source.totalBytes());
+                KeyImporter importer = new KeyImporter(invocation.client(), progress, skipExisting, withFlags);
+                InterruptHook ignored = InterruptHook.withMessage(
+                        invocation.output(),
+                        () -> "interrupted after " + importer.written() + " keys; to continue, repeat the command")) {
+            ImportSummary summary = importer.run(source);
+            progress.close();
+            return reportResult(invocation, summary, importer);
         }
     }
 
@@ -230,7 +221,7 @@ final class KvImportCommand extends SetupCommand {
         try {
             stored = invocation.client().consulSettings().enabled();
         } catch (CtlException e) {
-            if (!change.dryRun()) {
+            if (!isDryRun()) {
                 throw e;
             }
             // A dry run validates a file even without a cluster.

@@ -4,9 +4,9 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Change;
+import io.raftkv.ctl.cli.ChangeCommand;
+import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
 import io.raftkv.ctl.service.keys.AgentKeyState;
@@ -16,6 +16,7 @@ import io.raftkv.ctl.service.keys.KeySelection;
 import io.raftkv.ctl.service.keys.KeyState;
 import io.raftkv.ctl.service.keys.KeyWritePlan;
 import io.raftkv.ctl.service.keys.KeyWriteResult;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ import picocli.CommandLine.Mixin;
             "raftkvctl kv undo --prefix config/ --since 30m --until 20m --dry-run",
             "raftkvctl kv undo --prefix config/ --since-index 4811 --until-index 4865"
         })
-final class KvUndoCommand extends CtlCommand {
+final class KvUndoCommand extends ChangeCommand {
     /** Follows each printed undo command. */
     static final String REVERTS_OTHER_WRITES =
             "  this also reverts any other client's writes to the selected keys between these indexes;"
@@ -57,9 +58,6 @@ final class KvUndoCommand extends CtlCommand {
 
     @Mixin
     private PeriodOptions periodOptions;
-
-    @Mixin
-    private ChangeOptions change;
 
     /**
      * The command's structured output. {@code deleted}, {@code changed} and {@code created} are the planned writes, by
@@ -86,29 +84,36 @@ final class KvUndoCommand extends CtlCommand {
     private record PreparedUndo(KeyPeriod period, UndoPlan undo, Optional<ClusterArchives> backups) {}
 
     @Override
-    protected ExitCode run(Invocation invocation) throws IOException {
+    protected Change prepare(Invocation invocation) throws IOException {
         KeySelection selection = options.selection(invocation);
         PeriodBounds bounds = periodOptions.bounds();
         KeyState live = new AgentKeyState(invocation.client());
-        try (TemporaryRestoreDirectory workspace = options.createWorkspace(invocation)) {
-            PreparedUndo prepared = prepare(invocation, selection, bounds, live, workspace);
-            KeyPeriod period = prepared.period();
-            UndoPlan undo = prepared.undo();
-            SuggestedCommands commands =
-                    new SuggestedCommands(selection, options.arguments(invocation, prepared.backups(), this::isGiven));
-            if (undo.selectedKeys() == 0) {
-                throw new CtlException(
-                        ExitCode.NOT_FOUND,
-                        "no selected key existed at the period's start or end",
-                        "check the keys and prefixes: raftkvctl kv list");
-            }
-            return undo.writes().count(ALL_KINDS) == 0
-                    ? report(invocation, period, undo, KeyWriteResult.NONE, Optional.empty())
-                    : execute(invocation, period, undo, commands, workspace);
+        TemporaryRestoreDirectory workspace = options.createWorkspace(invocation);
+        this.<Closeable>hold(workspace::close);
+        PreparedUndo prepared = readPeriod(invocation, selection, bounds, live, workspace);
+        KeyPeriod period = prepared.period();
+        UndoPlan undo = prepared.undo();
+        SuggestedCommands commands =
+                new SuggestedCommands(selection, options.arguments(invocation, prepared.backups(), this::isGiven));
+        if (undo.selectedKeys() == 0) {
+            throw new CtlException(
+                    ExitCode.NOT_FOUND,
+                    "no selected key existed at the period's start or end",
+                    "check the keys and prefixes: raftkvctl kv list");
         }
+        if (undo.writes().count(ALL_KINDS) == 0) {
+            return Change.readOnly(
+                    invocation, () -> report(invocation, period, undo, KeyWriteResult.NONE, Optional.empty()));
+        }
+        undo.writes().requireStorableFlags(invocation.client(), ALL_KINDS);
+        return Change.printing(
+                invocation,
+                plan(invocation, period, undo, commands.undo(period)),
+                Consent.IRREVERSIBLE,
+                () -> execute(invocation, period, undo, commands, workspace));
     }
 
-    private PreparedUndo prepare(
+    private PreparedUndo readPeriod(
             Invocation invocation,
             KeySelection selection,
             PeriodBounds bounds,
@@ -148,13 +153,6 @@ final class KvUndoCommand extends CtlCommand {
             TemporaryRestoreDirectory workspace)
             throws IOException {
         KeyWritePlan writes = undo.writes();
-        writes.requireStorableFlags(invocation.client(), ALL_KINDS);
-        String pinned = commands.undo(period.firstIndex(), period.end().index());
-        if (!new ConfirmationPrompt(invocation, change)
-                .showConsequences()
-                .confirm(plan(invocation, period, undo, pinned))) {
-            return ExitCode.OK;
-        }
         LogIndexProbe index =
                 new LogIndexProbe(invocation, Optional.of(period.end().epoch()), Optional.empty());
         long firstIndex = index.read() + 1;
@@ -164,7 +162,7 @@ final class KvUndoCommand extends CtlCommand {
                 invocation.output().waiting("write " + writes.count(ALL_KINDS) + " keys"), workspace)) {
             result = writes.write(invocation.client(), ALL_KINDS, progress);
         } catch (CtlException e) {
-            invocation.warn("some keys may already be reverted; to continue: " + pinned);
+            invocation.warn("some keys may already be reverted; to continue: " + commands.undo(period));
             throw e;
         }
         return report(

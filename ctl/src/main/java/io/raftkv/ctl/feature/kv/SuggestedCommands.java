@@ -21,6 +21,10 @@ record SuggestedCommands(KeySelection selection, List<String> options) {
         return new SuggestedCommands(new KeySelection(List.of(key), List.of()), options);
     }
 
+    String undo(KeyPeriod period) {
+        return undo(period.firstIndex(), period.end().index());
+    }
+
     String undo(long firstIndex, long lastIndex) {
         return line(
                 "raftkvctl kv undo",
