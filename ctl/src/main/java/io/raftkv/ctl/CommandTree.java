@@ -31,7 +31,7 @@ import io.raftkv.ctl.feature.etcd.EtcdCommand;
 import io.raftkv.ctl.feature.etcd.EtcdPortOperation;
 import io.raftkv.ctl.feature.kit.KitCommand;
 import io.raftkv.ctl.feature.kv.KvCommand;
-import io.raftkv.ctl.feature.kv.SourceStoreKind;
+import io.raftkv.ctl.feature.kv.transfer.SourceStoreKind;
 import io.raftkv.ctl.feature.lock.LockCommand;
 import io.raftkv.ctl.feature.member.ClusterCommand;
 import io.raftkv.ctl.feature.member.ClusterLifecycleOperation;

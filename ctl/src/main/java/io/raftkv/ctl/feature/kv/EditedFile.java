@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.kv;
 
+import io.raftkv.ctl.service.keys.KeyWrite;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
@@ -36,7 +37,7 @@ record EditedFile(Path path, boolean hadFinalNewline) {
 
     /** Returns the edited value. Most editors add a final newline, which is removed unless the value had one. */
     byte[] read() throws IOException {
-        byte[] value = TextFileReader.bytes(path, SizeLimits.VALUE_BYTES_MAX);
+        byte[] value = TextFileReader.bytes(path, KeyWrite.VALUE_BYTES_MAX);
         if (hadFinalNewline || !hasFinalNewline(value)) {
             return value;
         }

@@ -3,6 +3,8 @@ package io.raftkv.ctl.feature.kv;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.re2j.Pattern;
 import io.raftkv.command.Bytes;
+import io.raftkv.ctl.feature.kv.syntax.KeyGlob;
+import io.raftkv.ctl.feature.kv.syntax.LinearRegex;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -4,6 +4,7 @@ import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.base.output.Column;
 import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.feature.kv.syntax.ExpiryFormat;
 import java.util.ArrayList;
 import java.util.List;
 

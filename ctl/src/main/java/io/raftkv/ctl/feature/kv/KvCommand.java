@@ -28,9 +28,20 @@ import io.raftkv.ctl.cli.Redacted;
 import io.raftkv.ctl.feature.kv.KvCommand.KvGetCommand;
 import io.raftkv.ctl.feature.kv.KvCommand.KvListCommand;
 import io.raftkv.ctl.feature.kv.KvCommand.KvPutCommand;
+import io.raftkv.ctl.feature.kv.history.KvDiffCommand;
+import io.raftkv.ctl.feature.kv.history.KvHistoryCommand;
+import io.raftkv.ctl.feature.kv.history.KvUndoCommand;
+import io.raftkv.ctl.feature.kv.syntax.ExpiryFormat;
+import io.raftkv.ctl.feature.kv.syntax.KeyArgument;
+import io.raftkv.ctl.feature.kv.syntax.TtlOption;
+import io.raftkv.ctl.feature.kv.transfer.KeyCopyCommand;
+import io.raftkv.ctl.feature.kv.transfer.KvExportCommand;
+import io.raftkv.ctl.feature.kv.transfer.KvImportCommand;
+import io.raftkv.ctl.feature.kv.watch.KvWatchCommand;
 import io.raftkv.ctl.service.keys.KeyPager;
 import io.raftkv.ctl.service.keys.KeyPager.EncodedName;
 import io.raftkv.ctl.service.keys.KeyRecord;
+import io.raftkv.ctl.service.keys.KeyWrite;
 import io.raftkv.disk.OutputFile;
 import io.raftkv.disk.OutputMode;
 import io.raftkv.disk.TextFileReader;
@@ -206,7 +217,7 @@ public final class KvCommand extends GroupCommand {
             name = "put",
             description = {
                 "Set a key's value from an argument, a file or stdin.",
-                SizeLimits.HELP,
+                KeyWrite.VALUE_LIMIT_HELP,
                 "Without --ttl, the key does not expire, even if it previously had a TTL or a session."
                         + " The write also clears the key's flags and lock holder.",
                 "Exits with code 6 if the --if-revision or --if-absent condition is not met, and with code 8 if"
@@ -268,8 +279,8 @@ public final class KvCommand extends GroupCommand {
                 }
                 return UserPath.isStandardInput(file)
                         ? TextFileReader.bytes(
-                                "stdin", invocation.output().console().in(), SizeLimits.VALUE_BYTES_MAX)
-                        : TextFileReader.bytes(file, SizeLimits.VALUE_BYTES_MAX);
+                                "stdin", invocation.output().console().in(), KeyWrite.VALUE_BYTES_MAX)
+                        : TextFileReader.bytes(file, KeyWrite.VALUE_BYTES_MAX);
             }
             if (value != null && !value.equals("-")) {
                 return value.getBytes(StandardCharsets.UTF_8);
@@ -281,7 +292,7 @@ public final class KvCommand extends GroupCommand {
                         "raftkvctl kv put KEY VALUE, --file FILE, or - for stdin");
             }
             byte[] content =
-                    TextFileReader.bytes("stdin", invocation.output().console().in(), SizeLimits.VALUE_BYTES_MAX);
+                    TextFileReader.bytes("stdin", invocation.output().console().in(), KeyWrite.VALUE_BYTES_MAX);
             if (content.length == 0) {
                 throw new CtlException(
                         ExitCode.USAGE,

@@ -13,6 +13,8 @@ import io.raftkv.ctl.cli.ChangeCommand;
 import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefixResolver;
+import io.raftkv.ctl.feature.kv.syntax.ExpiryFormat;
+import io.raftkv.ctl.feature.kv.syntax.KeyArgument;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;

@@ -15,6 +15,7 @@ import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.ChangeCommand;
 import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.kv.syntax.KeyArgument;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -33,6 +33,13 @@ public record KeyListPreview(long count, List<String> shown) {
         return count + " " + adjective + (count == 1 ? " key: " : " keys: ") + names();
     }
 
+    /** Adds a line with the label and the {@link #describe description}, unless there are no keys. */
+    public void addLine(List<String> lines, String label, String adjective) {
+        if (count > 0) {
+            lines.add(label + describe(adjective));
+        }
+    }
+
     public KeyListPreview with(byte[] key) {
         List<String> more = shown;
         if (shown.size() < SHOWN_MAX) {

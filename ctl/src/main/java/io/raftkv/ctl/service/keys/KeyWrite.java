@@ -6,6 +6,7 @@ import io.raftkv.api.Json;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.base.client.WriteCondition;
+import io.raftkv.ctl.base.output.HeapLimit;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -19,6 +20,12 @@ public record KeyWrite(boolean deletes, KeyRecord record, Optional<KeyRecord> co
     public static final int BATCH_MAX = 200;
     /** Well below the agent's {@code limits.max_request_size} of 1 MiB. */
     public static final int BATCH_BYTES_MAX = 400 << 10;
+
+    /** The largest value that this process reads. An agent's {@code limits.max_request_size} is at most 64 MiB. */
+    public static final int VALUE_BYTES_MAX = (int) Math.min(64 << 20, HeapLimit.BUFFER_BYTES_MAX);
+
+    public static final String VALUE_LIMIT_HELP =
+            "A value is limited to 64 MiB, and to an eighth of the heap (see RAFTKVCTL_JAVA_OPTS).";
 
     /** Applies all writes or none. */
     public static void sendBatch(AgentClient cluster, List<KeyWrite> writes) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.InterceptedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.IntStream;

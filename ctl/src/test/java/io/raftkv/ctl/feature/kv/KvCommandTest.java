@@ -9,6 +9,7 @@ import io.raftkv.api.Json;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
+import io.raftkv.ctl.testing.InterceptedCluster;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.InterceptedCluster;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
