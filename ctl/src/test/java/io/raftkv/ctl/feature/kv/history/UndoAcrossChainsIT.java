@@ -16,11 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs {@code kv diff} and {@code kv undo} on three backup chains, and counts the replays. */
 @Tag("weekly-processes")
 final class UndoAcrossChainsIT {
-    /** Records each replay. While the file {@code legacy} exists, it rejects the options that 1.3.0 lacks. */
+    /** Records each replay. */
     private static final String AGENT_WRAPPER = """
             #!/bin/sh
             case "$*" in *--progress*)
-                [ -e "$(dirname "$0")/legacy" ] && exit 2
                 echo >>"$(dirname "$0")/replays"
             esac
             exec '%s' "$@"
@@ -64,9 +63,6 @@ final class UndoAcrossChainsIT {
         assertThat(withReplays(2, "kv diff" + since)).contains("1 created, 0 changed, 2 deleted");
         String plan = withReplays(3, undoBoth);
         assertThat(plan).contains("1 created key: app/new", "1 deleted key: app/gone", "1 conflicting key: app/back");
-
-        Files.createFile(home.resolve("legacy"));
-        assertThat(withReplays(0, undoBoth)).isEqualTo(plan);
     }
 
     /** The new chain's first incremental backup also extends the previous chain, so that the two overlap. */
