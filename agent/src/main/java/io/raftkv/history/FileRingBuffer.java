@@ -1,12 +1,12 @@
 package io.raftkv.history;
 
+import io.raftkv.util.Checksum;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
 
 /**
  * A ring buffer of fixed-size records in a region of a file. A record's number determines its slot, so there is no head
@@ -76,8 +76,6 @@ record FileRingBuffer(RandomAccessFile file, long start, int slots, int recordBy
     }
 
     private int checksum(byte[] bytes, int offset) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, offset + Integer.BYTES, recordBytes - Integer.BYTES);
-        return (int) crc.getValue();
+        return Checksum.crc32c(bytes, offset + Integer.BYTES, recordBytes - Integer.BYTES);
     }
 }

@@ -2,7 +2,7 @@ package io.raftkv.node;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import com.github.benmanes.caffeine.cache.RemovalCause;
+import io.raftkv.api.node.CacheStats;
 import io.raftkv.command.Bytes;
 import io.raftkv.statemachine.StoredValue;
 import java.time.Duration;
@@ -37,8 +37,7 @@ public final class ReadCache {
     private final Duration ttl;
     private final LongAdder hits = new LongAdder();
     private final LongAdder misses = new LongAdder();
-    private final LongAdder evictionsBySize = new LongAdder();
-    private final LongAdder evictionsByAge = new LongAdder();
+    private final LongAdder evictions = new LongAdder();
     private volatile Generation current;
 
     /** @param ttl zero for no expiry */
@@ -102,17 +101,19 @@ public final class ReadCache {
         current = new Generation();
     }
 
-    public ReadCacheStats stats() {
+    public CacheStats stats() {
         Generation generation = current;
-        return new ReadCacheStats(
+        long hitCount = hits.sum();
+        long missCount = misses.sum();
+        return new CacheStats(
                 enabled,
                 generation.values.estimatedSize(),
                 maxEntries,
                 Math.max(0, generation.bytes.sum()),
-                hits.sum(),
-                misses.sum(),
-                evictionsBySize.sum(),
-                evictionsByAge.sum());
+                hitCount,
+                missCount,
+                hitCount == 0 ? 0 : (double) hitCount / (hitCount + missCount),
+                evictions.sum());
     }
 
     /** Runs pending evictions, for tests and exact statistics. */
@@ -137,7 +138,7 @@ public final class ReadCache {
                     .maximumWeight(maxBytes / unit)
                     .weigher((Bytes key, StoredValue value) ->
                             (int) Math.min(Integer.MAX_VALUE, (Math.max(share, bytesOf(key, value)) + unit - 1) / unit))
-                    .evictionListener((key, value, cause) -> evicted(cause))
+                    .evictionListener((key, value, cause) -> evictions.increment())
                     .removalListener((key, value, cause) -> removed(key, value));
             if (!ttl.isZero()) {
                 builder.expireAfterWrite(ttl);
@@ -155,10 +156,6 @@ public final class ReadCache {
             if (key != null && value != null) {
                 bytes.add(-bytesOf(key, value));
             }
-        }
-
-        private void evicted(RemovalCause cause) {
-            (cause == RemovalCause.EXPIRED ? evictionsByAge : evictionsBySize).increment();
         }
     }
 }

@@ -3,7 +3,6 @@ package io.raftkv.node;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.cluster.LeaderResponse;
-import io.raftkv.api.node.CacheStats;
 import io.raftkv.api.node.DiskStats;
 import io.raftkv.api.node.NodeStats;
 import io.raftkv.api.node.RaftStats;
@@ -20,7 +19,6 @@ import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.snapshot.PublishedSnapshot;
-import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.util.Sha256;
 import io.raftkv.wal.SegmentInfo;
@@ -73,7 +71,6 @@ public final class StatsCollector {
             LeaderResponse leader,
             int failureTolerance,
             boolean draining) {
-        ReadCacheStats cached = cache.stats();
         Optional<SnapshotManifest> snapshot = newestSnapshot.get().map(PublishedSnapshot::manifest);
         return new StatsResponse(
                 new NodeStats(
@@ -91,21 +88,13 @@ public final class StatsCollector {
                         state.revision(),
                         state.hash().toHex(),
                         state.stampMillis()),
-                new CacheStats(
-                        cached.enabled(),
-                        cached.entries(),
-                        cached.maxEntries(),
-                        cached.bytes(),
-                        cached.hits(),
-                        cached.misses(),
-                        cached.hitRate(),
-                        cached.evictions()),
+                cache.stats(),
                 walStats(),
                 raftStats(engine, logged, leader, failureTolerance, snapshot),
                 new SnapshotStats(
                         snapshotCount(),
                         snapshot.map(SnapshotManifest::index).orElse(0L),
-                        snapshot.map(StatsCollector::sizeBytes).orElse(0L),
+                        snapshot.map(SnapshotManifest::sizeBytes).orElse(0L),
                         snapshot.map(SnapshotManifest::createdMillis).orElse(0L)),
                 new DiskStats(reserve.freeBytes(), totalBytes(), reserve.reserveBytes()));
     }
@@ -141,7 +130,7 @@ public final class StatsCollector {
                 "snapshot created successfully",
                 manifest.index(),
                 manifest.term(),
-                sizeBytes(manifest),
+                manifest.sizeBytes(),
                 sha256(directory.resolve(SnapshotManifest.FILE_NAME)),
                 durationMillis,
                 warning);
@@ -200,10 +189,6 @@ public final class StatsCollector {
         } catch (IOException e) {
             return 0;
         }
-    }
-
-    private static long sizeBytes(SnapshotManifest manifest) {
-        return manifest.files().stream().mapToLong(SnapshotFileEntry::sizeBytes).sum();
     }
 
     private static String sha256(Path file) {

@@ -2,13 +2,13 @@ package io.raftkv.raft;
 
 import io.raftkv.disk.AtomicFile;
 import io.raftkv.disk.Disk;
+import io.raftkv.util.Checksum;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
 /**
  * Stores the current term and vote in {@code raft/term-and-vote}, as four human-readable lines of which the last is a
@@ -76,8 +76,6 @@ public final class TermAndVoteFile {
     }
 
     private static String checksum(String body) {
-        CRC32C crc = new CRC32C();
-        crc.update(body.getBytes(StandardCharsets.US_ASCII));
-        return String.format("%08x", crc.getValue());
+        return Checksum.of(body.getBytes(StandardCharsets.US_ASCII));
     }
 }

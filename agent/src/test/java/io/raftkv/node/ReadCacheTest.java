@@ -120,9 +120,7 @@ final class ReadCacheTest {
             cache.cleanUp();
             assertThat(cache.stats().entries()).isBetween(1L, 10L);
         }
-        assertThat(cache.stats().evictionsBySize())
-                .isEqualTo(100 - cache.stats().entries());
-        assertThat(cache.stats().evictionsByAge()).isZero();
+        assertThat(cache.stats().evictions()).isEqualTo(100 - cache.stats().entries());
     }
 
     @ParameterizedTest
@@ -149,8 +147,7 @@ final class ReadCacheTest {
             return cache.stats().entries() == 0;
         });
 
-        assertThat(cache.stats().evictionsByAge()).isOne();
-        assertThat(cache.stats().evictionsBySize()).isZero();
+        assertThat(cache.stats().evictions()).isOne();
         assertThat(cache.stats().bytes()).isZero();
     }
 

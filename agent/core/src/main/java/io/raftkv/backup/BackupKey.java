@@ -5,14 +5,13 @@ import static io.raftkv.util.ShellCommand.command;
 import io.raftkv.disk.OutputFile;
 import io.raftkv.disk.TextFileReader;
 import io.raftkv.disk.UserPath;
-import io.raftkv.util.InvariantViolation;
+import io.raftkv.util.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -25,7 +24,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
@@ -60,7 +58,8 @@ public final class BackupKey {
     private BackupKey(byte[] secret, List<BackupKey> previous) {
         this.previous = previous;
         this.secret = secret;
-        this.id = Arrays.copyOf(mac(secret, "raftkv backup key id".getBytes(StandardCharsets.US_ASCII)), ID_BYTES);
+        this.id = Arrays.copyOf(
+                Sha256.hmac(secret, "raftkv backup key id".getBytes(StandardCharsets.US_ASCII)), ID_BYTES);
     }
 
     /**
@@ -203,17 +202,7 @@ public final class BackupKey {
         byte[] label = "raftkv backup archive".getBytes(StandardCharsets.US_ASCII);
         byte[] input = Arrays.copyOf(label, label.length + header.length);
         System.arraycopy(header, 0, input, label.length, header.length);
-        return new SecretKeySpec(mac(secret, input), "AES");
-    }
-
-    private static byte[] mac(byte[] secret, byte[] input) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(secret, "HmacSHA256"));
-            return mac.doFinal(input);
-        } catch (GeneralSecurityException e) {
-            throw new InvariantViolation("HmacSHA256 is unavailable", e);
-        }
+        return new SecretKeySpec(Sha256.hmac(secret, input), "AES");
     }
 
     /** Returns the key's ID, never the secret. */

@@ -1,5 +1,6 @@
 package io.raftkv.backup;
 
+import io.raftkv.util.Checksum;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -8,7 +9,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * The header of an encrypted archive; see {@code agent/docs/formats/encryption.md}. Its checksum distinguishes
@@ -30,7 +30,7 @@ record EncryptionHeader(byte[] keyId, byte[] salt) {
                 .put(keyId)
                 .put(salt)
                 .putInt(0);
-        header.putInt(checksum(header.array()));
+        header.putInt(Checksum.crc32c(header.array(), 0, CHECKSUM_OFFSET));
         return header.array();
     }
 
@@ -51,7 +51,7 @@ record EncryptionHeader(byte[] keyId, byte[] salt) {
             throw new BackupInvalidException(archive, "it is incomplete: it ends inside its header");
         }
         ByteBuffer header = ByteBuffer.wrap(bytes);
-        if (header.getInt(CHECKSUM_OFFSET) != checksum(bytes)) {
+        if (header.getInt(CHECKSUM_OFFSET) != Checksum.crc32c(bytes, 0, CHECKSUM_OFFSET)) {
             throw new BackupInvalidException(archive, "its encryption header is corrupt");
         }
         int version = header.getInt(MAGIC.length);
@@ -71,11 +71,5 @@ record EncryptionHeader(byte[] keyId, byte[] salt) {
 
     String keyIdText() {
         return HexFormat.of().formatHex(keyId);
-    }
-
-    private static int checksum(byte[] header) {
-        CRC32C crc = new CRC32C();
-        crc.update(header, 0, CHECKSUM_OFFSET);
-        return (int) crc.getValue();
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.backup;
 
+import io.raftkv.util.Checksum;
 import io.raftkv.util.InvariantViolation;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -13,7 +14,6 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.text.Normalizer;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
@@ -55,7 +55,7 @@ public final class KitEncryption {
                 .putInt(FORMAT_VERSION)
                 .putInt(ITERATIONS)
                 .put(salt);
-        fields.putInt(checksum(header));
+        fields.putInt(Checksum.crc32c(header, 0, CHECKSUM_OFFSET));
         ByteArrayOutputStream stored = new ByteArrayOutputStream();
         stored.write(header);
         try (EncryptingOutputStream out = new EncryptingOutputStream(stored, derive(passphrase, salt, ITERATIONS))) {
@@ -85,7 +85,7 @@ public final class KitEncryption {
         int iterations = fields.getInt();
         byte[] salt = new byte[SALT_BYTES];
         fields.get(salt);
-        if (fields.getInt() != checksum(stored)) {
+        if (fields.getInt() != Checksum.crc32c(stored, 0, CHECKSUM_OFFSET)) {
             throw new BackupInvalidException(file, "its header is corrupt");
         }
         if (version != FORMAT_VERSION || iterations < 1 || iterations > ITERATIONS_MAX) {
@@ -114,11 +114,5 @@ public final class KitEncryption {
         } catch (GeneralSecurityException e) {
             throw new InvariantViolation("PBKDF2WithHmacSHA256 is unavailable", e);
         }
-    }
-
-    private static int checksum(byte[] header) {
-        CRC32C crc = new CRC32C();
-        crc.update(header, 0, CHECKSUM_OFFSET);
-        return (int) crc.getValue();
     }
 }

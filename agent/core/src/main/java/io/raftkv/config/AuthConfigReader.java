@@ -10,11 +10,10 @@ import static io.raftkv.config.ConfigKeys.JWT_SECRET_ALSO;
 import static io.raftkv.config.ConfigKeys.PUBLIC_STATS;
 
 import io.raftkv.tls.PemFiles;
-import io.raftkv.util.InvariantViolation;
+import io.raftkv.util.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,13 +22,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /** Reads and validates the {@code auth} section, and derives the cluster token if none is set. */
 record AuthConfigReader(SettingsParser settings, List<String> warnings) {
     private static final String BYTE_ORDER_MARK = "\uFEFF";
-    private static final String ALGORITHM = "HmacSHA256";
     private static final String PURPOSE = "raftkv cluster token, version 1";
     private static final String SECURE_CLUSTER_HINT = "; secure the cluster with: raftkvctl access enable";
 
@@ -150,12 +146,7 @@ record AuthConfigReader(SettingsParser settings, List<String> warnings) {
      * {@code auth.enabled} needs no second secret. The JWT secret cannot be recovered from the token.
      */
     private static Secret deriveClusterToken(Secret jwtSecret) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(jwtSecret.value().getBytes(StandardCharsets.UTF_8), ALGORITHM));
-            return new Secret(HexFormat.of().formatHex(mac.doFinal(PURPOSE.getBytes(StandardCharsets.UTF_8))));
-        } catch (GeneralSecurityException e) {
-            throw new InvariantViolation("unavailable algorithm: " + ALGORITHM, e);
-        }
+        byte[] key = jwtSecret.value().getBytes(StandardCharsets.UTF_8);
+        return new Secret(HexFormat.of().formatHex(Sha256.hmac(key, PURPOSE.getBytes(StandardCharsets.UTF_8))));
     }
 }

@@ -12,6 +12,7 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.KeyRange;
 import io.raftkv.command.Mutation;
 import io.raftkv.statemachine.KeySpaceReader;
+import io.raftkv.util.Checksum;
 import io.raftkv.util.InvariantViolation;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,7 +28,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 
 /**
  * Lays out the event log in the system key space and enforces its limits. A key is derived from the record, so storing a
@@ -161,14 +161,12 @@ record StoredEvents(KeySpaceReader state, UUID clusterId) {
     }
 
     private static String key(EventSection section, EventRecord record, byte[] value) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(value);
         return String.format(
                 Locale.ROOT,
-                "%s%019d/%08x/%s",
+                "%s%019d/%s/%s",
                 prefix(section),
                 record.time().toEpochMilli(),
-                checksum.getValue(),
+                Checksum.of(value),
                 record.node());
     }
 
