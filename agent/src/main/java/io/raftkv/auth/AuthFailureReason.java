@@ -2,29 +2,22 @@ package io.raftkv.auth;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 
 /** The reason that authentication or authorization failed. */
 public enum AuthFailureReason {
     /** Required credentials are missing. */
-    MISSING("missing", true),
+    MISSING,
     /** The credentials are malformed or were not issued by this cluster. */
-    BAD_TOKEN("bad_token", true),
+    BAD_TOKEN,
     /** The credentials have expired. */
-    EXPIRED("expired", true),
+    EXPIRED,
     /** The credentials are valid, but their role does not allow this request. */
-    FORBIDDEN("forbidden", false);
-
-    private final String label;
-    private final boolean unauthenticated;
-
-    AuthFailureReason(String label, boolean unauthenticated) {
-        this.label = label;
-        this.unauthenticated = unauthenticated;
-    }
+    FORBIDDEN;
 
     /** Returns the label used in metrics. */
     public String label() {
-        return label;
+        return name().toLowerCase(Locale.ROOT);
     }
 
     public static List<String> labels() {
@@ -33,6 +26,6 @@ public enum AuthFailureReason {
 
     /** Returns whether the failure maps to 401 rather than 403. */
     public boolean unauthenticated() {
-        return unauthenticated;
+        return this != FORBIDDEN;
     }
 }

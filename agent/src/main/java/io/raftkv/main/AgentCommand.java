@@ -1,6 +1,5 @@
 package io.raftkv.main;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.StopCause;
@@ -113,12 +112,10 @@ final class AgentCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws JsonProcessingException {
+    public Integer call() {
         PrintWriter err = spec.commandLine().getErr();
         if (formats) {
-            spec.commandLine()
-                    .getOut()
-                    .println(Json.mapper().writeValueAsString(BuildInfo.load().formats()));
+            spec.commandLine().getOut().println(Json.text(BuildInfo.load().formats()));
             return AgentExitCode.OK.value();
         }
         // On a busy machine, seconds pass before the node handles signals itself.
@@ -158,7 +155,7 @@ final class AgentCommand implements Callable<Integer> {
             return finishValidation(loaded, err).value();
         }
         if (printSettings) {
-            spec.commandLine().getOut().println(Json.mapper().writeValueAsString(loaded.response()));
+            spec.commandLine().getOut().println(Json.text(loaded.response()));
             return AgentExitCode.OK.value();
         }
         if (rehearsed != null

@@ -1,5 +1,6 @@
 package io.raftkv.main;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.StopCause;
 import io.raftkv.config.AgentConfig;
@@ -63,7 +64,7 @@ final class AgentProcess {
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> fatalHandler.accept(failure));
         StopSignal.handle(this::onStopSignal);
         loaded.warnings().forEach(warning -> LOG.warn("configuration: {}", warning));
-        thread("raftkv-long-start", this::monitorStartup);
+        DaemonThreads.start("raftkv-long-start", this::monitorStartup);
         historyRecorder.recordAttempt();
         try {
             agent = Agent.start(loaded, throwaway, build, historyRecorder, fatalHandler);
@@ -96,7 +97,7 @@ final class AgentProcess {
             // Startup completed because the signal found nothing to interrupt.
             beginShutdown(agent);
         } else {
-            thread("raftkv-ready", supervisor::notifyReady);
+            DaemonThreads.start("raftkv-ready", supervisor::notifyReady);
         }
         return RUNNING;
     }
@@ -142,10 +143,10 @@ final class AgentProcess {
 
     private void monitorStartup() {
         StartupTimeoutExtender start = new StartupTimeoutExtender(supervisor::extendStartTimeout);
-        for (UncheckedSleeper.sleep(StartupTimeoutExtender.CHECK_INTERVAL);
-                agent == null;
-                UncheckedSleeper.sleep(StartupTimeoutExtender.CHECK_INTERVAL)) {
+        Uninterruptibles.sleepUninterruptibly(StartupTimeoutExtender.CHECK_INTERVAL);
+        while (agent == null) {
             start.checkProgress();
+            Uninterruptibles.sleepUninterruptibly(StartupTimeoutExtender.CHECK_INTERVAL);
         }
     }
 
@@ -160,8 +161,8 @@ final class AgentProcess {
                     () -> LOG.warn("stopping immediately after a second signal reason=\"{}\"", signal.description()),
                     AgentExitCode.TERMINATED);
         }
-        thread("raftkv-stop-limit", () -> {
-            UncheckedSleeper.sleep(STOP_TIMEOUT);
+        DaemonThreads.start("raftkv-stop-limit", () -> {
+            Uninterruptibles.sleepUninterruptibly(STOP_TIMEOUT);
             FatalExit.logAndHalt(
                     () -> LOG.warn(
                             "shutdown timed out after {} s, stopping immediately reason=\"{}\"",
@@ -195,10 +196,6 @@ final class AgentProcess {
         supervisor.stopping();
         running.stop(signal.description(), STOP_TIMEOUT.dividedBy(2));
         FatalExit.logAndHalt(() -> LOG.info("agent stopped reason=\"{}\"", signal.description()), signal.exitCode());
-    }
-
-    private static void thread(String name, Runnable task) {
-        DaemonThreads.start(name, task);
     }
 
     /**

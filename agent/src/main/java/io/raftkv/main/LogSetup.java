@@ -15,7 +15,6 @@ import ch.qos.logback.core.encoder.EncoderBase;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.Json;
 import java.nio.charset.StandardCharsets;
@@ -148,12 +147,7 @@ final class LogSetup {
             if (thrown != null) {
                 line.put("error", thrown.getClassName() + ": " + thrown.getMessage());
             }
-            try {
-                return (Json.mapper().writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
-            } catch (JsonProcessingException e) {
-                addError("a log line cannot be written as JSON", e);
-                return EMPTY;
-            }
+            return (Json.text(line) + "\n").getBytes(StandardCharsets.UTF_8);
         }
 
         @Override

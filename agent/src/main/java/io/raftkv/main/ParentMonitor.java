@@ -3,6 +3,7 @@ package io.raftkv.main;
 import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 
 /**
  * Detects the parent process's exit by waiting for EOF on standard input. The kernel closes the parent's end of the
@@ -17,12 +18,8 @@ final class ParentMonitor {
     }
 
     private static void awaitEof(InputStream input, Runnable onParentExit) {
-        byte[] ignored = new byte[256];
         try {
-            int count;
-            do {
-                count = input.read(ignored);
-            } while (count >= 0);
+            input.transferTo(OutputStream.nullOutputStream());
         } catch (IOException unreadable) {
             // Treat this as EOF, because a later EOF could not be detected.
         }

@@ -1,5 +1,6 @@
 package io.raftkv.main;
 
+import com.google.common.base.Throwables;
 import io.raftkv.api.AgentExitCode;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -63,13 +64,9 @@ enum StopSignal {
     }
 
     private static boolean isInterruption(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof InterruptedException
-                    || cause instanceof ClosedByInterruptException
-                    || cause instanceof InterruptedIOException) {
-                return true;
-            }
-        }
-        return false;
+        return Throwables.getCausalChain(failure).stream()
+                .anyMatch(cause -> cause instanceof InterruptedException
+                        || cause instanceof ClosedByInterruptException
+                        || cause instanceof InterruptedIOException);
     }
 }

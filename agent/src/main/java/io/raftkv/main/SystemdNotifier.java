@@ -1,5 +1,6 @@
 package io.raftkv.main;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +38,7 @@ final class SystemdNotifier {
 
     /** Creates a notifier for the systemd instance that started this process, if any. */
     SystemdNotifier() {
-        this(System.getenv("NOTIFY_SOCKET") != null, SystemdNotifier::send, UncheckedSleeper::sleep);
+        this(System.getenv("NOTIFY_SOCKET") != null, SystemdNotifier::send, Uninterruptibles::sleepUninterruptibly);
     }
 
     /** @param systemd receives sd_notify(3) assignments */

@@ -1,5 +1,6 @@
 package io.raftkv.main;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.raftkv.api.Json;
 import io.raftkv.api.Role;
 import io.raftkv.api.access.CreateTokenRequest;
@@ -165,7 +166,7 @@ final class TrainingRun {
                     throw new IOException(request + " returned " + response.status() + " " + response.body());
                 }
             }
-            UncheckedSleeper.sleep(RETRY_DELAY);
+            Uninterruptibles.sleepUninterruptibly(RETRY_DELAY);
         }
     }
 

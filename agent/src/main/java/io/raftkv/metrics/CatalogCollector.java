@@ -20,7 +20,7 @@ abstract class CatalogCollector implements Collector {
 
     @Override
     public MetricType getMetricType() {
-        return MetricType.valueOf(definition.kind().name());
+        return definition.kind();
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
+import io.prometheus.metrics.model.registry.MetricType;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
@@ -91,7 +92,6 @@ public final class Metrics {
     /** Registers a counter that starts at 0. */
     public LongAdder counter(MetricsCatalog metric, String... labelValues) {
         LongAdder adder = new LongAdder();
-        strongReferences.add(adder);
         counter(metric, adder::sum, labelValues);
         return adder;
     }
@@ -101,7 +101,7 @@ public final class Metrics {
         strongReferences.add(value);
         FunctionCounter.builder(metric.metric(), value, LongSupplier::getAsLong)
                 .description(metric.help())
-                .tags(tags(metric, PrometheusMetricKind.COUNTER, labelValues))
+                .tags(tags(metric, MetricType.COUNTER, labelValues))
                 .register(registry);
     }
 
@@ -109,7 +109,7 @@ public final class Metrics {
     public void gauge(MetricsCatalog metric, Supplier<Number> value, String... labelValues) {
         Gauge.builder(metric.metric(), value)
                 .description(metric.help())
-                .tags(tags(metric, PrometheusMetricKind.GAUGE, labelValues))
+                .tags(tags(metric, MetricType.GAUGE, labelValues))
                 .register(registry);
     }
 
@@ -120,7 +120,7 @@ public final class Metrics {
 
     /** Returns the histogram for the label values, registering an empty one on first use. */
     synchronized AdderHistogram histogram(MetricsCatalog metric, HistogramBuckets buckets, String... labelValues) {
-        Check.argument(metric.kind() == PrometheusMetricKind.HISTOGRAM, "%s is a %s", metric.metric(), metric.kind());
+        Check.argument(metric.kind() == MetricType.HISTOGRAM, "%s is a %s", metric.metric(), metric.kind());
         HistogramFamily family = histograms.get(metric);
         if (family == null) {
             family = new HistogramFamily(metric);
@@ -130,7 +130,7 @@ public final class Metrics {
         return family.getOrCreate(buckets, labelValues);
     }
 
-    private static Tags tags(MetricsCatalog metric, PrometheusMetricKind kind, String... values) {
+    private static Tags tags(MetricsCatalog metric, MetricType kind, String... values) {
         Check.argument(metric.kind() == kind, "%s is a %s", metric.metric(), metric.kind());
         Check.argument(
                 values.length == metric.labels().size(), "%s has the labels %s", metric.metric(), metric.labels());
@@ -166,7 +166,7 @@ public final class Metrics {
 
         @Override
         public MetricSnapshot collect() {
-            return definition.kind() == PrometheusMetricKind.COUNTER ? counter() : gauge();
+            return definition.kind() == MetricType.COUNTER ? counter() : gauge();
         }
 
         private Labels labels(String peer) {

@@ -1,9 +1,10 @@
 package io.raftkv.metrics;
 
-import static io.raftkv.metrics.PrometheusMetricKind.COUNTER;
-import static io.raftkv.metrics.PrometheusMetricKind.GAUGE;
-import static io.raftkv.metrics.PrometheusMetricKind.HISTOGRAM;
+import static io.prometheus.metrics.model.registry.MetricType.COUNTER;
+import static io.prometheus.metrics.model.registry.MetricType.GAUGE;
+import static io.prometheus.metrics.model.registry.MetricType.HISTOGRAM;
 
+import io.prometheus.metrics.model.registry.MetricType;
 import java.util.List;
 
 /**
@@ -312,11 +313,11 @@ public enum MetricsCatalog {
                     + " majority with identical data.");
 
     private final String metric;
-    private final PrometheusMetricKind kind;
+    private final MetricType kind;
     private final String help;
     private final List<String> labels;
 
-    MetricsCatalog(String metric, PrometheusMetricKind kind, String help, String... labels) {
+    MetricsCatalog(String metric, MetricType kind, String help, String... labels) {
         this.metric = metric;
         this.kind = kind;
         this.help = help;
@@ -328,7 +329,7 @@ public enum MetricsCatalog {
         return metric;
     }
 
-    public PrometheusMetricKind kind() {
+    public MetricType kind() {
         return kind;
     }
 

@@ -1,5 +1,6 @@
 package io.raftkv.node;
 
+import com.google.common.base.Throwables;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.node.cluster.LeaderTracker;
@@ -7,7 +8,6 @@ import io.raftkv.raft.RaftEngine;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.statemachine.KeySpaceException;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -83,7 +83,7 @@ final class ManualSnapshotCreator {
 
     /** Converts a snapshot failure to an API error. */
     static ApiException creationError(Throwable failure) {
-        boolean outOfSpace = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        boolean outOfSpace = Throwables.getCausalChain(failure).stream()
                 .anyMatch(cause -> cause instanceof KeySpaceException storage && storage.isOutOfSpace());
         return new ApiException(
                 outOfSpace ? ErrorCode.NO_SPACE : ErrorCode.INTERNAL,

@@ -6,6 +6,7 @@ import io.raftkv.campaign.Campaign;
 import io.raftkv.disk.DiskFile;
 import io.raftkv.disk.SimulatedDisk;
 import io.raftkv.disk.SimulatedDisk.Survival;
+import io.raftkv.util.Sha256;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -107,7 +108,7 @@ class SnapshotPowerCutTest {
                 opened.write(ByteBuffer.wrap(content), 0);
                 opened.sync();
             }
-            return new SnapshotFileEntry(file.getFileName().toString(), content.length, FileHasher.sha256(content));
+            return new SnapshotFileEntry(file.getFileName().toString(), content.length, Sha256.of(content));
         }
 
         private static SnapshotManifest manifest(long index, List<SnapshotFileEntry> files) {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Reads an audit log backward from its newest line, tolerating concurrent appends. Buffers only one block and one line.
@@ -21,24 +22,14 @@ public final class AuditReader {
 
     private AuditReader() {}
 
-    /** Receives lines one at a time. */
-    @FunctionalInterface
-    public interface LineConsumer {
-        /**
-         * Processes one line.
-         *
-         * @param line the line, which may be incomplete and therefore invalid JSON
-         * @return whether to continue with the preceding line
-         */
-        boolean accept(String line);
-    }
-
     /**
      * Passes the lines to the consumer, newest first.
      *
+     * @param lineConsumer returns whether to continue with the preceding line; a line may be incomplete and therefore
+     *     invalid JSON
      * @throws IOException if a file cannot be read
      */
-    public static void newestFirst(RotatingAuditWriter files, LineConsumer lineConsumer) throws IOException {
+    public static void newestFirst(RotatingAuditWriter files, Predicate<String> lineConsumer) throws IOException {
         // All files are opened first, so that one that is renamed in the meantime can still be read.
         List<FileChannel> opened = new ArrayList<>();
         try {
@@ -62,7 +53,7 @@ public final class AuditReader {
     }
 
     /** Reads one file backward, and returns false if the consumer asked to stop. */
-    private static boolean read(FileChannel file, LineConsumer lineConsumer) throws IOException {
+    private static boolean read(FileChannel file, Predicate<String> lineConsumer) throws IOException {
         ReverseLineBuffer line = new ReverseLineBuffer();
         for (long end = file.size(); end > 0; ) {
             int length = (int) Math.min(BLOCK_BYTES, end);
@@ -96,7 +87,7 @@ public final class AuditReader {
             }
         }
 
-        boolean flushTo(LineConsumer lineConsumer) {
+        boolean flushTo(Predicate<String> lineConsumer) {
             int size = reversed.size();
             if (size == 0 || size > LINE_BYTES_MAX) {
                 reversed.reset();
@@ -109,7 +100,7 @@ public final class AuditReader {
                 bytes[i] = bytes[j];
                 bytes[j] = swapped;
             }
-            return lineConsumer.accept(new String(bytes, StandardCharsets.UTF_8));
+            return lineConsumer.test(new String(bytes, StandardCharsets.UTF_8));
         }
     }
 }

@@ -32,4 +32,9 @@ public record BackupFileEntry(String path, long sizeBytes, String sha256) {
     public boolean isSegment() {
         return isSegment(path);
     }
+
+    /** Returns whether this is a RocksDB table file, which is already compressed. */
+    boolean isTable() {
+        return path.endsWith(".sst");
+    }
 }

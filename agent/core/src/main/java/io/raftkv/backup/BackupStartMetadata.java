@@ -10,10 +10,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * The manifest data that is derived from a {@link BackupStart}.
@@ -71,10 +71,9 @@ public record BackupStartMetadata(
         List<BackupFileEntry> files = new ArrayList<>();
         files.add(new BackupFileEntry(
                 prefix + SnapshotManifest.FILE_NAME, Files.size(manifest), FileHasher.sha256(disk, manifest)));
-        Stream.concat(
-                        snapshot.files().stream().filter(file -> !BackupFileNames.isSstFile(file.name())),
-                        snapshot.files().stream().filter(file -> BackupFileNames.isSstFile(file.name())))
+        snapshot.files().stream()
                 .map(file -> new BackupFileEntry(prefix + file.name(), file.sizeBytes(), file.sha256()))
+                .sorted(Comparator.comparing(BackupFileEntry::isTable))
                 .forEach(files::add);
         return files;
     }

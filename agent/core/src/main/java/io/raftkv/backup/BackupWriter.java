@@ -16,12 +16,16 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestOutputStream;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Set;
 
 /** Writes complete backup archives and syncs them to disk. */
 public final class BackupWriter {
+    private static final DateTimeFormatter ROOT_DIRECTORY_FORMAT =
+            DateTimeFormatter.ofPattern("'raftkv-'yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
     private final Disk disk;
     private final Clock clock;
@@ -215,6 +219,6 @@ public final class BackupWriter {
      * Returns the name of an archive's top-level directory, which is also the default archive name without its suffix.
      */
     public static String rootDirectoryName(Instant created) {
-        return BackupFileNames.rootDirectoryName(created);
+        return ROOT_DIRECTORY_FORMAT.format(created);
     }
 }

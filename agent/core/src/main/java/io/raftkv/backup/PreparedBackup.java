@@ -9,7 +9,6 @@ import io.raftkv.wal.WalEntry;
 import io.raftkv.wal.WalEntryType;
 import io.raftkv.wal.WalExporter;
 import java.io.BufferedOutputStream;
-import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -122,7 +121,7 @@ public final class PreparedBackup implements BackupContent {
      * Returns the name of the archive's top-level directory, which is also the default archive name without its suffix.
      */
     public String name() {
-        return BackupFileNames.rootDirectoryName(created);
+        return BackupWriter.rootDirectoryName(created);
     }
 
     @Override
@@ -318,7 +317,7 @@ public final class PreparedBackup implements BackupContent {
                 writeSnapshotDirectories(file.path().substring(0, file.path().lastIndexOf('/') + 1));
             }
             tar.flush();
-            compressed.level(BackupFileNames.isSstFile(file.path()) ? LEVEL_STORED : level);
+            compressed.level(file.isTable() ? LEVEL_STORED : level);
             tar.write(TarHeaderEncoder.file(root + "/" + file.path(), file.sizeBytes(), created));
             entry = file;
             digest = new Sha256();
@@ -409,7 +408,7 @@ public final class PreparedBackup implements BackupContent {
 
         void finish() throws IOException {
             if (member != null) {
-                member.close();
+                member.end();
                 member = null;
             }
         }
@@ -424,7 +423,7 @@ public final class PreparedBackup implements BackupContent {
             int level = bytesToSkip > 0 ? Deflater.NO_COMPRESSION : requestedLevel;
             if (member == null || member.level != level) {
                 finish();
-                member = new Member(new NonClosingStream(target), level);
+                member = new Member(target, level);
             }
             member.write(bytes, offset, length);
             bytesToSkip -= length;
@@ -461,22 +460,15 @@ public final class PreparedBackup implements BackupContent {
                 sampledBytesOut += bytesOut;
                 return bytesOut > RATIO_MAX * bytesIn;
             }
-        }
 
-        /** Lets a member be closed, which frees its deflater, without closing the underlying stream. */
-        private static final class NonClosingStream extends FilterOutputStream {
-            NonClosingStream(OutputStream target) {
-                super(target);
-            }
-
-            @Override
-            public void write(byte[] bytes, int offset, int length) throws IOException {
-                out.write(bytes, offset, length);
-            }
-
-            @Override
-            public void close() throws IOException {
-                flush();
+            /** Completes the member and frees its deflater, without closing the underlying stream. */
+            void end() throws IOException {
+                try {
+                    finish();
+                } finally {
+                    def.end();
+                }
+                out.flush();
             }
         }
     }

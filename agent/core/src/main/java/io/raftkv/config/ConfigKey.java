@@ -14,17 +14,12 @@ record ConfigKey<T>(String name, String defaultText, String defaultShown, ValueP
     private static final String ENVIRONMENT_PREFIX = "RAFTKV_";
     private static final String ENVIRONMENT_SEPARATOR = "__";
 
-    static <T> ConfigKey<T> of(String name, String defaultText, ValueParser<T> parser, String meaning) {
-        return new ConfigKey<>(name, defaultText, '`' + defaultText + '`', parser, meaning);
-    }
-
-    /** Creates a key that has no fixed default. */
-    static <T> ConfigKey<T> derived(String name, String defaultShown, ValueParser<T> parser, String meaning) {
-        return new ConfigKey<>(name, "", defaultShown, parser, meaning);
-    }
-
     /** Returns the key's environment variable, such as {@code RAFTKV_RAFT__TLS__KEY} for {@code raft.tls.key}. */
     String environmentName() {
+        return variableOf(name);
+    }
+
+    static String variableOf(String name) {
         return ENVIRONMENT_PREFIX + name.replace(".", ENVIRONMENT_SEPARATOR).toUpperCase(Locale.ROOT);
     }
 

@@ -428,11 +428,12 @@ final class ConfigKeys {
     }
 
     private static <T> ConfigKey<T> key(String name, String defaultText, ValueParser<T> parser, String meaning) {
-        return register(ConfigKey.of(name, defaultText, parser, meaning));
+        return register(new ConfigKey<>(name, defaultText, '`' + defaultText + '`', parser, meaning));
     }
 
+    /** Registers a key that has no fixed default. */
     private static <T> ConfigKey<T> derived(String name, String shown, ValueParser<T> parser, String meaning) {
-        return register(ConfigKey.derived(name, shown, parser, meaning));
+        return register(new ConfigKey<>(name, "", shown, parser, meaning));
     }
 
     private static <T> ConfigKey<T> register(ConfigKey<T> key) {

@@ -55,9 +55,7 @@ final class EnvironmentSettingsReader {
                 List<String> names =
                         ConfigKeys.all().stream().map(ConfigKey::name).toList();
                 String hint = NameSuggester.closeTo(name, names)
-                        .map(nearest -> "nearest: "
-                                + ConfigKey.derived(nearest, "", text -> text, "")
-                                        .environmentName() + " (" + nearest + ")")
+                        .map(nearest -> "nearest: " + ConfigKey.variableOf(nearest) + " (" + nearest + ")")
                         .orElseGet(() -> NameSuggester.forSetting(name, names));
                 problems.add(new ConfigProblem(variable, "", "unknown key; " + hint));
                 return;

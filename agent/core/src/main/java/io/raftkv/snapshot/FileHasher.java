@@ -38,8 +38,4 @@ public final class FileHasher {
         }
         return HexFormat.of().formatHex(digest.digest());
     }
-
-    public static String sha256(byte[] bytes) {
-        return Sha256.of(bytes);
-    }
 }

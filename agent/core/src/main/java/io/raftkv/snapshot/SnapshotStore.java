@@ -3,6 +3,7 @@ package io.raftkv.snapshot;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.FsyncFailedException;
 import io.raftkv.util.Check;
+import io.raftkv.util.Sha256;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -205,7 +206,7 @@ public final class SnapshotStore {
         }
         SnapshotManifestCodec.write(disk, staging, encoded);
         disk.syncDirectory(staging);
-        PublishedSnapshot published = new PublishedSnapshot(target, manifest, FileHasher.sha256(encoded));
+        PublishedSnapshot published = new PublishedSnapshot(target, manifest, Sha256.of(encoded));
         // Write the marker before the rename, so that a crash in between cannot make this snapshot look imported.
         markerFile.write(Stream.concat(usable(), Stream.of(published)).toList());
         disk.rename(staging, target);
@@ -285,8 +286,8 @@ public final class SnapshotStore {
             if (!path.getFileName().toString().equals(PREFIX + manifest.index())) {
                 throw new SnapshotInvalidException(path, "its manifest is for index " + manifest.index());
             }
-            PublishedSnapshot snapshot = new PublishedSnapshot(
-                    path, manifest, FileHasher.sha256(SnapshotManifestCodec.readBytes(disk, path)));
+            PublishedSnapshot snapshot =
+                    new PublishedSnapshot(path, manifest, Sha256.of(SnapshotManifestCodec.readBytes(disk, path)));
             return new SnapshotCandidate(path, Optional.of(snapshot), "", published.isImported(snapshot));
         } catch (SnapshotInvalidException e) {
             return new SnapshotCandidate(path, Optional.empty(), e.reason(), published.isModifiedAfterMarker(path));
@@ -300,7 +301,6 @@ public final class SnapshotStore {
                 || !existing.stateHash().equals(manifest.stateHash())) {
             throw new SnapshotInvalidException(target, "there is already another snapshot with the same index");
         }
-        return new PublishedSnapshot(
-                target, existing, FileHasher.sha256(SnapshotManifestCodec.readBytes(disk, target)));
+        return new PublishedSnapshot(target, existing, Sha256.of(SnapshotManifestCodec.readBytes(disk, target)));
     }
 }

@@ -56,20 +56,10 @@ public record TlsCredentials(
                 warnings.add(defect.message());
             }
         }
-        return of(files, chain, privateKey, authorities, warnings);
-    }
-
-    private static TlsCredentials of(
-            PortTlsFiles files,
-            CertificateChain chain,
-            PrivateKey key,
-            List<X509Certificate> authorities,
-            List<String> warnings)
-            throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    KeyStores.keyManagers(chain, key),
+                    KeyStores.keyManagers(chain, privateKey),
                     authorities.isEmpty() ? null : trustManagers(files.usage(), chain, authorities),
                     null);
             X509Certificate firstToExpire = chain.firstToExpire(KeyStores.orSystemAuthorities(authorities));

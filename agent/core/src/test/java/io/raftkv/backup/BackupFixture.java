@@ -7,6 +7,7 @@ import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotManifestCodec;
 import io.raftkv.snapshot.SnapshotMember;
+import io.raftkv.util.Sha256;
 import io.raftkv.wal.Wal;
 import io.raftkv.wal.WalEntry;
 import io.raftkv.wal.WalEntryType;
@@ -86,7 +87,7 @@ final class BackupFixture {
             byte[] content = new byte[1 + random.nextInt(20_000)];
             random.nextBytes(content);
             Files.write(snapshot.resolve(name), content);
-            entries.add(new SnapshotFileEntry(name, content.length, FileHasher.sha256(content)));
+            entries.add(new SnapshotFileEntry(name, content.length, Sha256.of(content)));
         }
         SnapshotManifest manifest = new SnapshotManifest(
                 SnapshotManifest.FORMAT_VERSION_FIRST,

@@ -3,6 +3,7 @@ package io.raftkv.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.util.Sha256;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -30,8 +31,8 @@ class SnapshotManifestCodecTest {
                     new SnapshotMember("node1", "node1:7000", "http://node1:8080", "Voter"),
                     new SnapshotMember("node2", "node2:7000", "", "Nonvoter")),
             List.of(
-                    new SnapshotFileEntry("000008.sst", 1234, FileHasher.sha256(new byte[0])),
-                    new SnapshotFileEntry("CURRENT", 16, FileHasher.sha256("hello".getBytes(StandardCharsets.UTF_8)))),
+                    new SnapshotFileEntry("000008.sst", 1234, Sha256.of(new byte[0])),
+                    new SnapshotFileEntry("CURRENT", 16, Sha256.of("hello".getBytes(StandardCharsets.UTF_8)))),
             1_700_000_001_000L,
             "node1 raftkv-agent/1.0.0");
 

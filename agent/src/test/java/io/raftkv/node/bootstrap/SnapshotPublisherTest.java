@@ -7,7 +7,6 @@ import io.raftkv.disk.LocalDisk;
 import io.raftkv.rocks.RebuildableKeySpace;
 import io.raftkv.rocks.RocksKeySpace;
 import io.raftkv.rocks.RocksOptions;
-import io.raftkv.snapshot.FileHasher;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotFixture;
@@ -16,6 +15,7 @@ import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotVerificationLevel;
 import io.raftkv.statemachine.KeySpaceView;
 import io.raftkv.statemachine.StateTotals;
+import io.raftkv.util.Sha256;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -56,8 +56,7 @@ class SnapshotPublisherTest {
         }
         assertThat(snapshot.manifest().members()).isEqualTo(SnapshotFixture.MEMBERS);
         assertThat(snapshot.manifestSha256())
-                .isEqualTo(FileHasher.sha256(
-                        Files.readAllBytes(snapshot.directory().resolve(SnapshotManifest.FILE_NAME))));
+                .isEqualTo(Sha256.of(Files.readAllBytes(snapshot.directory().resolve(SnapshotManifest.FILE_NAME))));
         assertThat(SnapshotVerificationLevel.FULL.verify(disk, snapshot.directory()))
                 .isEqualTo(snapshot.manifest());
     }

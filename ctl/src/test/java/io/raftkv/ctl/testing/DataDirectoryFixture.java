@@ -4,11 +4,11 @@ import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.snapshot.FileHasher;
 import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotManifestCodec;
 import io.raftkv.snapshot.SnapshotMember;
+import io.raftkv.util.Sha256;
 import io.raftkv.wal.Wal;
 import io.raftkv.wal.WalEntry;
 import io.raftkv.wal.WalEntryType;
@@ -84,7 +84,7 @@ public final class DataDirectoryFixture {
                 70,
                 "00112233445566778899aabbccddeeff",
                 List.of(new SnapshotMember("node1", "node1:7000", "http://node1:8080", "Voter")),
-                List.of(new SnapshotFileEntry("000012.sst", content.length, FileHasher.sha256(content))),
+                List.of(new SnapshotFileEntry("000012.sst", content.length, Sha256.of(content))),
                 1_700_000_000_000L,
                 "node1 test");
         Files.write(snapshot.resolve(SnapshotManifest.FILE_NAME), SnapshotManifestCodec.encode(manifest));

@@ -7,7 +7,7 @@ import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
-import io.raftkv.snapshot.FileHasher;
+import io.raftkv.util.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -197,13 +197,12 @@ final class KilledBackupIT {
         Map<String, String> digests = new TreeMap<>();
         for (String name : names(repo)) {
             if (name.startsWith("b-")) {
-                digests.put(name, FileHasher.sha256(Files.readAllBytes(repo.resolve(name))));
+                digests.put(name, Sha256.of(Files.readAllBytes(repo.resolve(name))));
             }
         }
         for (String name : names(repo.resolve("catalogue"))) {
             if (name.startsWith("b-")) {
-                digests.put(
-                        "catalogue/" + name, FileHasher.sha256(Files.readAllBytes(repo.resolve("catalogue/" + name))));
+                digests.put("catalogue/" + name, Sha256.of(Files.readAllBytes(repo.resolve("catalogue/" + name))));
             }
         }
         return digests;

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.repository.s3;
 
+import io.raftkv.util.Sha256;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsServer;
@@ -329,7 +330,7 @@ public final class FakeS3 implements Closeable {
 
     /** Returns an opaque ETag that is not the content's MD5 digest, as with SSE-KMS encryption. */
     private static String eTag(byte[] content) {
-        return "\"k-" + FileHasher.sha256(content).substring(0, 30) + "\"";
+        return "\"k-" + Sha256.of(content).substring(0, 30) + "\"";
     }
 
     private byte[] list(Request request) {
