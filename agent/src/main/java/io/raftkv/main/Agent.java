@@ -72,31 +72,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Wires together, starts and stops the agent's components. {@link #start} shows the complete startup sequence. */
-final class Agent {
+record Agent(PortCertificateMonitor certificates, HttpClient client, PreparedNode prepared, RunningNode node, HttpServer http, HistoryRecorder historyRecorder) {
     private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
     private static final int ROCKS_BACKGROUND_JOBS = 2;
 
-    private final PortCertificateMonitor certificates;
-    private final HttpClient client;
-    private final PreparedNode prepared;
-    private final RunningNode node;
-    private final HttpServer http;
-    private final HistoryRecorder historyRecorder;
 
-    private Agent(
-            PortCertificateMonitor certificates,
-            HttpClient client,
-            PreparedNode prepared,
-            RunningNode node,
-            HttpServer http,
-            HistoryRecorder historyRecorder) {
-        this.certificates = certificates;
-        this.client = client;
-        this.prepared = prepared;
-        this.node = node;
-        this.http = http;
-        this.historyRecorder = historyRecorder;
-    }
 
     /**
      * Starts the agent and returns once it serves requests.
@@ -433,14 +413,8 @@ final class Agent {
     }
 
     /** Forwards WAL events to the metrics and the WAL statistics. */
-    static final class MetricsWalListener implements WalListener {
-        private final WalCounters stats;
-        private final WalMetrics metrics;
+    record MetricsWalListener(WalCounters stats, WalMetrics metrics) implements WalListener {
 
-        MetricsWalListener(WalCounters stats, WalMetrics metrics) {
-            this.stats = stats;
-            this.metrics = metrics;
-        }
 
         @Override
         public void appended(int entries, long bytes, long fsyncNanos) {

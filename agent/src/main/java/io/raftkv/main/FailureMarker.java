@@ -13,19 +13,13 @@ import org.slf4j.LoggerFactory;
  * process may find nothing wrong, so it reads the marker for its metrics. The file need not survive a machine crash and
  * is not fsynced.
  */
-final class FailureMarker {
+record FailureMarker(Path file) {
     private static final String DISK = "disk-failure";
     private static final String HANG = "hang";
 
     private static final Logger LOG = LoggerFactory.getLogger(FailureMarker.class);
     /** A hung disk must not prevent the process from exiting. */
     private static final Duration WRITE_TIMEOUT = Duration.ofMillis(200);
-
-    private final Path file;
-
-    private FailureMarker(Path file) {
-        this.file = file;
-    }
 
     static FailureMarker ofDisk(Path dataDirectory) {
         return new FailureMarker(dataDirectory.resolve(DISK));

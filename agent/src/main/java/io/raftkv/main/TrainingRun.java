@@ -49,8 +49,10 @@ import javax.net.ssl.TrustManager;
  * Runs a typical workload in one process on disposable data, so that the JVM can record the classes it loads and the
  * code it compiles ({@code class-archive}). The process's own agent runs first, as an unsecured single node. Three more
  * agents then form a cluster, which uses TLS and its own secret because any local user can reach loopback.
+ *
+ * @param directory holds the cluster's files; created by this class and deleted by the caller
  */
-final class TrainingRun {
+record TrainingRun(Path directory, BuildInfo build, Consumer<Throwable> onFatalError) {
     private static final String LOOPBACK = LoopbackClient.ADDRESS;
     private static final int MEMBERS = 3;
     private static final int CLIENTS = 32;
@@ -72,17 +74,6 @@ final class TrainingRun {
             "/admin/hash",
             "/admin/wal",
             "/admin/config");
-
-    private final Path directory;
-    private final BuildInfo build;
-    private final Consumer<Throwable> onFatalError;
-
-    /** @param directory holds the cluster's files; created by this class and deleted by the caller */
-    TrainingRun(Path directory, BuildInfo build, Consumer<Throwable> onFatalError) {
-        this.directory = directory;
-        this.build = build;
-        this.onFatalError = onFatalError;
-    }
 
     /** @throws IOException if a request to an agent fails */
     void run(Agent singleNode, AgentTrainingScope agentTrainingScope)

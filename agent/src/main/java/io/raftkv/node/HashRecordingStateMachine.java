@@ -23,17 +23,9 @@ import java.util.Optional;
  * Wraps the replicated state and records its hash at the indexes where replicas are compared. Entry batches are split
  * at those indexes, so that the state passes through them regardless of how the engine groups entries.
  */
-final class HashRecordingStateMachine implements ReplicatedStateMachine {
-    private final ReplicatedStateMachine state;
-    private final DivergenceDetector divergenceDetector;
-    private final long intervalEntries;
-
-    HashRecordingStateMachine(
-            ReplicatedStateMachine state, DivergenceDetector divergenceDetector, long intervalEntries) {
-        this.state = state;
-        this.divergenceDetector = divergenceDetector;
-        this.intervalEntries = intervalEntries;
-    }
+record HashRecordingStateMachine(
+        ReplicatedStateMachine state, DivergenceDetector divergenceDetector, long intervalEntries)
+        implements ReplicatedStateMachine {
 
     @Override
     public StateHeader header() {

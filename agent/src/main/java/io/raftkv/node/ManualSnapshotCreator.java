@@ -18,32 +18,19 @@ import java.util.stream.Stream;
  * Creates the snapshots that operators request. Operators copy them as backups, so they include every write
  * acknowledged before the request, even on a follower. Without a leader this cannot be confirmed, and the snapshot is
  * created with a warning.
+ *
+ * @param requestTimeout how long to wait for the leader's confirmation
+ * @param logRetentionReason describes why the log before a snapshot is retained, or is empty if it can be deleted
+ * @param backupRetention describes the part of that log that is retained for backups, if any
  */
-final class ManualSnapshotCreator {
+record ManualSnapshotCreator(
+        RaftEngine engine,
+        Duration requestTimeout,
+        Supplier<Optional<String>> logRetentionReason,
+        Supplier<Optional<String>> backupRetention) {
     private static final String MAY_LACK_WRITES =
             "this snapshot may lack acknowledged writes, because no leader could confirm that this node has them all."
                     + " Take another one when the cluster has a leader";
-
-    private final RaftEngine engine;
-    private final ReadBarrier barrier;
-    private final Supplier<Optional<String>> logRetentionReason;
-    private final Supplier<Optional<String>> backupRetention;
-
-    /**
-     * @param requestTimeout how long to wait for the leader's confirmation
-     * @param logRetentionReason describes why the log before a snapshot is retained, or is empty if it can be deleted
-     * @param backupRetention describes the part of that log that is retained for backups, if any
-     */
-    ManualSnapshotCreator(
-            RaftEngine engine,
-            Duration requestTimeout,
-            Supplier<Optional<String>> logRetentionReason,
-            Supplier<Optional<String>> backupRetention) {
-        this.engine = engine;
-        this.logRetentionReason = logRetentionReason;
-        this.backupRetention = backupRetention;
-        this.barrier = new ReadBarrier(engine, requestTimeout);
-    }
 
     /**
      * A created snapshot.
@@ -53,7 +40,8 @@ final class ManualSnapshotCreator {
     record SnapshotResult(SnapshotManifest manifest, String warning) {}
 
     CompletableFuture<SnapshotResult> create() {
-        return barrier.await()
+        return new ReadBarrier(engine, requestTimeout)
+                .await()
                 .handle((index, unconfirmed) -> unconfirmed == null ? null : MAY_LACK_WRITES)
                 // Switch threads, because the engine may hold a lock on the completing thread and this step deletes
                 // files.

@@ -14,17 +14,9 @@ import java.util.function.Function;
  * Waits until this node has applied every write acknowledged before the call. It retries until the request timeout,
  * because a single round's much shorter timeout can expire on a busy cluster while a response is in transit.
  */
-final class ReadBarrier {
+record ReadBarrier(RaftEngine engine, Duration requestTimeout) {
     /** Prevents a busy loop if the engine fails immediately. */
     private static final long RETRY_DELAY_MILLIS = 50;
-
-    private final RaftEngine engine;
-    private final Duration requestTimeout;
-
-    ReadBarrier(RaftEngine engine, Duration requestTimeout) {
-        this.engine = engine;
-        this.requestTimeout = requestTimeout;
-    }
 
     /** Returns a future that fails with {@link TimeoutException} on timeout, or immediately if there is no leader. */
     CompletableFuture<Long> await() {

@@ -24,8 +24,11 @@ import java.util.stream.Stream;
  * Appends to and rotates the files of one audit log: {@code audit.log}, {@code audit.log.1} and so on. Safe for
  * concurrent threads and processes, because each line is a single {@code O_APPEND} write and only one writer rotates at
  * a time.
+ *
+ * @param sizeBytesMax the file is rotated before a line would make it exceed this size
+ * @param maxFiles the maximum number of files, including the current file
  */
-public final class RotatingAuditWriter {
+public record RotatingAuditWriter(Path directory, long sizeBytesMax, int maxFiles) {
     public static final String NAME = "audit.log";
     private static final String LOCK = "audit.lock";
     private static final FileAttribute<?> FILE_MODE =
@@ -33,29 +36,12 @@ public final class RotatingAuditWriter {
     private static final FileAttribute<?> DIRECTORY_MODE =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
-    private final Path directory;
-    private final long sizeBytesMax;
-    private final int maxFiles;
-
-    /**
-     * Creates a handle to the audit log in a directory.
-     *
-     * @param sizeBytesMax the file is rotated before a line would make it exceed this size
-     * @param maxFiles the maximum number of files, including the current file
-     */
-    public RotatingAuditWriter(Path directory, long sizeBytesMax, int maxFiles) {
+    public RotatingAuditWriter {
         Check.argument(
                 sizeBytesMax > 0 && maxFiles > 0,
                 "invalid audit log limits: %s bytes, %s files",
                 sizeBytesMax,
                 maxFiles);
-        this.directory = directory;
-        this.sizeBytesMax = sizeBytesMax;
-        this.maxFiles = maxFiles;
-    }
-
-    public Path directory() {
-        return directory;
     }
 
     /**

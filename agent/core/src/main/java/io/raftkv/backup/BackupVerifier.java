@@ -12,28 +12,17 @@ import java.util.Optional;
  * Verifies every byte of an archive and reports what it would restore. Accepts archives from {@link BackupWriter}, and
  * plain {@code tar} archives of {@code snapshots/} (with or without {@code *.wal}) or of an entire data directory, with
  * any leading path. Only the log needs temporary disk space.
+ *
+ * @param key required only for encrypted archives
  */
-public final class BackupVerifier {
+public record BackupVerifier(Disk disk, Optional<BackupKey> key) {
     /** An archive without a manifest may expand to this size or to a multiple of its own size, whichever is larger. */
     private static final long PLAIN_BYTES = 8L << 30;
 
     private static final long PLAIN_RATIO_MAX = 100;
 
-    private final Disk disk;
-    private final Optional<BackupKey> key;
-
     public BackupVerifier(Disk disk) {
         this(disk, Optional.empty());
-    }
-
-    /**
-     * Creates a verifier.
-     *
-     * @param key required only for encrypted archives
-     */
-    public BackupVerifier(Disk disk, Optional<BackupKey> key) {
-        this.disk = disk;
-        this.key = key;
     }
 
     /** Returns the ID of an archive's encryption key, or empty if the archive is not encrypted. */

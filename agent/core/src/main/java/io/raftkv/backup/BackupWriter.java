@@ -22,28 +22,17 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Set;
 
-/** Writes complete backup archives and syncs them to disk. */
-public final class BackupWriter {
+/**
+ * Writes complete backup archives and syncs them to disk.
+ *
+ * @param key the encryption key; if empty, archives are not encrypted
+ */
+public record BackupWriter(Disk disk, Clock clock, Optional<BackupKey> key) {
     private static final DateTimeFormatter ROOT_DIRECTORY_FORMAT =
             DateTimeFormatter.ofPattern("'raftkv-'yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
-    private final Disk disk;
-    private final Clock clock;
-    private final Optional<BackupKey> key;
-
     public BackupWriter(Disk disk, Clock clock) {
         this(disk, clock, Optional.empty());
-    }
-
-    /**
-     * Creates a writer.
-     *
-     * @param key the encryption key; if empty, archives are not encrypted
-     */
-    public BackupWriter(Disk disk, Clock clock, Optional<BackupKey> key) {
-        this.disk = disk;
-        this.clock = clock;
-        this.key = key;
     }
 
     /**

@@ -18,24 +18,10 @@ import java.util.UUID;
  * Builds a data directory from part of an archive, from a backup chain, or with a new cluster ID. The log is rewritten
  * as a single log that ends at the restore point. Each archive's segments are staged next to it, one archive at a time.
  */
-final class ChainExtractor {
+record ChainExtractor(Disk disk, Optional<BackupKey> key, RestorePoint point, Path target, UUID clusterId) {
     private static final long SEGMENT_BYTES = 64L << 20;
     /** A name that an agent cannot mistake for data if this process is killed. */
     private static final String STAGING_DIRECTORY = ".log-parts";
-
-    private final Disk disk;
-    private final Optional<BackupKey> key;
-    private final RestorePoint point;
-    private final Path target;
-    private final UUID clusterId;
-
-    ChainExtractor(Disk disk, Optional<BackupKey> key, RestorePoint point, Path target, UUID clusterId) {
-        this.disk = disk;
-        this.key = key;
-        this.point = point;
-        this.target = target;
-        this.clusterId = clusterId;
-    }
 
     /** Returns the peak disk usage. */
     long neededBytes() {

@@ -27,20 +27,9 @@ import java.util.zip.GZIPOutputStream;
  * A backup whose manifest is computed before any byte is written. This lets the manifest, with every file's digest,
  * come first in the archive without staging a copy of the data, at the cost of reading the log twice.
  */
-public final class PreparedBackup implements BackupContent {
+public record PreparedBackup(Disk disk, BackupSource source, Instant created, BackupManifest manifest)
+        implements BackupContent {
     private static final long SEGMENT_BYTES = 64L << 20;
-
-    private final Disk disk;
-    private final BackupSource source;
-    private final Instant created;
-    private final BackupManifest manifest;
-
-    private PreparedBackup(Disk disk, BackupSource source, Instant created, BackupManifest manifest) {
-        this.disk = disk;
-        this.source = source;
-        this.created = created;
-        this.manifest = manifest;
-    }
 
     /**
      * Prepares a backup by reading the log and the snapshot's manifest.
@@ -111,10 +100,6 @@ public final class PreparedBackup implements BackupContent {
             Disk disk, BackupSource source, UUID clusterId, LogPosition after, SegmentSink target) throws IOException {
         return new WalExporter(disk, source.walDirectory(), clusterId)
                 .export(after.index(), after.term(), source.end().index(), SEGMENT_BYTES, target);
-    }
-
-    public BackupManifest manifest() {
-        return manifest;
     }
 
     /**

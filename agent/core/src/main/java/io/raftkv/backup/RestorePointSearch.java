@@ -14,20 +14,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Verifies a backup chain and finds the entry at which a restore must end. */
-public final class RestorePointSearch {
-    private final Disk disk;
-    private final BackupVerifier verifier;
-
-    /**
-     * Creates a search.
-     *
-     * @param key required only for encrypted archives
-     */
-    public RestorePointSearch(Disk disk, Optional<BackupKey> key) {
-        this.disk = disk;
-        this.verifier = new BackupVerifier(disk, key);
-    }
+/**
+ * Verifies a backup chain and finds the entry at which a restore must end.
+ *
+ * @param key required only for encrypted archives
+ */
+public record RestorePointSearch(Disk disk, Optional<BackupKey> key) {
 
     /**
      * Verifies the archives in order and in full, up to the archive that contains the target.
@@ -39,6 +31,7 @@ public final class RestorePointSearch {
      */
     public RestorePoint find(List<Path> archives, RestoreTarget target, BackupProgressListener progress)
             throws IOException {
+        BackupVerifier verifier = new BackupVerifier(disk, key);
         long totalBytes = 0;
         for (Path archive : archives) {
             totalBytes += Files.size(archive);
@@ -123,7 +116,7 @@ public final class RestorePointSearch {
 
     private Optional<Long> createdMillis(Path archive) throws IOException {
         try {
-            return verifier.manifestOf(archive).map(BackupManifest::createdMillis);
+            return new BackupVerifier(disk, key).manifestOf(archive).map(BackupManifest::createdMillis);
         } catch (BackupInvalidException | BackupKeyException notNeededForTheRestore) {
             return Optional.empty();
         }

@@ -11,20 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Resolves a node's listen, advertised and join addresses from its settings. */
-final class AddressResolver {
+record AddressResolver(SettingsParser settings, HostInfo host, LoopbackPorts loopback, List<String> warnings) {
     static final Set<String> WILDCARDS = Set.of("", "0.0.0.0", "[::]");
-
-    private final SettingsParser settings;
-    private final HostInfo host;
-    private final LoopbackPorts loopback;
-    private final List<String> warnings;
-
-    AddressResolver(SettingsParser settings, HostInfo host, LoopbackPorts loopback, List<String> warnings) {
-        this.settings = settings;
-        this.host = host;
-        this.loopback = loopback;
-        this.warnings = warnings;
-    }
 
     /**
      * Returns the address to bind. A name other than localhost that resolves to loopback is treated as all interfaces,

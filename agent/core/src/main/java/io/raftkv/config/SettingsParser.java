@@ -10,16 +10,8 @@ import java.util.Optional;
  * Parses raw settings into typed values. Parse errors are collected rather than thrown, so that all problems can be
  * reported at once.
  */
-public final class SettingsParser {
+record SettingsParser(Map<String, RawSetting> byKey, List<ConfigProblem> problems) {
     private static final String DEFAULT = "default";
-
-    private final Map<String, RawSetting> byKey;
-    private final List<ConfigProblem> problems;
-
-    SettingsParser(Map<String, RawSetting> byKey, List<ConfigProblem> problems) {
-        this.byKey = byKey;
-        this.problems = problems;
-    }
 
     boolean isSet(ConfigKey<?> key) {
         return byKey.containsKey(key.name());

@@ -13,8 +13,10 @@ import java.util.Set;
 /**
  * A stopped node's data directory while an operation moves it. Every move can be interrupted at any point and retried,
  * and its completion can be checked locally or remotely. Data that an agent wrote is deleted only for a removed member.
+ *
+ * @param files the files of the directory's host, on which the mover must also operate
  */
-public final class MovableDataDirectory {
+public record MovableDataDirectory(FileView files, DataMover mover, DataLocation location) {
     private static final DateTimeFormatter SUFFIX =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
@@ -22,21 +24,6 @@ public final class MovableDataDirectory {
     static final Set<String> NON_DATA_ENTRIES = Set.of("set-aside", LocalFiles.LOCK_FILE, "lost+found");
 
     static final Set<String> NO_EXCLUSIONS = Set.of();
-
-    private final FileView files;
-    private final DataMover mover;
-    private final DataLocation location;
-
-    /** @param files the files of the directory's host, on which the mover must also operate */
-    public MovableDataDirectory(FileView files, DataMover mover, DataLocation location) {
-        this.files = files;
-        this.mover = mover;
-        this.location = location;
-    }
-
-    public DataLocation location() {
-        return location;
-    }
 
     /** @return the path of any newer agent data that had to be moved away and preserved */
     public Optional<Path> move(DataMove move) throws IOException {
