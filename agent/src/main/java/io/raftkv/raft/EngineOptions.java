@@ -47,9 +47,6 @@ public record EngineOptions(
         ToLongFunction<PeerAddress> reached,
         EngineListener listener) {
 
-    /** The default election timeout. A value of 500 ms causes too many leader changes on an overloaded machine. */
-    public static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofMillis(1000);
-
     public EngineOptions {
         Check.argument(epoch >= 1, "epochs start at 1: %s", epoch);
         Check.argument(bootstrapIndex >= 0, "bootstrapping index is negative: %s", bootstrapIndex);

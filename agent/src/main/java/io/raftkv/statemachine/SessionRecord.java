@@ -21,10 +21,6 @@ public record SessionRecord(long ttlMillis, Bytes name, Bytes by, Bytes endedAt,
     private static final String PREFIX = "session/";
     public static final KeyRange ALL = KeyRange.prefix(Bytes.utf8(PREFIX));
 
-    public SessionRecord(long ttlMillis, Bytes name, Bytes by, Bytes endedAt) {
-        this(ttlMillis, name, by, endedAt, null);
-    }
-
     /** Returns the session, unless it has ended or never existed. */
     public static Optional<SessionRecord> readActive(KeySpaceReader state, long id) {
         return Optional.ofNullable(state.get(KeyNamespace.SYSTEM, key(id)))

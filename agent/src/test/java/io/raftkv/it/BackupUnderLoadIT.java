@@ -92,7 +92,7 @@ final class BackupUnderLoadIT {
             throws IOException {
         VerifiedBackup verified = verify(archive);
         TestNode restored = cluster.newNode(id).set("raft.enabled", "false");
-        new BackupExtractor(new LocalDisk())
+        new BackupExtractor(new LocalDisk(), Optional.empty())
                 .extract(RestorePoint.endOf(verified), restored.data(), Optional.empty(), BackupProgressListener.NONE);
         restored.start();
         cluster.awaitReady(restored);

@@ -81,7 +81,7 @@ final class IncrementalBackupStreamIT {
         TestNode restored = cluster.newNode("restored");
         RestorePoint end = new RestorePointSearch(new LocalDisk(), Optional.empty())
                 .find(List.of(first, second), RestoreTarget.LATEST, BackupProgressListener.NONE);
-        new BackupExtractor(new LocalDisk())
+        new BackupExtractor(new LocalDisk(), Optional.empty())
                 .extract(end, restored.data(), Optional.empty(), BackupProgressListener.NONE);
         assertThat(restored.offline("hash").text()).contains(child.stateHash());
 

@@ -82,7 +82,7 @@ final class BackupChain {
         for (int number = 1; number <= ARCHIVES; number++) {
             long end = number == ARCHIVES ? lastIndex : snapshotIndex + number * step - random.nextInt(10);
             Path archive = home.resolve("b-" + number + ".tar.gz");
-            BackupSource source = new BackupSource(start, data, states.get(end), "test");
+            BackupSource source = new BackupSource(start, data, states.get(end), "test", null, null, null);
             PreparedBackup backup =
                     PreparedBackup.of(new LocalDisk(), source, Clock.systemUTC().instant());
             writer.write(backup, archive, BackupProgressListener.NONE);

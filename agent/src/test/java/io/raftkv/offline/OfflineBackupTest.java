@@ -51,7 +51,7 @@ class OfflineBackupTest {
     /** Extracts the backup and returns the output of the {@code hash} command for the result. */
     private JsonNode restoreAndHash(VerifiedBackup backup) throws IOException {
         Path target = temporary.resolve("restored");
-        new BackupExtractor(new LocalDisk())
+        new BackupExtractor(new LocalDisk(), Optional.empty())
                 .extract(RestorePoint.endOf(backup), target, Optional.empty(), (done, total) -> {});
         return Json.mapper().readTree(run("hash", "-o", "json", target).out());
     }

@@ -141,7 +141,8 @@ final class OfflineConsulTest {
     private int backupVersion(Path snapshot, StateHeader end) throws IOException {
         ArchivedStateSummary state = new ArchivedStateSummary(
                 end.applied().index(), end.keyCount(), end.hash().toHex());
-        BackupSource source = new BackupSource(new BackupStart.Snapshot(snapshot), data, state, "test");
+        BackupSource source =
+                new BackupSource(new BackupStart.Snapshot(snapshot), data, state, "test", null, null, null);
         return PreparedBackup.of(new LocalDisk(), source, Instant.EPOCH)
                 .manifest()
                 .formatVersion();

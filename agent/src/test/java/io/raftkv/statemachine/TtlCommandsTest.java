@@ -110,7 +110,7 @@ final class TtlCommandsTest {
     @Test
     void shouldEncodeExpiriesAndSessionsToExactBytes() {
         StoredValue value = new StoredValue(12, Bytes.utf8("v"), KeyExpiry.withSession(58));
-        SessionRecord session = new SessionRecord(10_000, Bytes.utf8("w"), Bytes.utf8("op"), Bytes.EMPTY);
+        SessionRecord session = new SessionRecord(10_000, Bytes.utf8("w"), Bytes.utf8("op"), Bytes.EMPTY, null);
 
         assertThat(hex(value.encode())).isEqualTo("800000000000000c" + "02" + "000000000000003a" + "76");
         assertThat(StoredValue.decode(value.encode())).isEqualTo(value);

@@ -17,10 +17,6 @@ public final class BackupExtractor {
     private final Optional<BackupKey> key;
     private final boolean forDirectStart;
 
-    public BackupExtractor(Disk disk) {
-        this(disk, Optional.empty());
-    }
-
     /**
      * Creates an extractor.
      *

@@ -22,10 +22,4 @@ public record BackupSource(
         String createdBy,
         Lineage lineage,
         Long followsStampMillis,
-        Long currentAtMillis) {
-
-    /** Creates a source whose history is identified only by its log positions. */
-    public BackupSource(BackupStart start, Path walDirectory, ArchivedStateSummary end, String createdBy) {
-        this(start, walDirectory, end, createdBy, null, null, null);
-    }
-}
+        Long currentAtMillis) {}

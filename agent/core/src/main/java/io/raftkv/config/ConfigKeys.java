@@ -170,6 +170,7 @@ final class ConfigKeys {
             "0",
             size(0, TIB),
             "bytes per second for sending snapshots to members; 0 means unlimited");
+    /** A default of 500 ms causes too many leader changes on an overloaded machine. */
     static final ConfigKey<Duration> ELECTION_TIMEOUT = key(
             "raft.election_timeout",
             "1000ms",

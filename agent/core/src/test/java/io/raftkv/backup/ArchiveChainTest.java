@@ -105,8 +105,8 @@ class ArchiveChainTest {
     /** Asserts that the node cannot create an incremental backup for a parent with this epoch and last entry. */
     private void requireNotContinued(long epoch, LogPosition last, long upToIndex, String reason) {
         BackupStart start = new BackupStart.Continuation("b-1", BackupFixture.CLUSTER, epoch, last, 0);
-        BackupSource source =
-                new BackupSource(start, node.dataDirectory(), BackupFixture.stateAt(upToIndex), "node1 test");
+        BackupSource source = new BackupSource(
+                start, node.dataDirectory(), BackupFixture.stateAt(upToIndex), "node1 test", null, null, null);
         assertThatThrownBy(() -> PreparedBackup.of(new LocalDisk(), source, BackupFixture.CREATED))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(reason);

@@ -113,7 +113,10 @@ final class BackupFixture {
                 new BackupStart.Snapshot(dataDirectory.resolve("snapshots/snapshot-" + snapshotIndex)),
                 dataDirectory,
                 stateAt(upToIndex),
-                "node1 test");
+                "node1 test",
+                null,
+                null,
+                null);
     }
 
     /** Returns a fake state summary that is derived from the log index. */
@@ -125,7 +128,8 @@ final class BackupFixture {
     Written writeContinuation(BackupManifest parent, long upToIndex, Path archive) throws IOException {
         BackupStart start = new BackupStart.Continuation(
                 "b-20250109T123045Z", parent.clusterId(), parent.epoch(), parent.last(), 1000 + upToIndex);
-        return write(new BackupSource(start, dataDirectory, stateAt(upToIndex), "node1 test"), archive);
+        return write(
+                new BackupSource(start, dataDirectory, stateAt(upToIndex), "node1 test", null, null, null), archive);
     }
 
     Written write(long snapshotIndex, long upToIndex, Path archive) throws IOException {
@@ -146,18 +150,19 @@ final class BackupFixture {
     }
 
     static void extract(VerifiedBackup backup, Path target) throws IOException {
-        new BackupExtractor(new LocalDisk())
+        new BackupExtractor(new LocalDisk(), Optional.empty())
                 .extract(RestorePoint.endOf(backup), target, Optional.empty(), BackupProgressListener.NONE);
     }
 
     /** Verifies and extracts the archive in one pass, as a restore does. */
     static RestorePoint restore(Path archive, Path target) throws IOException {
-        return new BackupExtractor(new LocalDisk())
+        return new BackupExtractor(new LocalDisk(), Optional.empty())
                 .extract(List.of(archive), RestoreTarget.LATEST, target, Optional.empty(), BackupProgressListener.NONE);
     }
 
     static void extract(RestorePoint point, Path target, Optional<UUID> newClusterId) throws IOException {
-        new BackupExtractor(new LocalDisk()).extract(point, target, newClusterId, BackupProgressListener.NONE);
+        new BackupExtractor(new LocalDisk(), Optional.empty())
+                .extract(point, target, newClusterId, BackupProgressListener.NONE);
     }
 
     /** Returns the SHA-256 digest of every file under the directory, keyed by relative path. */

@@ -53,7 +53,10 @@ class RestoreAsNewClusterTest {
                     new BackupStart.Snapshot(snapshot),
                     data,
                     new ArchivedStateSummary(nodeIncarnation.appliedIndex(), 20, nodeIncarnation.stateHash()),
-                    "test");
+                    "test",
+                    null,
+                    null,
+                    null);
             new BackupWriter(new LocalDisk(), Clock.systemUTC()).write(source, archive, BackupProgressListener.NONE);
         }
         point = RestorePoint.endOf(new BackupVerifier(new LocalDisk()).verify(archive, BackupProgressListener.NONE));
@@ -61,7 +64,8 @@ class RestoreAsNewClusterTest {
 
     private StartingNode restoreNode(Optional<UUID> newClusterId) throws IOException {
         Path data = home.resolve("restored");
-        new BackupExtractor(new LocalDisk()).extract(point, data, newClusterId, BackupProgressListener.NONE);
+        new BackupExtractor(new LocalDisk(), Optional.empty())
+                .extract(point, data, newClusterId, BackupProgressListener.NONE);
         StartingNode node = new StartingNode(data, "dr1").with("raft.bootstrap", "true");
         node.addPeer("http://node1:8000", "node1", clusterId, DOES_NOT_LIST_THIS_NODE);
         node.addPeer("http://node2:8000", "node2", clusterId, DOES_NOT_LIST_THIS_NODE);

@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A manual benchmark of the Raft engine alone, with three members in local processes. Its results determined
- * {@link io.raftkv.raft.EngineOptions#DEFAULT_ELECTION_TIMEOUT}. Run it with
+ * the default of {@code raft.election_timeout}. Run it with
  *
  * <pre>
  * mvn -q -pl agent -am test-compile dependency:build-classpath -Dmdep.outputFile=target/classpath

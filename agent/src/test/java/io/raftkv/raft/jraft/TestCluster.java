@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.it.cluster.FreePorts;
 import io.raftkv.raft.Await;
-import io.raftkv.raft.EngineOptions;
 import io.raftkv.raft.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +28,7 @@ final class TestCluster implements AutoCloseable {
     private final List<TestMember> members = new ArrayList<>();
 
     TestCluster(Path directory) {
-        this(directory, EngineOptions.DEFAULT_ELECTION_TIMEOUT);
+        this(directory, TestMember.DEFAULT_ELECTION_TIMEOUT);
     }
 
     private TestCluster(Path directory, Duration electionTimeout) {
@@ -39,7 +38,7 @@ final class TestCluster implements AutoCloseable {
 
     /** A cluster of {@code size} voters that has a leader. */
     static TestCluster of(int size, Path directory) throws IOException {
-        return of(size, directory, EngineOptions.DEFAULT_ELECTION_TIMEOUT);
+        return of(size, directory, TestMember.DEFAULT_ELECTION_TIMEOUT);
     }
 
     static TestCluster of(int size, Path directory, Duration electionTimeout) throws IOException {

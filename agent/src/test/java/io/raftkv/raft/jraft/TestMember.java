@@ -51,6 +51,8 @@ import java.util.function.UnaryOperator;
 
 /** One member of a {@link TestCluster}. It runs a restartable engine on real files, with simplified start rules. */
 final class TestMember implements EngineListener {
+    static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
+
     static final long FIRST_EPOCH = 1;
     static final long MARGIN_ENTRIES = 10;
     private static final long SEGMENT_BYTES = 16 << 10;
@@ -64,7 +66,7 @@ final class TestMember implements EngineListener {
     private final AtomicReference<Throwable> fatal = new AtomicReference<>();
 
     private Optional<CertificateReloader> tls = Optional.empty();
-    private Duration electionTimeout = EngineOptions.DEFAULT_ELECTION_TIMEOUT;
+    private Duration electionTimeout = DEFAULT_ELECTION_TIMEOUT;
     private UnaryOperator<ReplicatedStateMachine> stateDecorator = UnaryOperator.identity();
     private RebuildableKeySpace state;
     private SnapshotStore snapshots;

@@ -66,7 +66,10 @@ public final class DataDirectoryFixture {
                 new BackupStart.Snapshot(directory.resolve("snapshots/snapshot-" + snapshotIndex)),
                 directory,
                 new ArchivedStateSummary(lastIndex, KEYS, HASH),
-                "node1 test");
+                "node1 test",
+                null,
+                null,
+                null);
     }
 
     private static void snapshot(Path snapshot, UUID cluster, long index, byte[] content) throws IOException {

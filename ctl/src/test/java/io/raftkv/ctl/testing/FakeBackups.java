@@ -79,7 +79,10 @@ final class FakeBackups {
         ArchivedStateSummary end = new ArchivedStateSummary(applied, keyCount, DataDirectoryFixture.HASH);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
-            PreparedBackup.of(new LocalDisk(), new BackupSource(start, directory, end, "node1 test"), Instant.now())
+            PreparedBackup.of(
+                            new LocalDisk(),
+                            new BackupSource(start, directory, end, "node1 test", null, null, null),
+                            Instant.now())
                     .writeTo(bytes, BackupProgressListener.NONE);
         } catch (WalGapException | WalCorruptException | BackupInvalidException e) {
             throw new FakeFailure(ErrorCode.NO_CONTINUATION, e.getMessage(), null);

@@ -48,10 +48,6 @@ public final class HistorySample {
         return values[historyMetric.ordinal()];
     }
 
-    public HistorySample withTime(Instant other) {
-        return new HistorySample(other, values);
-    }
-
     /** Merges this sample with a later sample, keeping this sample's start time. */
     public HistorySample merge(HistorySample later) {
         return of(time, historyMetric -> historyMetric.kind().merge(get(historyMetric), later.get(historyMetric)));

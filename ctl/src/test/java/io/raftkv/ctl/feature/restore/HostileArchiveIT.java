@@ -74,7 +74,10 @@ final class HostileArchiveIT {
                         "honest", before.clusterId(), before.epoch(), before.last(), before.lastStampMillis()),
                 node,
                 DataDirectoryFixture.source(node, 60, 700).end(),
-                "node1 test");
+                "node1 test",
+                null,
+                null,
+                null);
         new BackupWriter(new LocalDisk(), Clock.systemUTC())
                 .write(incrementalSource, incremental, BackupProgressListener.NONE);
         incrementalArchives = new MaliciousArchives(incremental);

@@ -187,7 +187,7 @@ final class TimelineFixture {
             minutes.get(node)
                     .forEach((time, sample) -> sums.merge(
                             HistoryResolution.HOUR.startOf(time),
-                            sample.withTime(HistoryResolution.HOUR.startOf(time)),
+                            HistorySample.of(HistoryResolution.HOUR.startOf(time), sample::get),
                             HistorySample::merge));
             hours.add(new NodeHistory(
                     node, List.copyOf(sums.values()), reported, Optional.empty(), ahead, Optional.empty()));

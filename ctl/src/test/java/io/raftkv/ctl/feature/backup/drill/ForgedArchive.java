@@ -46,7 +46,7 @@ final class ForgedArchive {
         Path snapshot = data.resolve("snapshots/snapshot-" + original.follows().index());
         new BackupWriter(disk, Clock.systemUTC())
                 .write(
-                        new BackupSource(new BackupStart.Snapshot(snapshot), log, claimed, "forger"),
+                        new BackupSource(new BackupStart.Snapshot(snapshot), log, claimed, "forger", null, null, null),
                         target,
                         (done, total) -> {});
     }
