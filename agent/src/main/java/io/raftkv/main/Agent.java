@@ -72,11 +72,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Wires together, starts and stops the agent's components. {@link #start} shows the complete startup sequence. */
-record Agent(PortCertificateMonitor certificates, HttpClient client, PreparedNode prepared, RunningNode node, HttpServer http, HistoryRecorder historyRecorder) {
+record Agent(
+        PortCertificateMonitor certificates,
+        HttpClient client,
+        PreparedNode prepared,
+        RunningNode node,
+        HttpServer http,
+        HistoryRecorder historyRecorder) {
     private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
-    private static final int ROCKS_BACKGROUND_JOBS = 2;
-
-
 
     /**
      * Starts the agent and returns once it serves requests.
@@ -266,8 +269,7 @@ record Agent(PortCertificateMonitor certificates, HttpClient client, PreparedNod
     private static RebuildableKeySpace state(AgentConfig config, Disk disk, PreparedNode prepared)
             throws StartRefusedException, IOException {
         MemoryBudget budget = MemoryBudget.of(config, Runtime.getRuntime().maxMemory());
-        RocksOptions options =
-                new RocksOptions(budget.blockCacheBytes(), budget.memtableBytes(), ROCKS_BACKGROUND_JOBS, true);
+        RocksOptions options = new RocksOptions(budget.blockCacheBytes(), budget.memtableBytes(), true);
         return prepared.openState(disk, config.storage().dataDir().resolve("state"), options);
     }
 
@@ -364,7 +366,7 @@ record Agent(PortCertificateMonitor certificates, HttpClient client, PreparedNod
         }
 
         @Override
-        public void proposed(int commands, long bytes, long oldestWaitNanos) {
+        public void proposed(int commands, long oldestWaitNanos) {
             metrics.wal().proposed(commands, oldestWaitNanos);
         }
 
@@ -414,7 +416,6 @@ record Agent(PortCertificateMonitor certificates, HttpClient client, PreparedNod
 
     /** Forwards WAL events to the metrics and the WAL statistics. */
     record MetricsWalListener(WalCounters stats, WalMetrics metrics) implements WalListener {
-
 
         @Override
         public void appended(int entries, long bytes, long fsyncNanos) {

@@ -8,17 +8,13 @@ import java.util.function.IntConsumer;
 /** Logs a final line with the reason and halts the process. */
 final class FatalExit {
     /** If log output is blocked for this long, the process halts without the line. */
-    private static final long LOG_TIMEOUT_MILLIS = 1_000;
+    static final long LOG_TIMEOUT_MILLIS = 1_000;
 
     private FatalExit() {}
 
     /** @param logReason writes the line */
     static void logAndHalt(Runnable logReason, AgentExitCode exitCode) {
-        logAndHalt(logReason, exitCode, Runtime.getRuntime()::halt);
-    }
-
-    static void logAndHalt(Runnable logReason, AgentExitCode exitCode, IntConsumer halt) {
-        logAndHalt(logReason, LOG_TIMEOUT_MILLIS, exitCode, halt);
+        logAndHalt(logReason, LOG_TIMEOUT_MILLIS, exitCode, Runtime.getRuntime()::halt);
     }
 
     static void logAndHalt(Runnable logReason, long timeoutMillis, AgentExitCode exitCode, IntConsumer halt) {

@@ -360,13 +360,10 @@ public final class Proposer implements AutoCloseable {
     private void propose(Batch taken, long stampMillis) {
         List<PendingCommand> batch = taken.commands();
         List<Command> commands = new ArrayList<>(batch.size());
-        long bytes = 0;
         for (PendingCommand pendingCommand : batch) {
             commands.add(pendingCommand.command());
-            bytes += pendingCommand.bytes();
         }
-        listener.proposed(
-                batch.size(), bytes, clockNanos.getAsLong() - batch.get(0).sinceNanos());
+        listener.proposed(batch.size(), clockNanos.getAsLong() - batch.get(0).sinceNanos());
         CompletableFuture<ProposalResult> applied;
         try {
             ClockReading clock = CommandGroup.needClock(commands) ? serviceClock.get() : null;

@@ -9,5 +9,5 @@ public interface ProposerListener {
      *
      * @param oldestWaitNanos the time that the batch's first command waited
      */
-    default void proposed(int commands, long bytes, long oldestWaitNanos) {}
+    default void proposed(int commands, long oldestWaitNanos) {}
 }

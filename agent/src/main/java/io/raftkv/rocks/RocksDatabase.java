@@ -48,6 +48,9 @@ final class RocksDatabase implements AutoCloseable {
     /** A table is compacted if half of this many consecutive entries are tombstones, which slow down every scan. */
     private static final int TOMBSTONE_WINDOW = 8192;
 
+    /** The number of flush and compaction threads. Two are needed, because a flush must not wait for a compaction. */
+    private static final int BACKGROUND_JOBS = 2;
+
     static {
         RocksDB.loadLibrary();
     }
@@ -169,7 +172,7 @@ final class RocksDatabase implements AutoCloseable {
                 .setAtomicFlush(true)
                 .setAvoidFlushDuringShutdown(true)
                 .setDbWriteBufferSize(options.memtableBytes())
-                .setMaxBackgroundJobs(options.backgroundJobs())
+                .setMaxBackgroundJobs(BACKGROUND_JOBS)
                 // By default, each open starts up to 15 threads. That costs more than reading the footers, which are in
                 // the page cache after the snapshot was copied or hashed.
                 .setMaxFileOpeningThreads(1)

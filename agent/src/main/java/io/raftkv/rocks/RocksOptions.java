@@ -7,26 +7,24 @@ import io.raftkv.util.Check;
  *
  * @param blockCacheBytes the cache size for decompressed blocks, indexes and filters
  * @param memtableBytes the total memtable size for all column families
- * @param backgroundJobs the number of flush and compaction threads
  * @param scansCached whether scans populate the block cache
  */
-public record RocksOptions(long blockCacheBytes, long memtableBytes, int backgroundJobs, boolean scansCached) {
+public record RocksOptions(long blockCacheBytes, long memtableBytes, boolean scansCached) {
     private static final long MIN_BYTES = 1 << 20;
 
     public RocksOptions {
         Check.argument(blockCacheBytes >= MIN_BYTES, "block cache below 1 MiB: %s", blockCacheBytes);
         Check.argument(memtableBytes >= MIN_BYTES, "memtables below 1 MiB: %s", memtableBytes);
-        Check.argument(backgroundJobs >= 2, "a flush must not wait for a compaction, so at least 2 jobs");
     }
 
     /** Assigns two thirds of {@code budgetBytes} to the block cache and one third to memtables. */
     public static RocksOptions ofBudget(long budgetBytes) {
         long memtableBytes = Math.max(MIN_BYTES, budgetBytes / 3);
-        return new RocksOptions(Math.max(MIN_BYTES, budgetBytes - memtableBytes), memtableBytes, 2, true);
+        return new RocksOptions(Math.max(MIN_BYTES, budgetBytes - memtableBytes), memtableBytes, true);
     }
 
     /** Returns a copy suited to callers that read everything once. */
     public RocksOptions withoutCachedScans() {
-        return new RocksOptions(blockCacheBytes, memtableBytes, backgroundJobs, false);
+        return new RocksOptions(blockCacheBytes, memtableBytes, false);
     }
 }

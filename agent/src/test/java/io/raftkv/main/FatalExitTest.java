@@ -45,7 +45,11 @@ final class FatalExitTest {
 
     @Test
     void shouldHaltAfterLoggingExitReason() {
-        FatalExit.logAndHalt(() -> events.add("line"), AgentExitCode.FATAL, code -> events.add("exit " + code));
+        FatalExit.logAndHalt(
+                () -> events.add("line"),
+                FatalExit.LOG_TIMEOUT_MILLIS,
+                AgentExitCode.FATAL,
+                code -> events.add("exit " + code));
 
         assertThat(events).containsExactly("line", "exit 70");
     }
@@ -60,6 +64,7 @@ final class FatalExitTest {
                         LockSupport.parkNanos(50_000_000); // exposes a halt that does not wait
                         events.add("line");
                     },
+                    FatalExit.LOG_TIMEOUT_MILLIS,
                     AgentExitCode.FATAL,
                     code -> events.add("exit " + code));
         } finally {
@@ -80,6 +85,7 @@ final class FatalExitTest {
                         Thread.currentThread().interrupt();
                     }
                 },
+                FatalExit.LOG_TIMEOUT_MILLIS,
                 AgentExitCode.FATAL,
                 code -> events.add("exit " + code));
 

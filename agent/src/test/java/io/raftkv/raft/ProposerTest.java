@@ -77,7 +77,8 @@ final class ProposerTest {
     void shouldEndBatchAtCommandThatMayLoadMuchStoredData() {
         proposer = onDemand(4, System::nanoTime);
         for (StepType type : List.of(StepType.SET, StepType.GET_PREFIX, StepType.GET, StepType.DELETE_PREFIX)) {
-            proposer.submit(new Command.Transaction(List.of(new TransactionStep(type, Bytes.utf8("a")))));
+            proposer.submit(new Command.Transaction(List.of(
+                    new TransactionStep(type, Bytes.utf8("a"), Bytes.EMPTY, 0, 0, TransactionStep.NO_SESSION))));
         }
         submit(4);
 

@@ -53,8 +53,9 @@ final class HistoryCommandsTest {
         return Stream.of(
                 write(new Mutation.Put(A, B), new Mutation.Delete(B), new Mutation.Put(Bytes.utf8("new"), B)),
                 new Command.Write(KeyNamespace.SYSTEM, List.of(), List.of(new Mutation.Put(A, B))),
-                new Command.Transaction(
-                        List.of(new TransactionStep(StepType.SET, A), new TransactionStep(StepType.GET_PREFIX, B))),
+                new Command.Transaction(List.of(
+                        new TransactionStep(StepType.SET, A, Bytes.EMPTY, 0, 0, TransactionStep.NO_SESSION),
+                        new TransactionStep(StepType.GET_PREFIX, B, Bytes.EMPTY, 0, 0, TransactionStep.NO_SESSION))),
                 Command.RangeTransaction.of(new RangeOperation.Delete(KeyRange.only(B), false, false)),
                 new Command.Expire(List.of(new Condition.RevisionIs(EXPIRING, 4))),
                 new Command.EndSession(SESSION, 0));
@@ -73,7 +74,8 @@ final class HistoryCommandsTest {
     @Test
     void shouldNotBatchACommandWhoseKeysAreUnknown() {
         assertThat(List.<Command>of(
-                        new Command.Transaction(List.of(new TransactionStep(StepType.DELETE_PREFIX, A))),
+                        new Command.Transaction(List.of(new TransactionStep(
+                                StepType.DELETE_PREFIX, A, Bytes.EMPTY, 0, 0, TransactionStep.NO_SESSION))),
                         Command.RangeTransaction.of(new RangeOperation.Delete(KeyRange.prefix(A), false, false)),
                         new Command.EndSession(SESSION + 1, 0)))
                 .allMatch(command -> new HistoryGrowth(state).of(command) > HistoryGrowth.BATCH_BYTES_MAX);

@@ -17,10 +17,6 @@ public record TransactionStep(StepType type, Bytes key, Bytes value, long flags,
         Check.argument(type.coversPrefix() || !key.isEmpty(), "a key must not be empty");
     }
 
-    public TransactionStep(StepType type, Bytes key) {
-        this(type, key, Bytes.EMPTY, 0, 0, NO_SESSION);
-    }
-
     public TransactionStep withoutSession() {
         return new TransactionStep(type, key, value, flags, revision, NO_SESSION);
     }

@@ -79,7 +79,8 @@ final class HistoryBatchLimitTest {
         return Stream.of(
                 HistoryBatchLimitTest::delete,
                 key -> write(new Mutation.Put(key, Bytes.EMPTY)),
-                key -> new Command.Transaction(List.of(new TransactionStep(StepType.DELETE, key))),
+                key -> new Command.Transaction(List.of(
+                        new TransactionStep(StepType.DELETE, key, Bytes.EMPTY, 0, 0, TransactionStep.NO_SESSION))),
                 key -> Command.RangeTransaction.of(new RangeOperation.Delete(KeyRange.only(key), false, true)));
     }
 

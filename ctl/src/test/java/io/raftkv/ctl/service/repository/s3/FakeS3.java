@@ -1,13 +1,12 @@
 package io.raftkv.ctl.service.repository.s3;
 
-import io.raftkv.util.Sha256;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsServer;
 import io.raftkv.ctl.base.context.RepositoryAddress;
 import io.raftkv.ctl.service.repository.storage.LocalArchiveCache;
 import io.raftkv.ctl.service.repository.storage.RepositoryStorage;
-import io.raftkv.snapshot.FileHasher;
+import io.raftkv.util.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
