@@ -100,8 +100,7 @@ public final class AgentAuditLog {
         if (exchange.trace().overwrites() > 0) {
             count(exchange, overwrites, 0, exchange.trace().overwrites());
         }
-        if (!AuditedRoutes.isAudited(exchange.route(), status)
-                && !exchange.trace().hasUpgradedFormats()) {
+        if (!AuditedRoutes.isAudited(exchange.route(), status)) {
             return Optional.empty();
         }
         if (status < 400) {
@@ -286,13 +285,10 @@ public final class AgentAuditLog {
 
         private AuditTarget() {}
 
-        /**
-         * @return {@code null} if the request names no target, and for key requests unless they raised the format
-         *     versions
-         */
+        /** @return {@code null} if the request names no target, and for key requests */
         static Map<String, String> of(Exchange exchange) {
             if (exchange.route().isData()) {
-                return exchange.trace().hasUpgradedFormats() ? Map.of("first_use", "ttl or sessions") : null;
+                return null;
             }
             Optional<String> name = Optional.ofNullable(exchange.parameters()).flatMap(query -> query.text("name"));
             return name.map(text -> Map.of("name", truncate(text))).orElseGet(() -> of(exchange.body()));

@@ -43,7 +43,7 @@ final class ForwardBatcher {
                 && sizeBytes(forward) <= REQUEST_BYTES_MAX;
     }
 
-    /** Stops accepting requests for a minute. Called when the leader rejects a batch, as older versions do. */
+    /** Stops accepting requests for a minute. Called when the leader rejects a batch. */
     void suspend() {
         resumesNanos = System.nanoTime() + SUSPENSION.toNanos();
     }

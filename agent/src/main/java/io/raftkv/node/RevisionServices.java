@@ -42,19 +42,4 @@ public record RevisionServices(
     public CompletableFuture<?> enableNesting() {
         return adminWriter.apply(Command.RangeTransaction.ENABLE_NESTING);
     }
-
-    public Nesting nesting() {
-        return new Nesting();
-    }
-
-    /** A nested transaction needs no activation, because the state machine creates its record. */
-    public record Nesting() {
-        public Optional<ApiException> rejection() {
-            return Optional.empty();
-        }
-
-        public CompletableFuture<Boolean> enable(String caller) {
-            return CompletableFuture.completedFuture(false);
-        }
-    }
 }

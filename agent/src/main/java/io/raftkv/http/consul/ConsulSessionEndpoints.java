@@ -48,7 +48,7 @@ record ConsulSessionEndpoints(
         if (exchange.tryMarkSubmitted()) {
             exchange.respondWhen(
                     sessions.open(
-                            exchange.caller(), request.ttl(), request.name(), request.options(), exchange.trace()),
+                            exchange.caller(), request.ttl(), request.name(), request.options()),
                     session -> exchange.respondJson(200, Map.of("ID", uuids.format(session.id()))));
         }
     }

@@ -100,7 +100,7 @@ public final class AuthorizingKvService {
         if (!Mutation.anyTimed(mutations)) {
             return kv.write(conditions, mutations, trace);
         }
-        return sessions.admit(caller, mutations, trace)
+        return sessions.admit(caller, mutations)
                 .thenCompose(admitted -> kv.write(conditions, mutations, trace))
                 .thenApply(result -> {
                     if (result instanceof CommandResult.SessionGone gone) {

@@ -47,7 +47,7 @@ public final class SessionEndpoints {
         String name = name(exchange.parameters().bytes("name").orElse(Bytes.EMPTY));
         if (exchange.tryMarkSubmitted()) {
             exchange.respondWhen(
-                    sessions.open(exchange.caller(), ttl, name, exchange.trace()),
+                    sessions.open(exchange.caller(), ttl, name),
                     session -> exchange.respondJson(201, briefResponse(session)));
         }
     }

@@ -66,8 +66,7 @@ public final class TokenEndpoints {
 
     /**
      * Requires authentication to be enabled. Otherwise, any client could create a token in an unsecured cluster and
-     * keep it after the cluster is secured. Revoking a token is exempt: it leaves nothing behind and enables a
-     * downgrade to a version without tokens.
+     * keep it after the cluster is secured. Revoking a token is exempt: it leaves nothing behind.
      */
     private static void requireAccessControl(Exchange exchange) {
         if (exchange.caller().kind() == CallerKind.NONE) {

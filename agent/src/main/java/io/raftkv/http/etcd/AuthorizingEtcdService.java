@@ -131,20 +131,6 @@ final class AuthorizingEtcdService {
             Exchange exchange, Command.RangeTransaction transaction, StorageOperation kind) {
         require(exchange.caller(), transaction);
         trackIfForwarded(exchange);
-        if (transaction.nesting() == 0) {
-            return proposeWithLeases(exchange, transaction, kind);
-        }
-        // An older leader would reject the request without saying why.
-        services.nesting().rejection().ifPresent(tooOld -> {
-            throw tooOld;
-        });
-        return services.nesting()
-                .enable(exchange.caller().name())
-                .thenCompose(first -> proposeWithLeases(exchange, transaction, kind));
-    }
-
-    private CompletableFuture<CommandResult.Branched> proposeWithLeases(
-            Exchange exchange, Command.RangeTransaction transaction, StorageOperation kind) {
         Set<Long> leases = new HashSet<>();
         for (RangeOperation operation : transaction.operations()) {
             if (operation instanceof RangeOperation.Put put && put.session() != 0) {

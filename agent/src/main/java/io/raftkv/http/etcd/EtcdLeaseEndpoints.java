@@ -42,7 +42,7 @@ record EtcdLeaseEndpoints(SessionService sessions, AuthorizingEtcdService keys, 
         long seconds = Math.max(TTL_SECONDS_MIN, request.getTTL());
         if (exchange.tryMarkSubmitted()) {
             exchange.respondWhen(
-                    sessions.open(exchange.caller(), Duration.ofSeconds(seconds), "etcd lease", exchange.trace()),
+                    sessions.open(exchange.caller(), Duration.ofSeconds(seconds), "etcd lease"),
                     session -> EtcdResponses.respond(exchange, lease(session.id(), seconds)));
         }
     }

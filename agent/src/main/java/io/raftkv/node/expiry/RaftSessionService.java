@@ -86,7 +86,7 @@ public final class RaftSessionService implements SessionService {
 
     @Override
     public CompletableFuture<ActiveSession> open(
-            Caller caller, Duration ttl, String name, SessionOptions options, RequestTrace trace) {
+            Caller caller, Duration ttl, String name, SessionOptions options) {
         String by = SessionService.ownerName(caller);
         Command open = new Command.OpenSession(ttl.toMillis(), Bytes.utf8(name), Bytes.utf8(by), options);
         return unlessRejected(
@@ -202,7 +202,7 @@ public final class RaftSessionService implements SessionService {
 
     /** Checks session ownership, which never changes. The state machine checks whether the session is still alive. */
     @Override
-    public CompletableFuture<?> admit(Caller caller, List<Mutation> mutations, RequestTrace trace) {
+    public CompletableFuture<?> admit(Caller caller, List<Mutation> mutations) {
         Set<Long> ids = new HashSet<>();
         for (Mutation mutation : mutations) {
             if (mutation instanceof Mutation.Put put && put.expiry() instanceof ExpiryPolicy.Session session) {

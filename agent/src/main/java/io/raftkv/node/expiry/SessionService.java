@@ -22,13 +22,13 @@ import java.util.concurrent.CompletableFuture;
  * secured cluster.
  */
 public interface SessionService {
-    default CompletableFuture<ActiveSession> open(Caller caller, Duration ttl, String name, RequestTrace trace) {
-        return open(caller, ttl, name, null, trace);
+    default CompletableFuture<ActiveSession> open(Caller caller, Duration ttl, String name) {
+        return open(caller, ttl, name, null);
     }
 
     /** @param options may be given only once the Consul API is enabled */
     CompletableFuture<ActiveSession> open(
-            Caller caller, Duration ttl, String name, SessionOptions options, RequestTrace trace);
+            Caller caller, Duration ttl, String name, SessionOptions options);
 
     /** Returns those of the sessions that are active and that the caller may use for locks. */
     CompletableFuture<Set<Long>> usable(Caller caller, Set<Long> ids);
@@ -46,7 +46,7 @@ public interface SessionService {
     CompletableFuture<List<ActiveSession>> list(Caller caller, long after, int limit);
 
     /** Completes when the mutations, some of which have a TTL or session, may be proposed for the caller. */
-    CompletableFuture<?> admit(Caller caller, List<Mutation> mutations, RequestTrace trace);
+    CompletableFuture<?> admit(Caller caller, List<Mutation> mutations);
 
     /** Returns the time until a key with the given deadline expires. */
     long millisUntil(long deadline);

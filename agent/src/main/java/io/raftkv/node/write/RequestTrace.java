@@ -12,7 +12,6 @@ public final class RequestTrace implements ProposalTimingListener {
 
     private final long[] nanos = new long[RequestPhase.values().length];
     private boolean cacheHit;
-    private boolean formatsUpgraded;
     private long deletedKeys;
     private long overwrites;
 
@@ -47,15 +46,6 @@ public final class RequestTrace implements ProposalTimingListener {
 
     public boolean isCacheHit() {
         return cacheHit;
-    }
-
-    /** Marks the request as the cluster's first to use a TTL or a session. */
-    public void markFormatsUpgraded() {
-        formatsUpgraded = true;
-    }
-
-    public boolean hasUpgradedFormats() {
-        return formatsUpgraded;
     }
 
     /** Counts existing keys that the request deleted, for the audit log. */

@@ -291,7 +291,7 @@ final class ExpirySchedulerTest {
     /** Opens a session with a TTL in seconds, and returns its ID. */
     private long openSession(int seconds) {
         return node.service
-                .open(ADMIN, ofSeconds(seconds), "", new RequestTrace())
+                .open(ADMIN, ofSeconds(seconds), "")
                 .join()
                 .id();
     }

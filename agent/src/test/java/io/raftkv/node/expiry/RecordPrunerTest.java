@@ -102,7 +102,7 @@ final class RecordPrunerTest {
     private long openSession(Duration ttl) {
         SessionOptions options = new SessionOptions(true, Duration.ofSeconds(15).toNanos(), Bytes.EMPTY, Bytes.EMPTY);
         return node.service
-                .open(Caller.TOLERATED, ttl, "", options, new RequestTrace())
+                .open(Caller.TOLERATED, ttl, "", options)
                 .join()
                 .id();
     }
