@@ -1,6 +1,5 @@
 package io.raftkv.node;
 
-import io.raftkv.api.ApiException;
 import io.raftkv.command.Command;
 import io.raftkv.command.StateHeader;
 import io.raftkv.node.expiry.SessionService;

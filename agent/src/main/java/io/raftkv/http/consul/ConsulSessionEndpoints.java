@@ -47,8 +47,7 @@ record ConsulSessionEndpoints(
                         .anyMatch(member -> member.id().equals(id)));
         if (exchange.tryMarkSubmitted()) {
             exchange.respondWhen(
-                    sessions.open(
-                            exchange.caller(), request.ttl(), request.name(), request.options()),
+                    sessions.open(exchange.caller(), request.ttl(), request.name(), request.options()),
                     session -> exchange.respondJson(200, Map.of("ID", uuids.format(session.id()))));
         }
     }

@@ -13,7 +13,6 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.SessionOptions;
 import io.raftkv.limit.LimitLog;
-import io.raftkv.node.write.RequestTrace;
 import io.raftkv.statemachine.ExpiryKind;
 import io.raftkv.statemachine.KeyExpiry;
 import io.raftkv.statemachine.KeySpaceReader;
@@ -85,8 +84,7 @@ public final class RaftSessionService implements SessionService {
     }
 
     @Override
-    public CompletableFuture<ActiveSession> open(
-            Caller caller, Duration ttl, String name, SessionOptions options) {
+    public CompletableFuture<ActiveSession> open(Caller caller, Duration ttl, String name, SessionOptions options) {
         String by = SessionService.ownerName(caller);
         Command open = new Command.OpenSession(ttl.toMillis(), Bytes.utf8(name), Bytes.utf8(by), options);
         return unlessRejected(

@@ -7,7 +7,6 @@ import io.raftkv.auth.Caller;
 import io.raftkv.auth.CallerKind;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.SessionOptions;
-import io.raftkv.node.write.RequestTrace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -27,8 +26,7 @@ public interface SessionService {
     }
 
     /** @param options may be given only once the Consul API is enabled */
-    CompletableFuture<ActiveSession> open(
-            Caller caller, Duration ttl, String name, SessionOptions options);
+    CompletableFuture<ActiveSession> open(Caller caller, Duration ttl, String name, SessionOptions options);
 
     /** Returns those of the sessions that are active and that the caller may use for locks. */
     CompletableFuture<Set<Long>> usable(Caller caller, Set<Long> ids);

@@ -16,7 +16,6 @@ import io.raftkv.command.Command;
 import io.raftkv.command.ExpiryPolicy;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
-import io.raftkv.node.write.RequestTrace;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -290,10 +289,7 @@ final class ExpirySchedulerTest {
 
     /** Opens a session with a TTL in seconds, and returns its ID. */
     private long openSession(int seconds) {
-        return node.service
-                .open(ADMIN, ofSeconds(seconds), "")
-                .join()
-                .id();
+        return node.service.open(ADMIN, ofSeconds(seconds), "").join().id();
     }
 
     private boolean tryRenew(long id) {

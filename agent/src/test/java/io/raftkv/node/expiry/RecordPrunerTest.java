@@ -12,7 +12,6 @@ import io.raftkv.command.Mutation;
 import io.raftkv.command.SessionOptions;
 import io.raftkv.command.StepType;
 import io.raftkv.command.TransactionStep;
-import io.raftkv.node.write.RequestTrace;
 import io.raftkv.statemachine.ConsulRecord;
 import io.raftkv.statemachine.LockDelays;
 import io.raftkv.statemachine.Tombstones;
@@ -101,10 +100,7 @@ final class RecordPrunerTest {
 
     private long openSession(Duration ttl) {
         SessionOptions options = new SessionOptions(true, Duration.ofSeconds(15).toNanos(), Bytes.EMPTY, Bytes.EMPTY);
-        return node.service
-                .open(Caller.TOLERATED, ttl, "", options)
-                .join()
-                .id();
+        return node.service.open(Caller.TOLERATED, ttl, "", options).join().id();
     }
 
     private boolean tryLock(long session) {

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.raftkv.api.ApiError;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Json;
 import io.raftkv.api.RequestEffect;
 import io.raftkv.api.cluster.InitStatus;
@@ -331,18 +330,6 @@ public final class RequestSender {
         return endpoint + server + " (HTTP status " + status + ")";
     }
 
-    /** Describes an agent that is waiting to start. The cause has the details, and is wrapped to prevent retries. */
-    private static CtlException startupError(HealthResponse health) {
-        String message = health.nodeId() + " is " + health.status() + ": " + String.join("; ", health.reasons());
-        Map<String, String> details = health.problems().stream()
-                .map(HealthProblem::details)
-                .filter(each -> each.containsKey(HealthProblem.NEEDS_REBUILD))
-                .findFirst()
-                .orElse(Map.of());
-        return new CtlException(
-                ExitCode.FAILURE, message, null, new AgentException(ErrorCode.NOT_READY, message, details));
-    }
-
     private static CtlException error(Endpoint endpoint, HttpCall call, HttpReply reply) {
         int status = reply.status();
         boolean tagged = reply.clusterTag().isPresent();
@@ -360,7 +347,7 @@ public final class RequestSender {
         Optional<HealthResponse> waiting =
                 parse(reply, HealthResponse.class).filter(body -> body.nodeId() != null && body.reasons() != null);
         if (waiting.isPresent()) {
-            return startupError(waiting.get());
+            return new AgentStartingException(waiting.get());
         }
         if (status == 413) {
             return new AgentException(

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.base.client;
 
 import io.raftkv.api.RequestEffect;
+import io.raftkv.ctl.base.output.HeapLimit;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -65,8 +66,7 @@ class TransportException extends IOException {
                 RequestEffect.UNKNOWN,
                 false,
                 "the response from " + endpoint + " exceeds the limit of " + (limitBytes >> 20) + " MiB",
-                "check --endpoints and --context; if the cluster has such large values, raise the limit,"
-                        + " which is a quarter of the Java heap: JAVA_OPTS=-Xmx2g",
+                "check --endpoints and --context; if the cluster has such large values, " + HeapLimit.REMEDY,
                 null);
     }
 

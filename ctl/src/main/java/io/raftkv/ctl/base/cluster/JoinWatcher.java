@@ -3,6 +3,7 @@ package io.raftkv.ctl.base.cluster;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.AgentStartingException;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
@@ -52,14 +53,11 @@ public record JoinWatcher(String node, Timeouts timeouts, Runnable healthCheck) 
     }
 
     private Optional<String> waitReason() {
-        String prefix = node + " is joining: ";
         try {
             healthCheck.run();
             return Optional.empty();
         } catch (CtlException e) {
-            return Optional.of(e.getMessage())
-                    .filter(message -> message.startsWith(prefix))
-                    .map(message -> message.substring(prefix.length()));
+            return e instanceof AgentStartingException starting ? starting.joinObstacle(node) : Optional.empty();
         }
     }
 }

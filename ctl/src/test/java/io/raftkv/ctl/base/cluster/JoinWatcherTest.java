@@ -3,8 +3,8 @@ package io.raftkv.ctl.base.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.api.node.HealthResponse;
+import io.raftkv.ctl.base.client.AgentStartingException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ final class JoinWatcherTest {
     void shouldShowTheAgentsReasonAndFailWithIt() {
         String reason = "trying to join through [http://node1:8080]; last problem: no route to host";
         JoinWatcher watcher = new JoinWatcher("node3", Timeouts.of(Optional.of(Duration.ZERO)), () -> {
-            throw new CtlException(ExitCode.FAILURE, "node3 is joining: " + reason);
+            throw new AgentStartingException(new HealthResponse("joining", "node3", List.of(reason), null, List.of()));
         });
         CompletableFuture<Void> start = new CompletableFuture<Void>().completeOnTimeout(null, 20, TimeUnit.SECONDS);
         List<String> notes = new ArrayList<>();

@@ -153,8 +153,8 @@ public final class BackupScheduleCommand extends GroupCommand {
                 removed.addAll(ScheduleFileWriter.remove(new LocalDisk(), directory, names));
                 if (schedule.notifiesSystemd()) {
                     BackupScheduleInstallCommand.systemctl(invocation, "daemon-reload");
-                    for (BackupSchedule each :
-                            installed) { // otherwise, a new schedule would immediately run to catch up
+                    // Otherwise, a new schedule would immediately run to catch up.
+                    for (BackupSchedule each : installed) {
                         Files.deleteIfExists(TIMER_STAMP_DIRECTORY.resolve("stamp-" + each.timer()));
                     }
                 }

@@ -241,41 +241,51 @@ final class BackupScheduleInstallCommand extends SetupCommand {
             }
             ScheduleFileWriter.remove(new LocalDisk(), directory, obsoleteFiles);
             if (schedule.notifiesSystemd() && !done) {
-                systemctl(invocation, "daemon-reload");
-                if (continuous) {
-                    systemctl(invocation, "try-restart", name); // applies new options to a running service
-                }
-                units.forEach(unit -> systemctl(invocation, "enable", "--now", unit));
+                activate(invocation, name, units);
             }
             if (releasesLog && schedule.isForThisMachine()) {
                 BackupReleaseCommand.releaseForSchedule(
                         invocation, schedule.repository().location(invocation), cluster);
             }
-            if (schedule.isForThisMachine()) {
-                schedule.otherSchedulerCommand("remove", owner)
-                        .ifPresent(command ->
-                                invocation.warn("there is another schedule for the same repository, so each backup runs"
-                                        + " twice; to remove the other schedule: " + command));
-            }
+
             CommandReport report = CommandReport.of(
                             "BackupScheduleInstalled",
                             new Installed(planned.get(0).name(), written, when))
                     .names(written);
             written.forEach(file -> report.line(done ? "kept " : "wrote ", file));
             invocation.print(report);
-            access.own()
-                    .ifPresent(token -> invocation.info("the schedule uses the token " + token.name()
-                            + ", with the backup role, from " + token.file()));
-            access.warning().ifPresent(invocation::warn);
-            if (!ScheduleToken.isUsedByAll(schedule.installed(), owner, access.own())) {
-                invocation.warn("the drill schedule still uses its previous token; to update it, run this command"
-                        + " again with --drill");
-            }
+            adviseOnInstalled(invocation, owner, access);
             boolean unused = schedule.isForThisMachine()
                     && before.isPresent()
                     && ScheduleToken.installed(schedule.installed(), owner).isEmpty();
             return unused && !before.get().revoke(invocation, cluster) ? ExitCode.PARTIAL : ExitCode.OK;
         });
+    }
+
+    private void activate(Invocation invocation, String service, List<String> units) {
+        systemctl(invocation, "daemon-reload");
+        if (continuous) {
+            systemctl(invocation, "try-restart", service); // applies new options to a running service
+        }
+        units.forEach(unit -> systemctl(invocation, "enable", "--now", unit));
+    }
+
+    private void adviseOnInstalled(Invocation invocation, RepositoryIdentity owner, ScheduleCredentials access)
+            throws IOException {
+        if (schedule.isForThisMachine()) {
+            schedule.otherSchedulerCommand("remove", owner)
+                    .ifPresent(command ->
+                            invocation.warn("there is another schedule for the same repository, so each backup runs"
+                                    + " twice; to remove the other schedule: " + command));
+        }
+        access.own()
+                .ifPresent(token -> invocation.info("the schedule uses the token " + token.name()
+                        + ", with the backup role, from " + token.file()));
+        access.warning().ifPresent(invocation::warn);
+        if (!ScheduleToken.isUsedByAll(schedule.installed(), owner, access.own())) {
+            invocation.warn("the drill schedule still uses its previous token; to update it, run this command"
+                    + " again with --drill");
+        }
     }
 
     /** Returns whether systemd has loaded the unit's current file, and has enabled and started the unit. */

@@ -32,6 +32,9 @@ final class CsvRecordReader implements ImportRecordReader {
     /** Spreadsheets separate cells with any of these characters, and some programs add a space. */
     private static final Pattern SEPARATOR = Pattern.compile("[,;\t] ?");
 
+    /** The parser would keep the quotation marks of such a cell as data. */
+    private static final Pattern SPACE_BEFORE_QUOTE = Pattern.compile(" +\"");
+
     private static final int FIRST_CELL_LENGTH_MAX = 64;
 
     private final String name;
@@ -108,6 +111,10 @@ final class CsvRecordReader implements ImportRecordReader {
                     "%s cells, but the header has %s; quote any cell that contains a separator",
                     row.size(),
                     header.size());
+            Check.argument(
+                    row.stream()
+                            .noneMatch(cell -> SPACE_BEFORE_QUOTE.matcher(cell).lookingAt()),
+                    "a space precedes a quotation mark; remove the space, or use JSON if both are data");
             KeyRecord item = KeyRecord.of(
                     cell(row, "key"),
                     cell(row, "key_encoding"),

@@ -242,6 +242,7 @@ final class ImportedFileTest {
             \\nkey,value\\na,"1\\n2"\\n\\nb,"3\\n4 | stdin:6: not CSV: Missing closing quote
             key,value\\r\\na,"1"2\\r\\n            | stdin:2: not CSV: Unexpected character
             key,value\\n\\n"a\\n",1,2\\n           | stdin:3: 3 cells
+            key,value\\na, "1"\\n                 | stdin:2: a space precedes
             """)
     void shouldNameTheLineOfInvalidCsv(String text, String problem) {
         CtlRun run = runWithStdin(text.translateEscapes(), "kv", "import");
