@@ -4,6 +4,7 @@ import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.LearnedClusterIds;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,7 +29,8 @@ record ClusterProtection(Optional<String> requiredName, List<String> notes) {
 
     static ClusterProtection of(Invocation invocation) {
         Context context = invocation.context();
-        List<Context> stored = storedContexts(invocation);
+        List<Context> stored =
+                BestEffort.get(() -> invocation.contextStore().contexts()).orElse(List.of());
         List<String> notes = new ArrayList<>();
         Optional<String> override = invocation.globalOptions().endpointsOverride(invocation.environment());
         Optional<Context> own = stored.stream()
@@ -57,14 +59,6 @@ record ClusterProtection(Optional<String> requiredName, List<String> notes) {
         }
         notes.add("PROTECTED: " + fact);
         return new ClusterProtection(Optional.of(protecting.get(0)), notes);
-    }
-
-    private static List<Context> storedContexts(Invocation invocation) {
-        try {
-            return invocation.contextStore().contexts();
-        } catch (CtlException noContextFile) {
-            return List.of();
-        }
     }
 
     /** Returns the names of the protected contexts that share an address or their cluster ID with the command. */

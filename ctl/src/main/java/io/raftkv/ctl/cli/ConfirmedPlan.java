@@ -1,7 +1,6 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.ctl.base.client.Deadline;
-import io.raftkv.ctl.base.cluster.ClusterProbe;
+import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import java.time.Duration;
@@ -11,17 +10,12 @@ import java.util.stream.Stream;
 /** The status that a confirmed plan rests on. Only the operation lease keeps the members and their roles from changing. */
 record ConfirmedPlan(ClusterStatus planned) {
     private static final Duration SWAP_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /** Compares the members and their roles with the cluster. The caller must hold the lease. */
-    void requireCurrent(ClusterProbe probe) {
+    void requireCurrent(Cluster cluster) {
         // The lease does not stop a swap that has begun.
-        Deadline deadline = Deadline.in(SWAP_TIMEOUT);
-        ClusterStatus status = probe.collect();
-        while (status.placementOrDefault().unfinishedSwap().isPresent() && !deadline.isExpired()) {
-            deadline.pause(POLL_INTERVAL);
-            status = probe.collect();
-        }
+        ClusterStatus status = cluster.awaitStatus(
+                SWAP_TIMEOUT, now -> now.placementOrDefault().unfinishedSwap().isEmpty());
         List<String> changes = changesIn(status);
         if (!changes.isEmpty()) {
             throw new PlanChangedException(String.join(", ", changes));

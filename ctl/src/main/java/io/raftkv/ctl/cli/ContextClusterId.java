@@ -19,11 +19,7 @@ record ContextClusterId(Invocation invocation, Optional<Context> stored) {
         if (!isRedirected(invocation) && !context.name().equals(Context.LOCAL.name())) {
             return new ContextClusterId(invocation, Optional.of(context)); // saves reading the files again
         }
-        return new ContextClusterId(
-                invocation,
-                invocation.contextStore().contexts().stream()
-                        .filter(each -> each.name().equals(context.name()))
-                        .findFirst());
+        return new ContextClusterId(invocation, invocation.storedContext(context.name()));
     }
 
     private static boolean isRedirected(Invocation invocation) {

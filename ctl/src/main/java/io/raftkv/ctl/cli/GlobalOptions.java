@@ -7,7 +7,6 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.OutputFormat;
 import io.raftkv.disk.TextEncodingException;
 import io.raftkv.disk.TextFileReader;
@@ -201,15 +200,11 @@ public final class GlobalOptions implements Cloneable {
         if (text.isEmpty()) {
             return Optional.empty();
         }
-        try {
-            Duration time = HumanDuration.parse(text);
-            if (!time.isZero()) {
-                return Optional.of(time);
-            }
-        } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, "--timeout: " + e.getMessage(), null, e);
+        Duration time = OptionValueParser.duration("--timeout", text);
+        if (time.isZero()) {
+            throw new CtlException(ExitCode.USAGE, "--timeout must be greater than zero");
         }
-        throw new CtlException(ExitCode.USAGE, "--timeout must be greater than zero");
+        return Optional.of(time);
     }
 
     Duration timeout(Map<String, String> environment) {

@@ -18,6 +18,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.OperationStore;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
@@ -30,6 +31,7 @@ import io.raftkv.ctl.service.credentials.ExpiringCertificateRenewer;
 import io.raftkv.ctl.service.credentials.LoginService;
 import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
 import io.raftkv.ctl.service.credentials.SelectedContext;
+import io.raftkv.ctl.service.credentials.TlsDirectory;
 import io.raftkv.ctl.service.history.HistoryClient;
 import java.io.Closeable;
 import java.io.IOException;
@@ -341,6 +343,18 @@ public final class Invocation implements Closeable {
         return options.contextStore(environment);
     }
 
+    /** Returns a context as its file has it, without overrides. */
+    public Optional<Context> storedContext(String name) {
+        return contextStore().contexts().stream()
+                .filter(stored -> stored.name().equals(name))
+                .findFirst();
+    }
+
+    /** Returns this user's operation journals. */
+    public OperationStore journals() {
+        return OperationRunner.store(environment);
+    }
+
     /** Returns the cluster's client, which uses the held lease, if any. Callers must not cache it across steps. */
     public AgentClient client() {
         if (client == null) {
@@ -416,7 +430,7 @@ public final class Invocation implements Closeable {
     void recheckPlan(boolean leased) {
         Optional<ConfirmedPlan> plan = uncheckedPlan.filter(any -> leased);
         uncheckedPlan = Optional.empty();
-        plan.ifPresent(confirmed -> confirmed.requireCurrent(clusterProbe()));
+        plan.ifPresent(confirmed -> confirmed.requireCurrent(cluster()));
     }
 
     /** Returns an invocation in which the command that has just been planned only prints its plan. */
@@ -453,6 +467,10 @@ public final class Invocation implements Closeable {
         return NodeArgument.entry(context(), id);
     }
 
+    public TlsDirectory tlsDirectory(String id) {
+        return new TlsDirectory(hosts(), node(id));
+    }
+
     /** Returns the cluster interface that procedures use. */
     public ConnectedCluster cluster() {
         return new LiveCluster(this);
@@ -477,11 +495,11 @@ public final class Invocation implements Closeable {
     }
 
     public LoginService login() {
-        return new LoginService(selectedContext(), hosts(), output, this::timeout, environment);
+        return new LoginService(selectedContext(), cluster(), OperatorIdentity.of(environment));
     }
 
     public ContextTlsUpdater contextTls() {
-        return new ContextTlsUpdater(selectedContext(), hosts(), output, this::timeout);
+        return new ContextTlsUpdater(selectedContext(), cluster());
     }
 
     public NodeCertificateProvisioner certificates() {
@@ -556,16 +574,12 @@ public final class Invocation implements Closeable {
 
     /** Finds the members' certificates that are due for renewal. */
     public ExpiringCertificateRenewer expiringCertificates() {
-        boolean renews = certificates().hasAuthority() && !context().nodes().isEmpty();
         return ExpiringCertificateRenewer.of(
-                this::contextStore,
-                hosts(),
-                output,
-                context().withNodes(renews ? NodeArgument.members(this) : List.of()));
+                certificates(), output, () -> context().nodes().isEmpty() ? List.of() : NodeArgument.members(this));
     }
 
     public HostRecorder hostRecords() {
-        return new HostRecorder(cluster(), this::agentOf, OperatorIdentity.of(environment), output);
+        return new HostRecorder(cluster(), this::agentOf, OperatorIdentity.of(environment));
     }
 
     /** Returns the connections to the nodes' hosts and services. */
@@ -584,6 +598,11 @@ public final class Invocation implements Closeable {
     /** Returns the timeout that the user specified, if any. */
     public Optional<Duration> explicitTimeout() {
         return options.explicitTimeout(environment);
+    }
+
+    /** Returns the timeout that the user specified, or else the command's own default. */
+    public Duration timeoutOr(Duration fallback) {
+        return explicitTimeout().orElse(fallback);
     }
 
     /** Returns whether the user can be prompted interactively. */

@@ -2,6 +2,7 @@ package io.raftkv.ctl.cli;
 
 import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.host.ContainerAdvice;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -35,13 +36,9 @@ public abstract class LeafCommand implements Callable<Integer> {
     }
 
     private static boolean needsContainerAdvice(Invocation invocation, CtlException failure) {
-        try {
-            return failure.remedy()
-                    .filter(remedy -> ContainerAdvice.isNeeded(invocation.context(), remedy))
-                    .isPresent();
-        } catch (CtlException noContext) {
-            return false;
-        }
+        return BestEffort.find(
+                        () -> failure.remedy().filter(remedy -> ContainerAdvice.isNeeded(invocation.context(), remedy)))
+                .isPresent();
     }
 
     /** Returns whether this run may make changes and must therefore be recorded in the audit log. */

@@ -7,7 +7,6 @@ import io.raftkv.api.cluster.NodesResponse;
 import io.raftkv.api.cluster.Placement;
 import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.api.node.DrainResponse;
-import io.raftkv.api.node.StatsResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.ClusterTag;
@@ -27,6 +26,7 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.HostService;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.service.config.JoinAddressEditor;
@@ -44,7 +44,7 @@ import java.util.function.Consumer;
  * Implements {@link Cluster} for the current context, reaching agents over HTTP and machines through their host
  * connections.
  */
-final class LiveCluster implements ConnectedCluster {
+record LiveCluster(Invocation invocation) implements ConnectedCluster {
     /** Exceeds the one minute for which an agent waits for other nodes during a membership change. */
     static final Duration MEMBERSHIP_CHANGE_TIMEOUT = Duration.ofSeconds(75);
 
@@ -55,12 +55,6 @@ final class LiveCluster implements ConnectedCluster {
     /** Allows for a TLS handshake and one request on a slow link. */
     private static final Duration CONNECT_TIMEOUT_MAX = Duration.ofSeconds(10);
 
-    private final Invocation invocation;
-
-    LiveCluster(Invocation invocation) {
-        this.invocation = invocation;
-    }
-
     @Override
     public AgentClient client() {
         return invocation.client();
@@ -69,6 +63,11 @@ final class LiveCluster implements ConnectedCluster {
     @Override
     public boolean hasToken() {
         return invocation.hasToken();
+    }
+
+    @Override
+    public Duration requestTimeout() {
+        return invocation.timeout();
     }
 
     @Override
@@ -233,7 +232,8 @@ final class LiveCluster implements ConnectedCluster {
             try (AgentClient agent = freshClient()) {
                 agent.health();
                 Optional<Long> epoch = agent.cluster().map(ClusterTag::epoch);
-                return Optional.of(stats(agent)
+                // The statistics are unavailable if auth.public_stats is off and the token has expired.
+                return Optional.of(BestEffort.get(agent::stats)
                         .map(stats -> new NodeProgress(
                                 epoch,
                                 stats.raft().appliedIndex(),
@@ -241,18 +241,6 @@ final class LiveCluster implements ConnectedCluster {
                                 stats.snapshot().lastSizeBytes()))
                         .orElse(new NodeProgress(epoch, 0, 0, 0)));
             } catch (CtlException unreachable) {
-                return Optional.empty();
-            }
-        }
-
-        /**
-         * Returns the node's statistics, or empty if unavailable, for example when {@code auth.public_stats} is
-         * off and the token has expired.
-         */
-        private static Optional<StatsResponse> stats(AgentClient agent) {
-            try {
-                return Optional.of(agent.stats());
-            } catch (CtlException unavailable) {
                 return Optional.empty();
             }
         }

@@ -5,6 +5,7 @@ import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.BackupPositionClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.repository.BackupSelector;
 import io.raftkv.ctl.service.repository.BranchTree;
@@ -22,12 +23,8 @@ public final class LiveHistory {
 
     /** Returns the cluster's current state, or empty if no node with a quorum responds. Other nodes may be outdated. */
     public static Optional<HistoryPoint> find(Invocation invocation) {
-        try {
-            return exactPoint(invocation)
-                    .or(() -> epochOf(invocation.clusterProbe().collect()));
-        } catch (CtlException unknown) {
-            return Optional.empty();
-        }
+        return BestEffort.find(() ->
+                exactPoint(invocation).or(() -> epochOf(invocation.cluster().status())));
     }
 
     /** Looks up a backup by its ID or as {@code latest}. Contacts the cluster only if there are several branches. */
@@ -43,8 +40,7 @@ public final class LiveHistory {
 
     /** Returns empty if the token lacks the backup role. */
     private static Optional<HistoryPoint> exactPoint(Invocation invocation) {
-        AgentClient client =
-                invocation.client().withTimeout(invocation.explicitTimeout().orElse(TIMEOUT));
+        AgentClient client = invocation.client().withTimeout(invocation.timeoutOr(TIMEOUT));
         try {
             return Optional.ofNullable(new BackupPositionClient(client).read().history());
         } catch (CtlException e) {

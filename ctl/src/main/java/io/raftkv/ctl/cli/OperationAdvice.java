@@ -9,7 +9,6 @@ import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
-import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostCommand;
@@ -178,11 +177,9 @@ public record OperationAdvice(Invocation invocation) {
             }
             ClusterStatus status = invocation.clusterProbe().collect();
             List<NodeEntry> down = remote.stream()
-                    .filter(node -> !status.drift().isRemoved(node.id())
-                            && status.node(node.id()).filter(NodeStatus::isUp).isEmpty())
+                    .filter(node -> !status.drift().isRemoved(node.id()) && !status.isUp(node.id()))
                     .toList();
-            return Parallel.map(down, node -> Optional.of(node).filter(this::isUnreachable)).stream()
-                    .flatMap(Optional::stream)
+            return Parallel.filter(down, this::isUnreachable).stream()
                     .map(NodeEntry::id)
                     .toList();
         } catch (CtlException contextUnusable) {

@@ -92,8 +92,7 @@ public record OperationCatalog(Invocation invocation) {
                 .filter(OperationCatalog::isAdministrator)
                 .map(agent -> new SharedOperations(
                         new ClusterOperationRecords(agent).list(),
-                        OperationClaim.of(agent.lease(), OperationRunner.store(invocation.environment())::owner)
-                                .stream()
+                        OperationClaim.of(agent.lease(), invocation.journals()::owner).stream()
                                 .toList()));
     }
 
@@ -119,7 +118,7 @@ public record OperationCatalog(Invocation invocation) {
 
     List<HostOperationRecords> hostRecords(List<NodeEntry> nodes) {
         OperatorIdentity self = OperatorIdentity.of(invocation.environment());
-        OperationStore store = OperationRunner.store(invocation.environment());
+        OperationStore store = invocation.journals();
         return nodes.stream()
                 .map(node -> new HostOperationRecords(
                         invocation.hosts().host(node),
@@ -164,8 +163,7 @@ public record OperationCatalog(Invocation invocation) {
 
     /** Updates a journal that another administrator has finished, so that it does not appear interrupted during a later outage. */
     private void recordEnd(Operation shared) {
-        try (LockedOperation journal =
-                OperationRunner.store(invocation.environment()).open(shared.id(), invocation.output()::verbose)) {
+        try (LockedOperation journal = invocation.journals().open(shared.id(), invocation.output()::verbose)) {
             journal.catchUpWith(shared);
         } catch (IOException | CtlException e) {
             invocation
@@ -176,7 +174,7 @@ public record OperationCatalog(Invocation invocation) {
 
     private List<StoredOperation> journals() {
         try {
-            return OperationRunner.store(invocation.environment()).list().stream()
+            return invocation.journals().list().stream()
                     .filter(stored -> stored.operation().isPresent())
                     .toList();
         } catch (IOException unreadable) {

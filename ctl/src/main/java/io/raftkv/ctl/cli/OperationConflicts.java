@@ -20,7 +20,7 @@ public record OperationConflicts(Invocation invocation) {
      * @throws CtlException if an unfinished operation has this subject
      */
     public void requireNoneOfThisUser(String subject) throws IOException {
-        OperationStore store = OperationRunner.store(invocation.environment());
+        OperationStore store = invocation.journals();
         for (StoredOperation stored : store.list()) {
             if (stored.isUnfinished()
                     && stored.pid().isEmpty()

@@ -61,7 +61,7 @@ final class OperationLeaseGuard implements StepGuard, AutoCloseable {
         if (invocation.client().endpoints().size() > 1) {
             invocation.clusterProbe().collect(); // makes the client try unresponsive nodes last
         }
-        Duration timeout = invocation.explicitTimeout().orElse(RECLAIM_TIMEOUT);
+        Duration timeout = invocation.timeoutOr(RECLAIM_TIMEOUT);
         held = HeldLease.reclaim(invocation.client().withTimeout(timeout), operation, owner());
         held.ifPresent(invocation::useLease);
     }
@@ -115,7 +115,7 @@ final class OperationLeaseGuard implements StepGuard, AutoCloseable {
     }
 
     private String owner() {
-        return OperationRunner.store(invocation.environment()).owner();
+        return invocation.journals().owner();
     }
 
     private static boolean isLeaseLost(CtlException e) {

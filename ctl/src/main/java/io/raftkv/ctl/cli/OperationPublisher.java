@@ -222,7 +222,8 @@ final class OperationPublisher implements AutoCloseable {
 
     private Optional<Operation> endedJournal(Operation recorded) {
         try {
-            return OperationRunner.store(invocation.environment())
+            return invocation
+                    .journals()
                     .read(recorded.id())
                     .operation()
                     .filter(journal ->

@@ -131,8 +131,8 @@ public final class OperationRunner {
                 kind.startsEpoch());
     }
 
-    /** Runs a check that precedes a resume or rollback, and explains a failure that an unreachable host has caused. */
-    public <T> T check(Operation operation, Precheck<T> check) throws IOException {
+    /** Runs a read-only check that precedes a resume or rollback, and explains a failure that an unreachable host has caused. */
+    public <T> T check(Operation operation, Change.Action<T> check) throws IOException {
         try {
             return check.run();
         } catch (CtlException e) {
@@ -141,12 +141,6 @@ public final class OperationRunner {
                     .explainLostHost(operation, local, e)
                     .orElse(e);
         }
-    }
-
-    /** Inspects the nodes without changing them. */
-    @FunctionalInterface
-    public interface Precheck<T> {
-        T run() throws IOException;
     }
 
     /** Resumes an interrupted operation; does nothing for one that is already done. */

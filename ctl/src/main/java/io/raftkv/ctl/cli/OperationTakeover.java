@@ -103,8 +103,7 @@ public record OperationTakeover(Invocation invocation) {
     }
 
     private Deadline announceWait(Operation operation) {
-        Duration timeout = Collections.min(
-                List.of(EXPIRY_TIMEOUT, invocation.explicitTimeout().orElse(EXPIRY_TIMEOUT)));
+        Duration timeout = Collections.min(List.of(EXPIRY_TIMEOUT, invocation.timeoutOr(EXPIRY_TIMEOUT)));
         invocation.info("another machine holds the lease of operation " + operation.id() + "; waiting up to "
                 + HumanDuration.format(timeout) + " for it to expire");
         return Deadline.in(timeout);
@@ -315,15 +314,9 @@ public record OperationTakeover(Invocation invocation) {
 
     /** Closes the records of an operation without running any step. */
     public Operation abandon(Operation recorded) {
-        List<NodeEntry> hosts = Parallel.map(
-                        invocation.context().nodes(),
-                        node -> catalog()
-                                .readHosts(List.of(node))
-                                .copyOf(recorded)
-                                .map(copy -> node))
-                .stream()
-                .flatMap(Optional::stream)
-                .toList();
+        List<NodeEntry> hosts = Parallel.filter(
+                invocation.context().nodes(),
+                node -> catalog().readHosts(List.of(node)).copyOf(recorded).isPresent());
         invocation.operation(recorded.id());
         LeasePolicy policy = new LeasePolicy(step -> true, !hosts.isEmpty(), false);
         try (OperationLeaseGuard lease = new OperationLeaseGuard(

@@ -2,6 +2,8 @@ package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import java.time.Duration;
 import java.util.function.Supplier;
 
 /** Parses user input and converts an {@link IllegalArgumentException} to a usage error. */
@@ -11,6 +13,10 @@ public final class OptionValueParser {
     /** Runs a parser whose error message already identifies the input. */
     public static <T> T parse(Supplier<T> parser) {
         return parse(null, parser);
+    }
+
+    public static Duration duration(String option, String text) {
+        return parse(option, () -> HumanDuration.parse(text));
     }
 
     /**

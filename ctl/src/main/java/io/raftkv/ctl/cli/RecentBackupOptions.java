@@ -1,6 +1,5 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
@@ -52,7 +51,7 @@ public final class RecentBackupOptions {
                     "this operation requires a backup: " + e.getMessage(),
                     e.remedySteps().orElse("--repo DIR"));
         }
-        Duration maxAge = ageMax();
+        Duration maxAge = age == null ? AGE_MAX : OptionValueParser.duration("--backup-age", age);
         Repository opened = RepositoryOption.open(invocation, location);
         Optional<CatalogEntry> newest = BranchTree.read(opened)
                 .protecting(status.clusterId(), LiveHistory.find(invocation))
@@ -65,13 +64,5 @@ public final class RecentBackupOptions {
                 ? Optional.empty()
                 : Optional.of(new RequiredBackup(
                         location, "its newest backup is " + HumanDuration.format(backupAge) + " old"));
-    }
-
-    private Duration ageMax() {
-        try {
-            return age == null ? AGE_MAX : HumanDuration.parse(age);
-        } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, "--backup-age: " + e.getMessage(), null, e);
-        }
     }
 }

@@ -150,11 +150,7 @@ public final class RepositoryOption {
             throw new CtlException(
                     ExitCode.USAGE, "'" + given + "' is not a valid repository address", suggestAddress(given));
         }
-        try {
-            return new RepositoryAddress(given).absolute();
-        } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
-        }
+        return OptionValueParser.parse(() -> new RepositoryAddress(given).absolute());
     }
 
     /** Returns whether the text denotes a remote location in any recognized syntax. */

@@ -4,6 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.ShellCommand;
 import java.util.HashMap;
@@ -22,14 +23,9 @@ record SudoAdvice(Invocation invocation, CommandSpec command) {
         if (user.isEmpty()) {
             return failure;
         }
-        try {
-            return homeOf(user)
-                    .filter(home -> isExplainedBy(storeIn(home), failure))
-                    .map(home -> explain(failure, user, home))
-                    .orElse(failure);
-        } catch (CtlException unreadable) {
-            return failure;
-        }
+        return BestEffort.find(() -> homeOf(user).filter(home -> isExplainedBy(storeIn(home), failure)))
+                .map(home -> explain(failure, user, home))
+                .orElse(failure);
     }
 
     /** Looks up the home directory, which sudo exports only since version 1.9.16. */

@@ -7,7 +7,6 @@ import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Updates a context's inventory and endpoints after a membership change.
@@ -29,15 +28,11 @@ public record UpdateInventoryStep(
      */
     @Override
     public boolean isComplete() {
-        return stored().map(current -> current.nodes().containsAll(come)
+        return invocation
+                .storedContext(context)
+                .map(current -> current.nodes().containsAll(come)
                         && current.nodes().stream().noneMatch(node -> gone.contains(node.id())))
                 .orElse(true);
-    }
-
-    private Optional<Context> stored() {
-        return invocation.contextStore().contexts().stream()
-                .filter(each -> each.name().equals(context))
-                .findFirst();
     }
 
     @Override
@@ -46,16 +41,14 @@ public record UpdateInventoryStep(
     }
 
     private void update(List<NodeEntry> added, List<String> removed) {
-        invocation
-                .contextStore()
-                .writable()
-                .with(InventoryEditor.apply(stored().orElseThrow(), added, removed))
-                .save();
+        Context changed =
+                InventoryEditor.apply(invocation.storedContext(context).orElseThrow(), added, removed);
+        invocation.contextStore().writable().with(changed).save();
     }
 
     @Override
     public UndoResult undo(ProgressListener listener) {
-        if (stored().isPresent()) {
+        if (invocation.storedContext(context).isPresent()) {
             update(List.of(), come.stream().map(NodeEntry::id).toList());
         }
         return gone.isEmpty()

@@ -2,13 +2,28 @@ package io.raftkv.ctl.base.cluster;
 
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.output.CtlException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** The interface through which procedures inspect and change a running cluster. Every change is idempotent. */
 public interface Cluster {
     ClusterStatus status();
+
+    /** Returns the first status that meets the condition, or the last status if the timeout expires. */
+    default ClusterStatus awaitStatus(Duration timeout, Predicate<ClusterStatus> condition) {
+        return timeouts().await(timeout, this::status, condition);
+    }
+
+    /** Like {@link #awaitStatus}, but throws if the timeout expires. */
+    default ClusterStatus requireStatus(
+            Duration timeout, Predicate<ClusterStatus> condition, Supplier<CtlException> onTimeout) {
+        return timeouts().poll(timeout, () -> Optional.of(status()).filter(condition), onTimeout);
+    }
 
     /** Returns the timeouts for waiting on the cluster. */
     Timeouts timeouts();

@@ -96,6 +96,15 @@ public record ClusterStatus(
         return placementOrDefault().spares().contains(id);
     }
 
+    public boolean isVoter(String id) {
+        return node(id).filter(NodeStatus::isVoter).isPresent();
+    }
+
+    /** Returns false for an unknown node. */
+    public boolean isUp(String id) {
+        return node(id).filter(NodeStatus::isUp).isPresent();
+    }
+
     /** Returns the node's role for display. The JSON output calls a spare a learner, like any other nonvoter. */
     public String displayRole(String id, String role) {
         return isSpare(id) ? "spare" : role;
@@ -159,7 +168,7 @@ public record ClusterStatus(
     /** Returns whether the others still follow this node although it does not respond, and could elect its successor. */
     public boolean isUnresponsiveLeader(String id) {
         return leader.equals(id)
-                && node(id).filter(NodeStatus::isUp).isEmpty()
+                && !isUp(id)
                 && new Quorum(voters)
                         .isReachedBy(others(id, node -> node.votes() && node.replicates() && !node.isDraining()));
     }
@@ -174,7 +183,7 @@ public record ClusterStatus(
      */
     @JsonIgnore
     public boolean needs(String id) {
-        return node(id).filter(NodeStatus::isVoter).isPresent() && !new Quorum(voters).isReachedBy(voters - 1);
+        return isVoter(id) && !new Quorum(voters).isReachedBy(voters - 1);
     }
 
     /** @throws CtlException if the node's inventory entry may lead to a host on which the node no longer runs */

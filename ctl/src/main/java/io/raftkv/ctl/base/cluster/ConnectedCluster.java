@@ -4,6 +4,7 @@ import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.output.Output;
+import java.time.Duration;
 
 /** A context's cluster together with the connections to its agents and hosts. Services take it instead of its parts. */
 public interface ConnectedCluster extends Cluster {
@@ -12,6 +13,9 @@ public interface ConnectedCluster extends Cluster {
 
     /** Returns whether the client's requests carry a token. */
     boolean hasToken();
+
+    /** Returns the timeout for one request. */
+    Duration requestTimeout();
 
     HostConnector hosts();
 

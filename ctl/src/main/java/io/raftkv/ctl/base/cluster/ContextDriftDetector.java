@@ -17,25 +17,13 @@ import java.util.function.Supplier;
  * Compares a context with the membership that one node reports. A nonmember counts as removed only if the cluster has recorded its
  * removal, because a node that has yet to join is a real problem.
  */
-final class ContextDriftDetector {
+record ContextDriftDetector(
+        Context context,
+        NodeProbeResult source,
+        List<NodeStatus> nodes,
+        Supplier<Map<String, ClusterRecord<HostRecord>>> records) {
     /** A removal record that precedes the tombstone by more than this time belongs to an earlier removal. */
     private static final long CLOCK_SKEW_MAX_MILLIS = 5_000;
-
-    private final Context context;
-    private final NodeProbeResult source;
-    private final List<NodeStatus> nodes;
-    private final Supplier<Map<String, ClusterRecord<HostRecord>>> records;
-
-    ContextDriftDetector(
-            Context context,
-            NodeProbeResult source,
-            List<NodeStatus> nodes,
-            Supplier<Map<String, ClusterRecord<HostRecord>>> records) {
-        this.records = records;
-        this.context = context;
-        this.source = source;
-        this.nodes = nodes;
-    }
 
     ContextDrift detect() {
         List<String> missing = nodes.stream()

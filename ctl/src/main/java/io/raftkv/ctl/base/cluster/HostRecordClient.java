@@ -7,7 +7,7 @@ import io.raftkv.api.cluster.PlacementRecords;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.RecordClient;
-import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.BestEffort;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -43,11 +43,7 @@ public record HostRecordClient(AgentClient client) {
     /** Returns the records of removed nodes, or an empty map if the records are unavailable. */
     public Map<String, ClusterRecord<HostRecord>> removals() {
         Map<String, ClusterRecord<HostRecord>> records = new TreeMap<>();
-        try {
-            list().ifPresent(records::putAll);
-        } catch (CtlException unavailable) {
-            return Map.of();
-        }
+        BestEffort.find(this::list).ifPresent(records::putAll);
         records.values().removeIf(record -> record.value().removedBy() == null);
         return records;
     }

@@ -5,7 +5,6 @@ import io.raftkv.api.cluster.ClusterRecord;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Output;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +19,7 @@ import java.util.function.Supplier;
  * Updates the {@link HostRecord}s for a membership change. A failure causes only a warning, because the change does
  * not depend on the records.
  */
-public record HostRecorder(Cluster cluster, AgentClientProvider agents, OperatorIdentity operator, Output output) {
+public record HostRecorder(ConnectedCluster cluster, AgentClientProvider agents, OperatorIdentity operator) {
     /** Records the hosts of the entries that are members and have an SSH destination. */
     public void record(List<NodeEntry> entries) {
         if (entries.stream().allMatch(entry -> entry.ssh().isEmpty())) {
@@ -40,18 +39,14 @@ public record HostRecorder(Cluster cluster, AgentClientProvider agents, Operator
      * process is killed. Readers ignore the removal record of a node that is still a member.
      */
     public <T> T recordRemoval(String id, Supplier<T> removal) {
-        update(
-                "the cluster did not record who is removing " + id,
-                (status, records) -> status.member(id)
-                        .filter(member -> member.http() != null && status.hasWorkingLeader())
-                        .ifPresent(member -> records.list()
-                                .ifPresent(stored -> records.put(
-                                        id,
-                                        HostRecord.pendingRemoval(
-                                                Optional.ofNullable(stored.get(id))
-                                                        .map(ClusterRecord::value),
-                                                member,
-                                                operator.account())))));
+        update("the cluster did not record who is removing " + id, (status, records) -> {
+            Optional<NodeStatus> member = status.member(id).filter(node -> node.http() != null);
+            if (member.isPresent() && status.hasWorkingLeader()) {
+                records.list()
+                        .map(stored -> HostRecord.pendingRemoval(find(stored, id), member.get(), operator.account()))
+                        .ifPresent(record -> records.put(id, record));
+            }
+        });
         T result = removal.get();
         recordRemoved(id);
         return result;
@@ -83,14 +78,17 @@ public record HostRecorder(Cluster cluster, AgentClientProvider agents, Operator
             Map<String, ClusterRecord<HostRecord>> stored = records.list().orElseGet(TreeMap::new);
             for (String id : ids) {
                 if (status.member(id).isEmpty()) {
-                    Optional<HostRecord> previous =
-                            Optional.ofNullable(stored.get(id)).map(ClusterRecord::value);
+                    Optional<HostRecord> previous = find(stored, id);
                     Optional<String> http = status.node(id).map(NodeStatus::http);
                     records.put(id, HostRecord.removal(previous, http, operator.account(), lostInEpoch.apply(status)));
                 }
             }
             records.pruneRemovals();
         });
+    }
+
+    private static Optional<HostRecord> find(Map<String, ClusterRecord<HostRecord>> stored, String id) {
+        return Optional.ofNullable(stored.get(id)).map(ClusterRecord::value);
     }
 
     private void update(String warning, BiConsumer<ClusterStatus, HostRecordClient> change) {
@@ -102,7 +100,7 @@ public record HostRecorder(Cluster cluster, AgentClientProvider agents, Operator
                     .orElseThrow(() -> new CtlException(ExitCode.UNHEALTHY, "no member is reachable"));
             change.accept(status, new HostRecordClient(agents.agentOf(status, member)));
         } catch (CtlException e) {
-            output.warn(warning + ": " + e.getMessage());
+            cluster.output().warn(warning + ": " + e.getMessage());
         }
     }
 }

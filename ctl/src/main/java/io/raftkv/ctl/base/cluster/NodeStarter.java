@@ -2,8 +2,8 @@ package io.raftkv.ctl.base.cluster;
 
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.ctl.base.host.ReinstalledMemberException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.raftkv.ctl.base.output.UncheckedIo;
+import io.raftkv.datadir.FileView;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -73,11 +73,8 @@ public final class NodeStarter {
 
     /** Snapshots count, because an operator may have restored them manually. */
     private static boolean hasData(ManagedNode node, Path directory) {
-        try {
-            return node.files().view().exists(directory.resolve("raft"))
-                    || node.files().view().exists(directory.resolve("snapshots"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        FileView files = node.files().view();
+        return UncheckedIo.get(
+                () -> files.exists(directory.resolve("raft")) || files.exists(directory.resolve("snapshots")));
     }
 }

@@ -20,8 +20,7 @@ public final class NodeSteps {
      * @throws CtlException if the node does not respond, and its service has stopped or its host is unreachable
      */
     public static void requireRunning(ManagedNode node, ClusterStatus status) {
-        if (status.node(node.id()).filter(NodeStatus::isUp).isEmpty()
-                && node.service().status().isDown()) {
+        if (!status.isUp(node.id()) && node.service().status().isDown()) {
             Optional<ExitReason> reason = ExitLogReader.find(node.service());
             throw new CtlException(
                     ExitCode.FAILURE,

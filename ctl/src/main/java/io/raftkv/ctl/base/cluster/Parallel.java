@@ -6,12 +6,14 @@ import io.raftkv.util.DaemonThreads;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Runs a task for several nodes concurrently. */
 public final class Parallel {
@@ -44,5 +46,12 @@ public final class Parallel {
         } finally {
             executor.shutdownNow();
         }
+    }
+
+    /** Tests all items concurrently, as {@link #map} does, and returns those that match. */
+    public static <T> List<T> filter(Collection<T> items, Predicate<T> test) {
+        return map(items, item -> Optional.of(item).filter(test)).stream()
+                .flatMap(Optional::stream)
+                .toList();
     }
 }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -43,17 +44,18 @@ public record Timeouts(
      * @param onTimeout supplies the exception to throw on timeout
      */
     public <T> T poll(Duration timeout, Supplier<Optional<T>> check, Supplier<CtlException> onTimeout) {
+        return await(timeout, check, Optional::isPresent).orElseThrow(onTimeout);
+    }
+
+    /** Reads a value until it meets the condition or the timeout expires, and returns the last value. */
+    public <T> T await(Duration timeout, Supplier<T> read, Predicate<T> condition) {
         Deadline deadline = Deadline.in(timeout);
-        while (true) {
-            Optional<T> poll = check.get();
-            if (poll.isPresent()) {
-                return poll.get();
-            }
-            if (deadline.isExpired()) {
-                throw onTimeout.get();
-            }
+        T value = read.get();
+        while (!condition.test(value) && !deadline.isExpired()) {
             deadline.pause(pollInterval);
+            value = read.get();
         }
+        return value;
     }
 
     /**

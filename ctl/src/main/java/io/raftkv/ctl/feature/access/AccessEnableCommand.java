@@ -8,6 +8,7 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
 import java.time.Duration;
@@ -92,18 +93,14 @@ class AccessEnableCommand extends SetupCommand {
     }
 
     private Duration parseQuietPeriod() {
-        try {
-            Duration quietPeriod = HumanDuration.parse(quietFor);
-            if (quietPeriod.compareTo(InsecureClients.RETENTION) > 0) {
-                throw new CtlException(
-                        ExitCode.USAGE,
-                        "--quiet-for: nodes keep track of clients for only "
-                                + HumanDuration.format(InsecureClients.RETENTION));
-            }
-            return quietPeriod;
-        } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, "--quiet-for: " + e.getMessage(), null, e);
+        Duration quietPeriod = OptionValueParser.duration("--quiet-for", quietFor);
+        if (quietPeriod.compareTo(InsecureClients.RETENTION) > 0) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "--quiet-for: nodes keep track of clients for only "
+                            + HumanDuration.format(InsecureClients.RETENTION));
         }
+        return quietPeriod;
     }
 
     private CommandReport addNextSteps(

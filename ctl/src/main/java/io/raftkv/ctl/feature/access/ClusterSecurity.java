@@ -76,7 +76,8 @@ record ClusterSecurity(Invocation invocation, ClusterStatus status, List<MemberS
      */
     private ClusterSecurity requireHosts() {
         Context context = invocation.context();
-        if (!context.name().equals(Context.LOCAL.name()) || isStored(invocation)) {
+        if (!context.name().equals(Context.LOCAL.name())
+                || invocation.storedContext(context.name()).isPresent()) {
             if (!invocation.selectedContext().stored().endpoints().equals(context.endpoints())) {
                 throw new CtlException(
                         ExitCode.USAGE,
@@ -102,22 +103,13 @@ record ClusterSecurity(Invocation invocation, ClusterStatus status, List<MemberS
         return this;
     }
 
-    private static boolean isStored(Invocation invocation) {
-        return invocation.contextStore().contexts().stream()
-                .anyMatch(each -> each.name().equals(invocation.context().name()));
-    }
-
     /** Saves a single node's host in the context, so that an operation can be resumed and a token can be stored. */
     static void storeContext(Invocation invocation) {
         Context context = invocation.context();
-        if (!isStored(invocation)
-                || invocation.selectedContext().stored().nodes().isEmpty()) {
-            Context known = isStored(invocation) ? invocation.selectedContext().stored() : context;
-            invocation
-                    .contextStore()
-                    .writable()
-                    .with(known.withNodes(context.nodes()))
-                    .save();
+        Optional<Context> stored = invocation.storedContext(context.name());
+        if (stored.isEmpty() || stored.get().nodes().isEmpty()) {
+            Context withHost = stored.orElse(context).withNodes(context.nodes());
+            invocation.contextStore().writable().with(withHost).save();
         }
     }
 

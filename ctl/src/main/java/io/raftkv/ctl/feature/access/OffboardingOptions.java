@@ -147,7 +147,7 @@ final class OffboardingOptions {
     }
 
     Duration overlap() {
-        Duration overlap = OptionValueParser.parse("--overlap", () -> HumanDuration.parse(overlapText));
+        Duration overlap = OptionValueParser.duration("--overlap", overlapText);
         return finish ? Duration.ZERO : overlap;
     }
 

@@ -377,7 +377,7 @@ public final class TokenCommand extends GroupCommand {
         protected Change prepare(Invocation invocation) throws IOException {
             requireNotSecret(name);
             Long requestedMillis = secret.lifetime.expiryMillis();
-            Duration overlap = OptionValueParser.parse("--overlap", () -> HumanDuration.parse(overlapText));
+            Duration overlap = OptionValueParser.duration("--overlap", overlapText);
             StoredToken token = new TokenOrigins(invocation.client().tokens(true))
                     .find(name)
                     .orElseThrow(() -> new CtlException(

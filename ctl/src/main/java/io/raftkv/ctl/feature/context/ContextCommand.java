@@ -19,6 +19,7 @@ import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LocalSetupCommand;
+import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.feature.context.ContextCommand.ContextAddCommand;
 import io.raftkv.ctl.feature.context.ContextCommand.ContextListCommand;
 import io.raftkv.ctl.feature.context.ContextCommand.ContextRemoveCommand;
@@ -158,19 +159,15 @@ public final class ContextCommand extends GroupCommand {
                 throw new CtlException(ExitCode.USAGE, "--login-file needs --prometheus");
             }
             Optional<Path> login = Optional.ofNullable(loginFile).map(Path::toAbsolutePath);
-            try {
-                return new Context(
-                        name,
-                        isProtected,
-                        Optional.ofNullable(clusterId),
-                        urls,
-                        options.explicitTokenFile().map(Path::toAbsolutePath),
-                        options.explicitTls().absolute(),
-                        inventory,
-                        Optional.ofNullable(prometheus).map(url -> new PrometheusEndpoint(url, login)));
-            } catch (IllegalArgumentException e) {
-                throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
-            }
+            return OptionValueParser.parse(() -> new Context(
+                    name,
+                    isProtected,
+                    Optional.ofNullable(clusterId),
+                    urls,
+                    options.explicitTokenFile().map(Path::toAbsolutePath),
+                    options.explicitTls().absolute(),
+                    inventory,
+                    Optional.ofNullable(prometheus).map(url -> new PrometheusEndpoint(url, login))));
         }
     }
 

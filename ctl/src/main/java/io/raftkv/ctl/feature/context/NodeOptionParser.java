@@ -4,6 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.util.Check;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -37,17 +38,15 @@ final class NodeOptionParser {
         if (!fields.containsKey("id") || !fields.containsKey("http")) {
             throw new CtlException(ExitCode.USAGE, "--node needs id and http", EXAMPLE);
         }
-        try {
-            return new NodeEntry(
-                    fields.get("id"),
-                    Endpoint.parse(fields.get("http")).toString(),
-                    Optional.ofNullable(fields.get("ssh")),
-                    Optional.ofNullable(fields.get("service")),
-                    Optional.ofNullable(fields.get("data_dir")).map(Path::of),
-                    parseFlag(fields.getOrDefault("sudo", "false")));
-        } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, "--node: " + e.getMessage(), null, e);
-        }
+        return OptionValueParser.parse(
+                "--node",
+                () -> new NodeEntry(
+                        fields.get("id"),
+                        Endpoint.parse(fields.get("http")).toString(),
+                        Optional.ofNullable(fields.get("ssh")),
+                        Optional.ofNullable(fields.get("service")),
+                        Optional.ofNullable(fields.get("data_dir")).map(Path::of),
+                        parseFlag(fields.getOrDefault("sudo", "false"))));
     }
 
     private static Map<String, String> fields(String text) {

@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.client.RevisionsClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.output.Column;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
@@ -130,11 +131,9 @@ public final class CompactCommand extends ChangeCommand {
     }
 
     private static boolean mayHaveRevisionHistory(Invocation invocation) {
-        try {
-            return new RevisionsClient(invocation.client()).status().enabled();
-        } catch (CtlException unavailable) {
-            return true;
-        }
+        return BestEffort.get(
+                        () -> new RevisionsClient(invocation.client()).status().enabled())
+                .orElse(true);
     }
 
     /** Describes the changes that incremental backups still need from the WAL that some nodes delete. */
@@ -173,7 +172,7 @@ public final class CompactCommand extends ChangeCommand {
                 ProgressBar progress = invocation.output().waiting("compacting " + node.id())) {
             result = invocation
                     .agentOf(node)
-                    .withTimeout(invocation.explicitTimeout().orElse(TIMEOUT))
+                    .withTimeout(invocation.timeoutOr(TIMEOUT))
                     .compact();
         }
         warnings(result).forEach(warning -> invocation.warn(node.id() + ": " + warning));

@@ -104,7 +104,7 @@ public final class SnapshotCommand extends GroupCommand {
             try (ProgressBar ignored = invocation.output().waiting("snapshot on " + id)) {
                 created = invocation
                         .agentOf(source.node())
-                        .withTimeout(invocation.explicitTimeout().orElse(SourceNode.SNAPSHOT_TIMEOUT))
+                        .withTimeout(invocation.timeoutOr(SourceNode.SNAPSHOT_TIMEOUT))
                         .snapshot();
             }
             invocation.print(CommandReport.of("Snapshot", new Created(id, created))

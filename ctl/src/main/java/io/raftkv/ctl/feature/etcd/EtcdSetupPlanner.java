@@ -129,6 +129,6 @@ final class EtcdSetupPlanner {
     }
 
     private TlsDirectory directory(String id) {
-        return new TlsDirectory(invocation.hosts(), invocation.node(id));
+        return invocation.tlsDirectory(id);
     }
 }

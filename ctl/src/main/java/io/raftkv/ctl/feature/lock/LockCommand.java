@@ -5,11 +5,11 @@ import io.raftkv.api.kv.SessionApi;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.cli.ExternalCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LeafCommand;
+import io.raftkv.ctl.cli.OptionValueParser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -141,7 +141,7 @@ public final class LockCommand extends LeafCommand {
     }
 
     private LockTimeouts timing() {
-        Duration time = ttl == null ? SessionApi.SESSION_TTL_DEFAULT : duration("--ttl", ttl);
+        Duration time = ttl == null ? SessionApi.SESSION_TTL_DEFAULT : OptionValueParser.duration("--ttl", ttl);
         require(
                 time.compareTo(SessionApi.TTL_MIN) >= 0 && time.compareTo(SessionApi.SESSION_TTL_MAX) <= 0,
                 "--ttl must be from 1s to 10m; it does not limit how long the command runs");
@@ -153,7 +153,7 @@ public final class LockCommand extends LeafCommand {
             return noWait ? Duration.ZERO : FOREVER;
         }
         require(!noWait, "--wait cannot be combined with --no-wait");
-        return Collections.min(List.of(duration("--wait", wait), FOREVER));
+        return Collections.min(List.of(OptionValueParser.duration("--wait", wait), FOREVER));
     }
 
     private void validateOptions() {
@@ -167,14 +167,6 @@ public final class LockCommand extends LeafCommand {
         require(
                 value == null || value.getBytes(StandardCharsets.UTF_8).length <= SessionApi.WAITING_VALUE_BYTES_MAX,
                 "--value must not be longer than " + SessionApi.WAITING_VALUE_BYTES_MAX + " bytes");
-    }
-
-    private static Duration duration(String option, String text) {
-        try {
-            return HumanDuration.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, option + ": " + e.getMessage(), null, e);
-        }
     }
 
     private static void require(boolean condition, String message) {

@@ -177,6 +177,6 @@ final class ClusterInitCommand extends ChangeCommand {
     }
 
     private static Duration timeout(Invocation invocation) {
-        return invocation.explicitTimeout().orElse(TIMEOUT);
+        return invocation.timeoutOr(TIMEOUT);
     }
 }

@@ -179,7 +179,7 @@ final class ClusterPlacementCommand extends SetupCommand {
         Placement placement = status.placementOrDefault();
         String current = Objects.requireNonNullElse(placement.leaderZone(), "");
         if (swapAfter != null) {
-            Duration delay = OptionValueParser.parse("--swap-after", () -> HumanDuration.parse(swapAfter));
+            Duration delay = OptionValueParser.duration("--swap-after", swapAfter);
             if (delay.compareTo(PlacementRecords.SWAP_AFTER_MIN) < 0) {
                 throw new CtlException(ExitCode.USAGE, "--swap-after must be at least 1s");
             }

@@ -112,7 +112,7 @@ final class HostNodeProvisioner implements NodeProvisioner {
         TlsDirectory target = new TlsDirectory(invocation.hosts(), entry);
         RemoteFile file = target.file(EtcdSettings.CLIENT_CA_FILE);
         if (file.path().equals(path)) {
-            TlsDirectory source = new TlsDirectory(invocation.hosts(), invocation.node(installation.source()));
+            TlsDirectory source = invocation.tlsDirectory(installation.source());
             target.writePublic(file, source.file(path).text());
         }
     }
@@ -126,13 +126,9 @@ final class HostNodeProvisioner implements NodeProvisioner {
     public void rollBackConfiguration() {
         String script = ShellScript.load("config-roll-back.sh");
         run(script, "roll back the configuration");
-        host.require(host.privileged(
-                "sh",
-                "-c",
-                script,
-                "roll back the certificate",
-                mark,
-                JoiningNodeCertificateIssuer.path(invocation.hosts(), entry)));
+        String certificate =
+                new TlsDirectory(invocation.hosts(), entry).nodeFile().path();
+        host.require(host.privileged("sh", "-c", script, "roll back the certificate", mark, certificate));
     }
 
     /** @param description a description of the script, for messages */

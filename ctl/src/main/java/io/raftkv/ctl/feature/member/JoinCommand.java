@@ -99,9 +99,7 @@ public class JoinCommand extends SetupCommand {
     private Change join(Invocation invocation, String address) throws IOException {
         ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
         ZoneName.requireSameSpelling(zone, status.placementOrDefault().zones().values());
-        spare |= !nonvoter
-                && status.member(id).filter(NodeStatus::isVoter).isEmpty()
-                && new MemberChangePlanner(invocation, status).returnsAsSpare(id);
+        spare |= !nonvoter && !status.isVoter(id) && new MemberChangePlanner(invocation, status).returnsAsSpare(id);
         nonvoter |= spare;
         if (install) {
             return new MemberChangeOperation(invocation)
@@ -188,7 +186,7 @@ public class JoinCommand extends SetupCommand {
         }
         List<String> remarks = new ArrayList<>();
         placement(address).zoneWarning(status, Optional.empty()).ifPresent(remarks::add);
-        if (status.member(id).filter(NodeStatus::isVoter).isEmpty()) {
+        if (!status.isVoter(id)) {
             remarks.add(describeResultingVoters(status));
         }
         if (joiningNode.hasOldData()) {
@@ -233,7 +231,7 @@ public class JoinCommand extends SetupCommand {
     /** Waits for the node to catch up. The leader promotes it automatically, so this method only polls. */
     private String awaitCaughtUp(Invocation invocation) {
         Cluster cluster = invocation.cluster();
-        Duration timeout = invocation.explicitTimeout().orElse(TIMEOUT);
+        Duration timeout = invocation.timeoutOr(TIMEOUT);
         try (ProgressBar progress = invocation.output().waiting("waiting for " + id + " to catch up");
                 InterruptHook ignored = InterruptHook.withMessage(
                         invocation.output(),
@@ -267,20 +265,19 @@ public class JoinCommand extends SetupCommand {
 
     /** Waits for a node that has not started yet, or that has failed while it was catching up. */
     private ClusterStatus awaitRunning(Invocation invocation, Cluster cluster) {
-        Duration timeout = invocation.explicitTimeout().orElse(START_TIMEOUT);
-        return cluster.timeouts()
-                .poll(
-                        timeout,
-                        () -> Optional.of(cluster.status()).filter(this::isRunning),
-                        () -> new CtlException(
-                                ExitCode.TIMEOUT,
-                                id + " was added but did not respond within " + HumanDuration.format(timeout),
-                                command(
-                                        "if the node's raft.join_addr names this cluster, start it and it joins automatically."
-                                                + " To add a node before starting it, use --no-wait."
-                                                + " If its host is lost or is not configured yet: raftkvctl remove %s,"
-                                                + " and then join with --install",
-                                        id)));
+        Duration timeout = invocation.timeoutOr(START_TIMEOUT);
+        return cluster.requireStatus(
+                timeout,
+                this::isRunning,
+                () -> new CtlException(
+                        ExitCode.TIMEOUT,
+                        id + " was added but did not respond within " + HumanDuration.format(timeout),
+                        command(
+                                "if the node's raft.join_addr names this cluster, start it and it joins automatically."
+                                        + " To add a node before starting it, use --no-wait."
+                                        + " If its host is lost or is not configured yet: raftkvctl remove %s,"
+                                        + " and then join with --install",
+                                id)));
     }
 
     private boolean isRunning(ClusterStatus status) {

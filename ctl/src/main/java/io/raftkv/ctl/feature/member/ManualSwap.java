@@ -67,18 +67,12 @@ record ManualSwap(Invocation invocation, String spare, String voter) {
 
     private void awaitEnd() {
         Cluster cluster = invocation.cluster();
-        ClusterStatus ended = cluster.timeouts()
-                .poll(
-                        invocation.explicitTimeout().orElse(cluster.timeouts().agreement()),
-                        () -> Optional.of(cluster.status())
-                                .filter(now -> now.hasLeader()
-                                        && now.placementOrDefault()
-                                                .unfinishedSwap()
-                                                .isEmpty()),
-                        () -> new CtlException(
-                                ExitCode.TIMEOUT,
-                                "the swap is not finished; the leader continues it",
-                                "raftkvctl status"));
+        ClusterStatus ended = cluster.requireStatus(
+                cluster.timeouts().agreement(),
+                now -> now.hasLeader()
+                        && now.placementOrDefault().unfinishedSwap().isEmpty(),
+                () -> new CtlException(
+                        ExitCode.TIMEOUT, "the swap is not finished; the leader continues it", "raftkvctl status"));
         if (!isDone(ended)) {
             throw new CtlException(ExitCode.UNHEALTHY, "the leader canceled the swap", "raftkvctl timeline");
         }

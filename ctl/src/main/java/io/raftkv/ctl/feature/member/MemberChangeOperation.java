@@ -14,6 +14,7 @@ import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.StepState;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.UncheckedIo;
 import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.Consent;
@@ -23,7 +24,6 @@ import io.raftkv.ctl.cli.UpdateInventoryStep;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.credentials.HostCredentials;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -108,7 +108,7 @@ public sealed class MemberChangeOperation extends OperationKind<MemberChangePara
      * @param onConfirmed runs before the first step
      */
     Change change(MemberChangeParameters change, boolean wipes, Runnable onConfirmed) throws IOException {
-        String id = OperationRunner.store(invocation.environment()).newId();
+        String id = invocation.journals().newId();
         Procedure procedure = procedure(change, id);
         boolean skipsHost = wipes && change.departures().stream().anyMatch(node -> node.place() == null);
         Change.Action<ExitCode> action = () -> {
@@ -219,7 +219,7 @@ public sealed class MemberChangeOperation extends OperationKind<MemberChangePara
             boolean acted = operation.steps().get(i).mayHaveActed();
             if (steps.get(i) instanceof MemberRemovalStep removal
                     ? operation.steps().stream().skip(i + 1L).anyMatch(StepState::mayHaveActed)
-                            || (acted && isRemoved(removal))
+                            || (acted && UncheckedIo.get(removal::isRemoved))
                     : acted && steps.get(i) instanceof DeleteCredentialsStep) {
                 throw new CtlException(
                         ExitCode.REFUSED,
@@ -242,14 +242,6 @@ public sealed class MemberChangeOperation extends OperationKind<MemberChangePara
             return new LostNodeRemedy(operation, change, invocation.latestStatus()).without(lost);
         } catch (RuntimeException malformedRecord) {
             return super.remedyWithout(operation, lost);
-        }
-    }
-
-    private static boolean isRemoved(MemberRemovalStep removal) {
-        try {
-            return removal.isRemoved();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

@@ -7,7 +7,6 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.config.EffectiveSetting;
-import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.AgentVersions;
 import io.raftkv.ctl.base.cluster.Cluster;
@@ -69,14 +68,10 @@ final class MemberChangePlanner {
 
     /** Collects the status. Waits briefly for an election if the leader has failed and the other voters have quorum. */
     static ClusterStatus statusAfterElection(Invocation invocation) {
-        Deadline deadline = Deadline.in(invocation.explicitTimeout().orElse(ELECTION_TIMEOUT));
-        while (true) {
-            ClusterStatus status = invocation.clusterProbe().collect();
-            if (status.hasWorkingLeader() || status.voters() == 0 || status.tolerates() < 0 || deadline.isExpired()) {
-                return status;
-            }
-            deadline.pause(invocation.cluster().timeouts().pollInterval());
-        }
+        Duration timeout = invocation.timeoutOr(ELECTION_TIMEOUT);
+        return invocation
+                .cluster()
+                .awaitStatus(timeout, now -> now.hasWorkingLeader() || now.voters() == 0 || now.tolerates() < 0);
     }
 
     /** @throws CtlException if there is no such member; the error lists the existing members */

@@ -4,8 +4,6 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
-import io.raftkv.ctl.base.cluster.Timeouts;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Repeats an idempotent membership change whose outcome is unknown, as it is when the leader fails during the request. */
@@ -30,11 +28,7 @@ final class MemberChangeRetry {
                     throw e;
                 }
                 // The probe also directs the next attempt to a working member.
-                Timeouts timeouts = cluster.timeouts();
-                timeouts.poll(
-                        timeouts.agreement(),
-                        () -> Optional.of(cluster.status()).filter(ClusterStatus::hasWorkingLeader),
-                        () -> e);
+                cluster.requireStatus(cluster.timeouts().agreement(), ClusterStatus::hasWorkingLeader, () -> e);
             }
         }
     }

@@ -419,14 +419,12 @@ record MemberChangeSteps(
 
     /** @throws CtlException if there is no leader to report the members */
     static ClusterStatus statusWithLeader(Cluster cluster) {
-        Timeouts timeouts = cluster.timeouts();
         QuorumWatch watch = new QuorumWatch(cluster);
-        return timeouts.poll(
-                timeouts.agreement(),
-                () -> {
-                    ClusterStatus status = cluster.status();
+        return cluster.requireStatus(
+                cluster.timeouts().agreement(),
+                status -> {
                     watch.requireLeaderPossible(status);
-                    return Optional.of(status).filter(ClusterStatus::hasLeader);
+                    return status.hasLeader();
                 },
                 () -> new CtlException(
                         ExitCode.NO_LEADER, "cannot list the members because there is no leader", "raftkvctl doctor"));

@@ -93,7 +93,7 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
             return Optional.of(service);
         } catch (HostException e) {
             if (e.problem() == HostProblem.SERVICE_UNKNOWN
-                    && !isUp(id)
+                    && !status.isUp(id)
                     && node.software().installed().isEmpty()) {
                 return Optional.empty();
             }
@@ -101,10 +101,6 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
                     ? new HostException(e.problem(), e.getMessage(), e.remedy().orElse("check the host") + newHost)
                     : e;
         }
-    }
-
-    private boolean isUp(String id) {
-        return status.node(id).filter(NodeStatus::isUp).isPresent();
     }
 
     /** Returns whether the host has only the packaged configuration, with which the agent runs standalone. */
@@ -148,7 +144,7 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
                                 .map(NodeStatus::http)
                                 .toList(),
                         invocation.context().nodes());
-        next.requireValid(invocation.hosts(), node, true);
+        next.requireValid(invocation.cluster(), true);
         // The old data is kept, and the new copy needs at least as much space as the old state.
         FileView files = node.files().view();
         Path state = node.dataDirectory().resolve("state");

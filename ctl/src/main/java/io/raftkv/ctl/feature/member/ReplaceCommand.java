@@ -6,7 +6,6 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
-import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.RemovedHost;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -149,7 +148,7 @@ public final class ReplaceCommand extends ChangeCommand {
             return planReturn(context, status, planner, remarks);
         }
         JoiningNode joiningNode = new RebuildPlanner(invocation, status, planner).plan(id);
-        boolean voter = status.node(id).filter(NodeStatus::isVoter).isPresent();
+        boolean voter = status.isVoter(id);
         remarks.add(
                 voter
                         ? "until " + id + " has caught up, the cluster has " + (status.voters() - 1)

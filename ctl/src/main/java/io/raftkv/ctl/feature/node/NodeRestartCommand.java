@@ -2,8 +2,7 @@ package io.raftkv.ctl.feature.node;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
-import io.raftkv.ctl.base.cluster.NodeStatus;
-import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.cluster.ConnectedCluster;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.ChangeCommand;
@@ -44,14 +43,12 @@ final class NodeRestartCommand extends ChangeCommand {
         ClusterStatus status = invocation.clusterProbe().collect();
         List<String> ids = RollingUpdatePlan.selectNodes(invocation.output(), status, all ? List.of() : List.of(id));
         RollingUpdatePlan rolling = RollingUpdatePlan.plan(invocation.cluster(), status, ids);
-        ids.forEach(each -> requireUsableFiles(invocation, status.require(each)));
+        ConnectedCluster cluster = invocation.cluster();
+        // A running node does not notice that its configuration or TLS files have become unusable.
+        for (String each : ids) {
+            NodeStartupConfig.of(cluster, cluster.entry(each))
+                    .requireValid(cluster, !status.require(each).replicates());
+        }
         return Change.rolling(invocation, new RollingRestartOperation(invocation), rolling);
-    }
-
-    /** A running node does not notice that its configuration or TLS files have become unusable, so its host's agent checks them. */
-    private static void requireUsableFiles(Invocation invocation, NodeStatus node) {
-        NodeEntry entry = invocation.node(node.id());
-        NodeStartupConfig.of(invocation.cluster(), entry)
-                .requireValid(invocation.hosts(), invocation.cluster().node(entry), !node.replicates());
     }
 }

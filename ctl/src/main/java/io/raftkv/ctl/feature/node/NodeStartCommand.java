@@ -132,13 +132,7 @@ final class NodeStartCommand extends SetupCommand {
      * Returns a hint if the agent does not respond. Waiting helps if it is replaying its log, but not if it is hung.
      */
     private String unresponsiveHint(Invocation invocation) {
-        boolean responding = invocation
-                .clusterProbe()
-                .collect()
-                .node(node.id())
-                .filter(NodeStatus::isUp)
-                .isPresent();
-        return responding
+        return invocation.cluster().status().isUp(node.id())
                 ? ""
                 : command(", but does not respond; if this continues: raftkvctl node restart %s", node.id());
     }

@@ -13,7 +13,6 @@ import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.Invocation;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Waits for the cluster to reach the expected state after a node is started or stopped. */
@@ -28,7 +27,7 @@ final class NodeStateWaiter {
     /** @param defaultTimeout the timeout to use if the user does not specify one */
     NodeStateWaiter(Invocation invocation, Duration defaultTimeout) {
         this.invocation = invocation;
-        this.timeout = invocation.explicitTimeout().orElse(defaultTimeout);
+        this.timeout = invocation.timeoutOr(defaultTimeout);
         this.deadline = Deadline.in(timeout);
     }
 
@@ -56,18 +55,14 @@ final class NodeStateWaiter {
     ClusterStatus await(String description, String timeoutMessage, Predicate<ClusterStatus> condition, String remedy) {
         Cluster cluster = invocation.cluster();
         try (ProgressBar progress = invocation.output().waiting("waiting for " + description)) {
-            return cluster.timeouts()
-                    .poll(
-                            deadline.remaining(),
-                            () -> {
-                                ClusterStatus clusterStatus = cluster.status();
-                                progress.note(clusterStatus.verdict().toString());
-                                return Optional.of(clusterStatus).filter(condition);
-                            },
-                            () -> new CtlException(
-                                    ExitCode.TIMEOUT,
-                                    timeoutMessage + " within " + HumanDuration.format(timeout),
-                                    remedy));
+            return cluster.requireStatus(
+                    deadline.remaining(),
+                    status -> {
+                        progress.note(status.verdict().toString());
+                        return condition.test(status);
+                    },
+                    () -> new CtlException(
+                            ExitCode.TIMEOUT, timeoutMessage + " within " + HumanDuration.format(timeout), remedy));
         }
     }
 

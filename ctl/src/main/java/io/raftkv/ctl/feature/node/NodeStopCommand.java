@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.node;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.api.cluster.Placement;
-import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.HeldLease;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -46,7 +46,6 @@ final class NodeStopCommand extends SetupCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String SAFER_REMEDY = "bring the other nodes back first";
     private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     @Mixin
     private NodeArgument node;
@@ -59,7 +58,7 @@ final class NodeStopCommand extends SetupCommand {
         NodeEntry entry = node.entry(invocation);
         HostService service = invocation.hosts().service(entry);
         ServiceStatus before = service.status();
-        ClusterStatus clusterStatus = awaitSettledStatus(invocation);
+        ClusterStatus clusterStatus = awaitSettledStatus(invocation.cluster());
         Optional<String> refusal = refusal(clusterStatus);
         boolean outage = refusal.isPresent();
 
@@ -92,7 +91,7 @@ final class NodeStopCommand extends SetupCommand {
      */
     private void stopWithLease(Invocation invocation, HostService service, NodeStateWaiter waiter) {
         try (HeldLease held = takeLease(invocation)) {
-            Optional<String> refusal = refusal(awaitSettledStatus(invocation));
+            Optional<String> refusal = refusal(awaitSettledStatus(invocation.cluster()));
             if (refusal.isPresent()) {
                 throw Hazard.OUTAGE.refusal(refusal.get(), SAFER_REMEDY);
             }
@@ -101,15 +100,9 @@ final class NodeStopCommand extends SetupCommand {
     }
 
     /** Waits briefly for an election to finish or lagging nodes to catch up, unless the outage was accepted. */
-    private ClusterStatus awaitSettledStatus(Invocation invocation) {
-        Deadline deadline = Deadline.in(SETTLE_TIMEOUT);
-        while (true) {
-            ClusterStatus clusterStatus = invocation.clusterProbe().collect();
-            if (acceptOutage || !QuorumSafetyCheck.isTransient(clusterStatus, node.id()) || deadline.isExpired()) {
-                return clusterStatus;
-            }
-            deadline.pause(POLL_INTERVAL);
-        }
+    private ClusterStatus awaitSettledStatus(Cluster cluster) {
+        return cluster.awaitStatus(
+                SETTLE_TIMEOUT, now -> acceptOutage || !QuorumSafetyCheck.isTransient(now, node.id()));
     }
 
     /** Returns {@code null} if the lease is unavailable because this node, which would have to grant it, does not respond. */
@@ -160,13 +153,9 @@ final class NodeStopCommand extends SetupCommand {
                 node.id() + " to be down" + (outage ? "" : " and another node to be the leader"),
                 node.id() + " is stopped, but"
                         + (outage ? " another process responds at its address" : " no other node is the leader"),
-                now -> isDown(now) && (outage || now.hasLeader()),
+                now -> !now.isUp(node.id()) && (outage || now.hasLeader()),
                 "raftkvctl status");
         return waiter.report(last, node.id(), after);
-    }
-
-    private boolean isDown(ClusterStatus clusterStatus) {
-        return !clusterStatus.node(node.id()).orElseThrow().isUp();
     }
 
     private Plan plan(Invocation invocation, NodeEntry entry, ClusterStatus clusterStatus, Optional<String> refusal) {

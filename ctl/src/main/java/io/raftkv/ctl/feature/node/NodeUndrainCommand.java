@@ -75,7 +75,7 @@ final class NodeUndrainCommand extends SetupCommand {
     }
 
     private void awaitReady(Invocation invocation, Cluster cluster) {
-        Duration timeout = invocation.explicitTimeout().orElse(TIMEOUT);
+        Duration timeout = invocation.timeoutOr(TIMEOUT);
         try (ProgressBar progress = invocation.output().waiting("waiting for " + id + " to be ready")) {
             cluster.timeouts()
                     .awaitCondition(

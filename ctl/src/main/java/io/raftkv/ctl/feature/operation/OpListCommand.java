@@ -5,12 +5,11 @@ import io.raftkv.ctl.base.cluster.SharedOperations;
 import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.journal.OperationState;
 import io.raftkv.ctl.base.journal.StoredOperation;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.output.CommandReport;
-import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationCatalog;
-import io.raftkv.ctl.cli.OperationRunner;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -37,8 +36,7 @@ final class OpListCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         invocation.tolerateOtherCluster();
-        List<StoredOperation> journals =
-                OperationRunner.store(invocation.environment()).list();
+        List<StoredOperation> journals = invocation.journals().list();
         OperationCatalog catalog = new OperationCatalog(invocation);
         Optional<SharedOperations> cluster = Optional.empty();
         List<KnownOperation> known = List.of();
@@ -65,11 +63,6 @@ final class OpListCommand extends CtlCommand {
 
     /** Returns false if no usable context is selected, in which case the journals are still shown. */
     static boolean hasContext(Invocation invocation) {
-        try {
-            invocation.context();
-            return true;
-        } catch (CtlException unusable) {
-            return false;
-        }
+        return BestEffort.get(invocation::context).isPresent();
     }
 }

@@ -41,8 +41,7 @@ final class OpResumeCommand extends ChangeCommand {
     }
 
     private Change resumeOwn(Invocation original) throws IOException {
-        LockedOperation open =
-                hold(OperationRunner.store(original.environment()).open(argument.id, original::warn));
+        LockedOperation open = hold(original.journals().open(argument.id, original::warn));
         Invocation invocation =
                 original.withRequiredContext(open.operation().begun().context());
         OperationRunner runner = new OperationRunner(invocation);

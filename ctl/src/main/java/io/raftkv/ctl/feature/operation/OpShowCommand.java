@@ -9,7 +9,6 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationAdvice;
 import io.raftkv.ctl.cli.OperationCatalog;
-import io.raftkv.ctl.cli.OperationRunner;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +32,7 @@ final class OpShowCommand extends CtlCommand {
     }
 
     private CommandReport showOwn(Invocation invocation) throws IOException {
-        StoredOperation stored = OperationRunner.store(invocation.environment()).read(argument.id);
+        StoredOperation stored = invocation.journals().read(argument.id);
         if (stored.operation().isEmpty()) {
             throw new CtlException(ExitCode.DAMAGED, stored.problem().orElseThrow());
         }

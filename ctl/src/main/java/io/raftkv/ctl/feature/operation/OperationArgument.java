@@ -17,7 +17,7 @@ final class OperationArgument {
 
     /** Returns whether this user has the operation's journal. */
     boolean isLocal(Invocation invocation) throws IOException {
-        return OperationRunner.store(invocation.environment()).ids().contains(id);
+        return invocation.journals().ids().contains(id);
     }
 
     /** Supplies operation IDs for shell completion. */

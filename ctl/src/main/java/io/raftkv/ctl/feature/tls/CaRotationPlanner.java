@@ -39,7 +39,7 @@ final class CaRotationPlanner {
     /** Creates a planner. A rotation that is in progress continues with the CA that it already created. */
     CaRotationPlanner(Invocation invocation) throws IOException {
         this.invocation = invocation;
-        this.authority = ContextCaLoader.load(invocation);
+        this.authority = invocation.certificates().authority();
         this.begun = new LocalCaRotator(authority.directory()).former();
         this.createsCa = begun.isEmpty();
     }
@@ -84,7 +84,7 @@ final class CaRotationPlanner {
      * @return whether the node requests client certificates from a CA in its {@code ca.pem}
      */
     private boolean checkNode(NodeStatus node, List<X509Certificate> former) {
-        TlsDirectory tlsDirectory = new TlsDirectory(invocation.hosts(), invocation.node(node.id()));
+        TlsDirectory tlsDirectory = invocation.tlsDirectory(node.id());
         if (tlsDirectory.nodeCertificate().isEmpty()) {
             throw tlsDirectory.missingCertificateError();
         }

@@ -9,6 +9,7 @@ import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.UncheckedIo;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.credentials.LocalCaRotator;
@@ -18,7 +19,6 @@ import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
 import io.raftkv.tls.IssuedCertificate;
 import io.raftkv.tls.PemFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +38,7 @@ final class CaRotationSteps {
     CaRotationSteps(Invocation invocation, CaRotationParameters parameters) {
         this.invocation = invocation;
         this.parameters = parameters;
-        this.caRotation = new LocalCaRotator(ContextCaLoader.directory(invocation));
+        this.caRotation = new LocalCaRotator(invocation.certificates().caFile().getParent());
     }
 
     Step createCa() {
@@ -74,11 +74,11 @@ final class CaRotationSteps {
     }
 
     private TlsDirectory directoryOf(String id) {
-        return new TlsDirectory(invocation.hosts(), invocation.node(id));
+        return invocation.tlsDirectory(id);
     }
 
     private CertificateAuthority authority() {
-        return ContextCaLoader.load(invocation);
+        return invocation.certificates().authority();
     }
 
     private boolean isFormer(X509Certificate authority) {
@@ -154,7 +154,8 @@ final class CaRotationSteps {
         public boolean isComplete() {
             TlsDirectory tlsDirectory = directoryOf(id);
             X509Certificate next = authority().own().certificate();
-            return tlsDirectory.trusts(next) && !new CertificateReloadCheck(invocation, tlsDirectory).distrusts(next);
+            return tlsDirectory.trusts(next)
+                    && !new CertificateReloadCheck(invocation.cluster(), tlsDirectory).distrusts(next);
         }
 
         @Override
@@ -162,7 +163,7 @@ final class CaRotationSteps {
             TlsDirectory tlsDirectory = directoryOf(id);
             X509Certificate next = authority().own().certificate();
             tlsDirectory.trust(List.of(next));
-            new CertificateReloadCheck(invocation, tlsDirectory)
+            new CertificateReloadCheck(invocation.cluster(), tlsDirectory)
                     .awaitTrust(next)
                     .ifPresent(problem -> {
                         throw new CtlException(ExitCode.FAILURE, problem);
@@ -206,7 +207,8 @@ final class CaRotationSteps {
             return tlsDirectory
                     .nodeCertificate()
                     .filter(authority()::hasSigned)
-                    .filter(own -> !new CertificateReloadCheck(invocation, tlsDirectory).usesDifferentCertificate(own))
+                    .filter(own -> !new CertificateReloadCheck(invocation.cluster(), tlsDirectory)
+                            .usesDifferentCertificate(own))
                     .isPresent();
         }
 
@@ -242,7 +244,8 @@ final class CaRotationSteps {
         }
 
         private void awaitReload(TlsDirectory tlsDirectory) {
-            CertificateReloadCheck certificateReloadCheck = new CertificateReloadCheck(invocation, tlsDirectory);
+            CertificateReloadCheck certificateReloadCheck =
+                    new CertificateReloadCheck(invocation.cluster(), tlsDirectory);
             tlsDirectory
                     .nodeCertificate()
                     .filter(certificateReloadCheck::usesDifferentCertificate)
@@ -307,11 +310,7 @@ final class CaRotationSteps {
 
         @Override
         public void rollBack(String node) {
-            try {
-                directoryOf(node).trust(caRotation.former());
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            directoryOf(node).trust(UncheckedIo.get(caRotation::former));
         }
     }
 

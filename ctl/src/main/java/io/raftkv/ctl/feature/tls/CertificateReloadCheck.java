@@ -6,9 +6,10 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.CertificateInUse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
-import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.cluster.ConnectedCluster;
+import io.raftkv.ctl.base.cluster.Timeouts;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.credentials.TlsDirectory;
 import io.raftkv.tls.PemFiles;
 import java.security.cert.X509Certificate;
@@ -25,17 +26,18 @@ import java.util.stream.Stream;
  */
 final class CertificateReloadCheck {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final AgentClient agent;
+    private final Timeouts timeouts;
     private final Duration timeout;
     private final String id;
     private final String file;
     private final String caFile;
 
-    CertificateReloadCheck(Invocation invocation, TlsDirectory tlsDirectory) {
-        this.agent = invocation.client().at(tlsDirectory.node().http()).withTimeout(REQUEST_TIMEOUT);
-        this.timeout = invocation.timeout();
+    CertificateReloadCheck(ConnectedCluster cluster, TlsDirectory tlsDirectory) {
+        this.agent = cluster.client().at(tlsDirectory.node().http()).withTimeout(REQUEST_TIMEOUT);
+        this.timeouts = cluster.timeouts();
+        this.timeout = cluster.requestTimeout();
         this.id = tlsDirectory.node().id();
         this.file = tlsDirectory.nodeFile().path();
         this.caFile = tlsDirectory.caFile().path();
@@ -43,12 +45,9 @@ final class CertificateReloadCheck {
 
     /** Returns whether the agent responds and reports a port that uses the node's certificate file. */
     boolean usesCertificateFile() {
-        try {
-            return agent.access().certificates().stream()
-                    .anyMatch(port -> port.file().equals(file));
-        } catch (CtlException unavailable) {
-            return false;
-        }
+        return BestEffort.get(agent::access).stream()
+                .flatMap(access -> access.certificates().stream())
+                .anyMatch(port -> port.file().equals(file));
     }
 
     /**
@@ -107,14 +106,11 @@ final class CertificateReloadCheck {
     }
 
     private Optional<String> awaitResolved(Supplier<Optional<ReloadProblem>> check) {
-        Deadline deadline = Deadline.in(timeout);
-        while (true) {
-            Optional<ReloadProblem> reloadProblem = check.get();
-            if (reloadProblem.isEmpty() || reloadProblem.get().lasts() || deadline.isExpired()) {
-                return reloadProblem.map(ReloadProblem::description);
-            }
-            deadline.pause(POLL_INTERVAL);
-        }
+        return timeouts.await(
+                        timeout,
+                        check,
+                        problem -> problem.isEmpty() || problem.get().lasts())
+                .map(ReloadProblem::description);
     }
 
     /**

@@ -20,7 +20,7 @@ final class ReplacedCas {
         X509Certificate own = authority.own().certificate();
         Set<X509Certificate> replaced = new LinkedHashSet<>(List.of(own));
         for (String id : nodes) {
-            TlsDirectory directory = new TlsDirectory(invocation.hosts(), invocation.node(id));
+            TlsDirectory directory = invocation.tlsDirectory(id);
             List<X509Certificate> signers = directory.signers();
             if (signers.contains(own)) {
                 replaced.addAll(signers);

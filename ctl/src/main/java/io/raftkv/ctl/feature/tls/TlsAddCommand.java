@@ -97,7 +97,7 @@ final class TlsAddCommand extends ChangeCommand {
     @Override
     protected Change prepare(Invocation invocation) throws IOException {
         checkUsage();
-        CertificateAuthority authority = ContextCaLoader.load(invocation);
+        CertificateAuthority authority = invocation.certificates().authority();
         if (out != null) {
             return writeToFile(invocation, authority);
         }
@@ -155,14 +155,14 @@ final class TlsAddCommand extends ChangeCommand {
     }
 
     private Change installOnHost(Invocation invocation, CertificateAuthority authority) throws IOException {
-        TlsDirectory tlsDirectory = new TlsDirectory(invocation.hosts(), invocation.node(node));
+        TlsDirectory tlsDirectory = invocation.tlsDirectory(node);
         Optional<TlsDirectory> rejecting = invocation
                 .certificates()
                 .findRejectingMember(tlsDirectory, authority, () -> runningMembers(invocation));
         List<String> hosts = withExtraNames(tlsDirectory.names(
                 tlsDirectory.configuration(),
                 rejecting.isPresent() ? tlsDirectory.nodeCertificate() : tlsDirectory.certificateToReplace(authority)));
-        CertificateReloadCheck certificateReloadCheck = new CertificateReloadCheck(invocation, tlsDirectory);
+        CertificateReloadCheck certificateReloadCheck = new CertificateReloadCheck(invocation.cluster(), tlsDirectory);
         String file = tlsDirectory.nodeFile().path();
         String ca = tlsDirectory.caFile().path();
         List<String> steps = List.of(

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.tls;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Change;
@@ -47,19 +48,19 @@ final class TlsInitCommand extends SetupCommand {
     @Override
     protected Change prepare(Invocation invocation) throws IOException {
         String context = invocation.context().name();
-        if (invocation.contextStore().contexts().stream()
-                .noneMatch(stored -> stored.name().equals(context))) {
+        if (invocation.storedContext(context).isEmpty()) {
             throw new CtlException(
                     ExitCode.USAGE,
                     "a CA belongs to a context, but no context is selected",
                     "raftkvctl context add NAME --endpoints URL");
         }
-        Path directory = ContextCaLoader.directory(invocation);
+        Path directory = invocation.certificates().caFile().getParent();
         if (replace) {
             return replace(invocation, new LocalCaRotator(directory));
         }
         if (Files.exists(directory)) {
-            return Change.none(invocation, report(context, ContextCaLoader.load(invocation), false));
+            return Change.none(
+                    invocation, report(context, invocation.certificates().authority(), false));
         }
         Plan plan = new Plan("Create a CA for " + context, List.of("write it to " + directory), List.of());
         return Change.of(
@@ -82,7 +83,8 @@ final class TlsInitCommand extends SetupCommand {
                             ? "move that directory away\nthen: raftkvctl tls init"
                             : "raftkvctl tls init");
         }
-        boolean creates = former.size() > known.size() || !isUsable(invocation);
+        boolean creates = former.size() > known.size()
+                || BestEffort.get(invocation.certificates()::authority).isEmpty();
         if (!creates && caRotation.former().isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -95,7 +97,7 @@ final class TlsInitCommand extends SetupCommand {
                 CertificateAuthority.makeDirectory(caRotation.directory());
                 caRotation.begin(CertificateAuthority.createSuccessor(context, replaced), replaced, Optional.empty());
             }
-            return report(context, ContextCaLoader.load(invocation), creates)
+            return report(context, invocation.certificates().authority(), creates)
                     .line("the nodes still use the old CA; continue with: ", CertificateAuthority.ROTATE_COMMAND);
         });
     }
@@ -114,15 +116,6 @@ final class TlsInitCommand extends SetupCommand {
             }
         }
         return signers;
-    }
-
-    private static boolean isUsable(Invocation invocation) {
-        try {
-            ContextCaLoader.load(invocation);
-            return true;
-        } catch (CtlException unusable) {
-            return false;
-        }
     }
 
     private static Plan plan(String context, LocalCaRotator caRotation, List<X509Certificate> former) {

@@ -104,7 +104,7 @@ final class TlsRenewCommand extends ChangeCommand {
     }
 
     private Change renew(Invocation invocation) throws IOException {
-        CertificateAuthority authority = ContextCaLoader.load(invocation);
+        CertificateAuthority authority = invocation.certificates().authority();
         List<PendingRenewal> due = new ArrayList<>();
         List<Outcome> outcomes = new ArrayList<>();
         List<NodeEntry> nodes = ids.isEmpty()
@@ -138,7 +138,7 @@ final class TlsRenewCommand extends ChangeCommand {
         return new PendingRenewal(
                 tlsDirectory,
                 tlsDirectory.names(tlsDirectory.configuration(), replaced).all(),
-                new CertificateReloadCheck(invocation, tlsDirectory));
+                new CertificateReloadCheck(invocation.cluster(), tlsDirectory));
     }
 
     private static Plan plan(Invocation invocation, List<PendingRenewal> due, List<Outcome> skipped) {

@@ -57,8 +57,7 @@ final class TlsShowCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) {
-        AgentClient agents =
-                invocation.client().withTimeout(invocation.explicitTimeout().orElse(REQUEST_TIMEOUT));
+        AgentClient agents = invocation.client().withTimeout(invocation.timeoutOr(REQUEST_TIMEOUT));
         Map<String, String> urls = new TreeMap<>();
         invocation.context().nodes().forEach(node -> urls.put(node.id(), node.http()));
         try {

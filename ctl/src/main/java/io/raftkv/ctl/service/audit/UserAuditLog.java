@@ -13,15 +13,9 @@ import java.util.List;
 import java.util.Map;
 
 /** The current user's audit log on this machine, stored in {@code $XDG_STATE_HOME/raftkvctl/audit/}. */
-public final class UserAuditLog {
+public record UserAuditLog(RotatingAuditWriter files) {
     private static final long SIZE_BYTES_MAX = 1 << 20;
     private static final int FILES_MAX = 20;
-
-    private final RotatingAuditWriter files;
-
-    private UserAuditLog(RotatingAuditWriter files) {
-        this.files = files;
-    }
 
     public static UserAuditLog of(Map<String, String> environment) {
         return new UserAuditLog(new RotatingAuditWriter(
@@ -42,7 +36,7 @@ public final class UserAuditLog {
                     entries.add(entry);
                 }
             } catch (JsonProcessingException | DateTimeException | NullPointerException malformed) {
-                return true;
+                // The line is skipped.
             }
             return true;
         });

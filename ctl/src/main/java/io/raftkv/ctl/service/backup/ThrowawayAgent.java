@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.ctl.base.output.CtlException;
@@ -17,10 +18,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -66,11 +65,8 @@ public final class ThrowawayAgent implements AutoCloseable {
                 .directory(home.toFile())
                 .redirectOutput(log.toFile())
                 .redirectErrorStream(true);
-        Map<String, String> environment = new TreeMap<>(builder.environment());
-        environment.keySet().retainAll(INHERITED_VARIABLES);
-        environment.put("TMPDIR", home.toString());
-        builder.environment().clear();
-        builder.environment().putAll(environment);
+        builder.environment().keySet().retainAll(INHERITED_VARIABLES);
+        builder.environment().put("TMPDIR", home.toString());
         Process process = builder.start();
         directory.beforeRemoval(process::destroyForcibly);
         String token = access.token(Instant.now().plus(TOKEN_TTL));
@@ -120,13 +116,13 @@ public final class ThrowawayAgent implements AutoCloseable {
      * @throws CtlException if the agent exits for another reason or the wait times out
      */
     public void awaitReady(Duration timeout) throws IOException, UnrestorableException {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.in(timeout);
         while (!client.isReady()) {
             directory.requireUninterrupted();
             if (!process.isAlive()) {
                 throw exitFailure();
             }
-            if (System.nanoTime() - deadlineNanos > 0) {
+            if (deadline.isExpired()) {
                 throw new CtlException(
                         ExitCode.TIMEOUT,
                         "the restored agent is not ready after " + timeout.toSeconds() + "s; its log ends with: "

@@ -5,15 +5,15 @@ import static io.raftkv.util.ShellCommand.command;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.config.ConfigFile;
-import io.raftkv.config.EffectiveSetting;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.ConnectedCluster;
-import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.RemoteFile;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.config.NodeStartupConfig.NextStartSettings;
 import java.time.Duration;
@@ -35,20 +35,13 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
     private static final String JOIN_PATH = "/cluster/join";
 
     public static NodeStartupConfig of(ConnectedCluster cluster, NodeEntry node) {
-        Optional<ConfigResponse> running = running(cluster.client(), node);
+        AgentClient client = cluster.client();
+        Optional<ConfigResponse> running = BestEffort.get(
+                () -> client.at(node.http()).withTimeout(RESPONSE_TIMEOUT).config());
         String file = running.map(ConfigResponse::file).orElseGet(() -> defaultFile(cluster.hosts(), node));
         NextStartSettings next =
                 new NextStartSettings(running, file == null ? Optional.empty() : hostConfig(cluster, node, file));
         return new NodeStartupConfig(node, file == null ? "its configuration" : file, next);
-    }
-
-    private static Optional<ConfigResponse> running(AgentClient client, NodeEntry node) {
-        try {
-            return Optional.of(
-                    client.at(node.http()).withTimeout(RESPONSE_TIMEOUT).config());
-        } catch (CtlException unavailable) {
-            return Optional.empty();
-        }
     }
 
     private static String defaultFile(HostConnector hosts, NodeEntry node) {
@@ -76,8 +69,8 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
      * @param repairs whether the caller repairs the node, and therefore continues if the agent cannot run the validation
      * @throws CtlException if the installed agent rejects the configuration, or a file that the configuration names
      */
-    public void requireValid(HostConnector hosts, ManagedNode managed, boolean repairs) {
-        problems(hosts, managed, repairs).stream().findFirst().ifPresent(problem -> {
+    public void requireValid(ConnectedCluster cluster, boolean repairs) {
+        problems(cluster, repairs).stream().findFirst().ifPresent(problem -> {
             throw new CtlException(
                     ExitCode.REFUSED,
                     node.id() + " would not start with its configuration: " + problem,
@@ -85,13 +78,13 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
         });
     }
 
-    private List<String> problems(HostConnector hosts, ManagedNode managed, boolean repairs) {
+    private List<String> problems(ConnectedCluster cluster, boolean repairs) {
         try {
-            boolean readable =
-                    new RemoteFile(hosts.host(node), file).bytesIfExists().isPresent();
-            return readable && managed.software().installed().isPresent()
-                    ? managed.software().validate(file)
-                    : List.of();
+            boolean readable = new RemoteFile(cluster.hosts().host(node), file)
+                    .bytesIfExists()
+                    .isPresent();
+            AgentInstaller software = cluster.node(node).software();
+            return readable && software.installed().isPresent() ? software.validate(file) : List.of();
         } catch (HostException e) {
             if (e.isUnreachable()) {
                 throw e;
@@ -173,11 +166,7 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
                     config -> config.settings().forEach(setting -> sources.put(setting.key(), setting.source())));
             hostConfig.ifPresent(file -> file.settings().stream()
                     .filter(setting -> !file.notKnown().contains(setting.key()))
-                    .forEach(this::addFileSetting));
-        }
-
-        private void addFileSetting(EffectiveSetting setting) {
-            values.putIfAbsent(setting.key(), setting.value());
+                    .forEach(setting -> values.putIfAbsent(setting.key(), setting.value())));
         }
 
         /** Returns {@code environment} or {@code flag} if that source is known to override the file. */

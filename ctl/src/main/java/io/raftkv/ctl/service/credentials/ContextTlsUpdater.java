@@ -7,25 +7,21 @@ import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.client.RequestSender;
+import io.raftkv.ctl.base.cluster.ConnectedCluster;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.context.StagedSecretFile;
-import io.raftkv.ctl.base.host.Host;
-import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Output;
 import io.raftkv.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -33,18 +29,7 @@ import java.util.stream.Stream;
  * Switches a stored context between HTTP and HTTPS to match its cluster. CA certificates are fetched over SSH, never
  * over HTTP.
  */
-public final class ContextTlsUpdater {
-    private final SelectedContext selected;
-    private final HostConnector hosts;
-    private final Output output;
-    private final Supplier<Duration> timeout;
-
-    public ContextTlsUpdater(SelectedContext selected, HostConnector hosts, Output output, Supplier<Duration> timeout) {
-        this.selected = selected;
-        this.hosts = hosts;
-        this.output = output;
-        this.timeout = timeout;
-    }
+public record ContextTlsUpdater(SelectedContext selected, ConnectedCluster cluster) {
 
     /** Switches the context to HTTPS, unless the node has no TLS or the context already reaches it over TLS. */
     public void enableTls(NodeEntry node) throws IOException {
@@ -56,18 +41,14 @@ public final class ContextTlsUpdater {
                         .isEmpty()) {
             return;
         }
-        Host host = hosts.host(node);
-        Path home = hosts.service(node).configDirectory();
-        RemoteFile file = new RemoteFile(host, home.resolve("config.yaml").toString());
-        ConfigFile settings = ConfigFile.read(file.path(), file.bytesIfExists().orElse(new byte[0]));
+        TlsDirectory directory = new TlsDirectory(cluster.hosts(), node);
+        ConfigFile settings = directory.configuration();
         if (!settings.value("tls.enabled").equals(Optional.of("true"))) {
             return;
         }
         Optional<String> trusted = settings.value("tls.ca");
-        Optional<Path> ca = trusted.isEmpty()
-                ? current.tls().ca()
-                : Optional.of(resolveCaFile(
-                        new RemoteFile(host, home.resolve(trusted.get()).toString())));
+        Optional<Path> ca =
+                trusted.isEmpty() ? current.tls().ca() : Optional.of(resolveCaFile(directory.file(trusted.get())));
         Context candidate = current.withTls(new ClientTlsFiles(
                         ca, current.tls().certificate(), current.tls().key())
                 .absolute());
@@ -78,14 +59,15 @@ public final class ContextTlsUpdater {
         List<String> endpoints = stored.endpoints().stream()
                 .flatMap(url -> resolveEndpoint(candidate, url, stored.nodes(), nodes).stream())
                 .toList();
-        save(stored.withTls(candidate.tls())
+        selected.save(stored.withTls(candidate.tls())
                 .withNodes(nodes)
                 .withEndpoints(
                         endpoints.isEmpty()
                                 ? nodes.stream().map(NodeEntry::http).toList()
                                 : endpoints));
-        output.info("context " + current.name() + " now uses HTTPS"
-                + ca.map(path -> ", and trusts " + path).orElse(""));
+        cluster.output()
+                .info("context " + current.name() + " now uses HTTPS"
+                        + ca.map(path -> ", and trusts " + path).orElse(""));
     }
 
     /**
@@ -107,12 +89,7 @@ public final class ContextTlsUpdater {
     }
 
     private Path trustedCopy() {
-        return selected.store()
-                .writable()
-                .path()
-                .toAbsolutePath()
-                .resolveSibling("trusted")
-                .resolve(selected.current().name() + ".pem");
+        return selected.localFile("trusted", ".pem");
     }
 
     private Path writeTrustedCopy(List<X509Certificate> trusted) throws IOException {
@@ -153,7 +130,7 @@ public final class ContextTlsUpdater {
         if (!usesTrustedCopy() && !trusts(ownCaFile())) {
             return;
         }
-        TlsDirectory directory = new TlsDirectory(hosts, node);
+        TlsDirectory directory = new TlsDirectory(cluster.hosts(), node);
         ConfigFile settings = directory.configuration();
         if (!settings.value("tls.certificate")
                         .equals(Optional.of(directory.nodeFile().path()))
@@ -167,9 +144,9 @@ public final class ContextTlsUpdater {
             writeTrustedCopy(directory.certificates(directory.caFile()));
         } else if (!trusts(ca)) {
             Context stored = selected.stored();
-            save(stored.withTls(new ClientTlsFiles(
+            selected.save(stored.withTls(new ClientTlsFiles(
                     Optional.of(ca), stored.tls().certificate(), stored.tls().key())));
-            output.info("context " + stored.name() + " now trusts " + ca);
+            cluster.output().info("context " + stored.name() + " now trusts " + ca);
         }
     }
 
@@ -205,14 +182,18 @@ public final class ContextTlsUpdater {
         }
         String secure = withScheme(url, true);
         Optional<CtlException> failure = failure(candidate, secure);
-        failure.ifPresent(cause ->
-                output.warn(url + " was removed from the context's endpoints because it does not work with TLS: "
-                        + cause.getMessage()));
-        return failure.isPresent() ? Optional.empty() : Optional.of(secure);
+        if (failure.isEmpty()) {
+            return Optional.of(secure);
+        }
+        cluster.output()
+                .warn(url + " was removed from the context's endpoints because it does not work with TLS: "
+                        + failure.get().getMessage());
+        return Optional.empty();
     }
 
     private Optional<CtlException> failure(Context context, String url) {
-        try (AgentClient agent = AgentClient.of(context.withEndpoints(List.of(url)), Optional.empty(), timeout.get())) {
+        try (AgentClient agent =
+                AgentClient.of(context.withEndpoints(List.of(url)), Optional.empty(), cluster.requestTimeout())) {
             agent.health();
             return Optional.empty();
         } catch (CtlException e) {
@@ -239,14 +220,9 @@ public final class ContextTlsUpdater {
                         .toList(),
                 stored.prometheus());
         if (!open.equals(stored)) {
-            save(open);
-            output.info("context " + open.name() + " now uses HTTP without a token");
+            selected.save(open);
+            cluster.output().info("context " + open.name() + " now uses HTTP without a token");
         }
-    }
-
-    private void save(Context context) {
-        selected.store().writable().with(context).save();
-        selected.reload();
     }
 
     private static String withScheme(String url, boolean secure) {

@@ -3,10 +3,7 @@ package io.raftkv.ctl.service.credentials;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.ctl.base.cluster.Parallel;
-import io.raftkv.ctl.base.context.Context;
-import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
@@ -20,42 +17,35 @@ import java.util.function.Supplier;
  * Renews node certificates from the context's CA that have less than a third of their validity remaining. Occasional
  * maintenance commands do this as a side task, and a failed renewal never fails the command.
  */
-public final class ExpiringCertificateRenewer {
-    private final NodeCertificateProvisioner certificates;
-    private final Output output;
-    private final List<NodeEntry> nodes;
-
-    private ExpiringCertificateRenewer(NodeCertificateProvisioner certificates, Output output, List<NodeEntry> nodes) {
-        this.certificates = certificates;
-        this.output = output;
-        this.nodes = nodes;
-    }
+public record ExpiringCertificateRenewer(
+        NodeCertificateProvisioner certificates, Output output, List<NodeEntry> nodes) {
 
     /**
      * Finds the certificates that are due for renewal, skipping unreachable hosts. No host is contacted if this machine
      * has no CA.
      */
     public static ExpiringCertificateRenewer of(
-            Supplier<ContextStore> store, HostConnector hosts, Output output, Context context) {
-        NodeCertificateProvisioner certificates = new NodeCertificateProvisioner(store, hosts, output, context.name());
-        if (!certificates.hasAuthority()) {
-            return new ExpiringCertificateRenewer(certificates, output, List.of());
-        }
+            NodeCertificateProvisioner certificates, Output output, Supplier<List<NodeEntry>> members) {
+        List<NodeEntry> due = certificates.hasAuthority() ? findDue(certificates, output, members.get()) : List.of();
+        return new ExpiringCertificateRenewer(certificates, output, due);
+    }
+
+    private static List<NodeEntry> findDue(
+            NodeCertificateProvisioner certificates, Output output, List<NodeEntry> members) {
         try {
             CertificateAuthority authority = certificates.authority();
-            List<Optional<NodeEntry>> due = Parallel.map(
-                    context.nodes(), node -> Optional.of(node).filter(each -> isDue(hosts, authority, each)));
-            return new ExpiringCertificateRenewer(
-                    certificates, output, due.stream().flatMap(Optional::stream).toList());
+            return Parallel.filter(members, node -> isDue(certificates, authority, node));
         } catch (CtlException e) {
             output.warn("no certificate can be renewed: " + e.getMessage());
-            return new ExpiringCertificateRenewer(certificates, output, List.of());
+            return List.of();
         }
     }
 
-    private static boolean isDue(HostConnector hosts, CertificateAuthority authority, NodeEntry node) {
+    private static boolean isDue(
+            NodeCertificateProvisioner certificates, CertificateAuthority authority, NodeEntry node) {
         try {
-            return new TlsDirectory(hosts, node)
+            return certificates
+                    .directoryOf(node)
                     .nodeCertificate()
                     .filter(certificate ->
                             authority.hasSigned(certificate) && authority.shouldRenew(certificate, Instant.now()))

@@ -2,7 +2,6 @@ package io.raftkv.ctl.service.credentials;
 
 import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.RemoteFilePermissions;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -11,22 +10,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Issues the certificate for a joining node whose configuration is copied from a member that uses the context's CA. */
-public final class JoiningNodeCertificateIssuer {
-    private final CertificateAuthority authority;
-    private final NodeCertificateProvisioner certificates;
-    private final TlsDirectory member;
-    private final TlsDirectory joiningNode;
-
-    private JoiningNodeCertificateIssuer(
-            CertificateAuthority authority,
-            NodeCertificateProvisioner certificates,
-            TlsDirectory member,
-            TlsDirectory joiningNode) {
-        this.authority = authority;
-        this.certificates = certificates;
-        this.member = member;
-        this.joiningNode = joiningNode;
-    }
+public record JoiningNodeCertificateIssuer(
+        CertificateAuthority authority,
+        NodeCertificateProvisioner certificates,
+        TlsDirectory member,
+        TlsDirectory joiningNode) {
 
     /**
      * Determines whether the joining node needs a certificate.
@@ -72,11 +60,6 @@ public final class JoiningNodeCertificateIssuer {
                         .flatMap(key -> configuration.value(section + key).map(files.get(key)::equals).stream()))
                 .toList();
         return !named.isEmpty() && !named.contains(false);
-    }
-
-    /** Returns the certificate's path on the node's host. */
-    public static String path(HostConnector hosts, NodeEntry node) {
-        return new TlsDirectory(hosts, node).nodeFile().path();
     }
 
     /**

@@ -10,27 +10,24 @@ import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
+import io.raftkv.ctl.base.cluster.ConnectedCluster;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.context.StagedSecretFile;
-import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /**
  * Obtains a token for the invocation's context and stores it there, together with any TLS files that were specified.
  */
-public final class LoginService {
+public record LoginService(SelectedContext selected, ConnectedCluster cluster, OperatorIdentity operator) {
     private static final Duration PERSONAL_TOKEN_TTL = Duration.ofDays(30);
     /** The TTL of the JWT, which is the only credential while no leader can store a token. */
     private static final Duration FALLBACK_JWT_TTL = Duration.ofHours(12);
@@ -40,39 +37,14 @@ public final class LoginService {
     private static final List<Grant> ADMIN = List.of(Grant.of(Role.ADMIN));
     private static final int NAME_CHARS_MAX = 64;
 
-    private final SelectedContext selected;
-    private final HostConnector hosts;
-    private final Output output;
-    private final Supplier<Duration> timeout;
-    private final Map<String, String> environment;
-
-    /**
-     * Creates a login for the invocation's context.
-     *
-     * @throws CtlException if the context is not stored in a file
-     */
-    public LoginService(
-            SelectedContext selected,
-            HostConnector hosts,
-            Output output,
-            Supplier<Duration> timeout,
-            Map<String, String> environment) {
-        this.selected = selected;
-        this.hosts = hosts;
-        this.output = output;
-        this.timeout = timeout;
-        this.environment = environment;
+    /** @throws CtlException if the context is not stored in a file */
+    public LoginService {
         selected.stored();
     }
 
     /** Returns the path of the token file. */
     public Path file() {
-        return selected.store()
-                .writable()
-                .path()
-                .toAbsolutePath()
-                .resolveSibling("tokens")
-                .resolve(selected.current().name());
+        return selected.localFile("tokens", "");
     }
 
     /**
@@ -89,14 +61,14 @@ public final class LoginService {
      * switched to HTTPS first.
      */
     public WhoAmIResponse viaHost(NodeEntry node) throws IOException {
-        ContextTlsUpdater tls = new ContextTlsUpdater(selected, hosts, output, timeout);
+        ContextTlsUpdater tls = new ContextTlsUpdater(selected, cluster);
         tls.enableTls(node);
         tls.refreshTrust(node);
         return store(signJwtOnHost(selected.current().node(node.id()).orElse(node)), true);
     }
 
     private WhoAmIResponse store(String token, boolean exchange) throws IOException {
-        try (AgentClient agents = AgentClient.of(selected.current(), Optional.of(token), timeout.get())) {
+        try (AgentClient agents = AgentClient.of(selected.current(), Optional.of(token), cluster.requestTimeout())) {
             WhoAmIResponse identity = agents.whoAmI();
             if (identity.isAnybody()) {
                 return identity;
@@ -119,13 +91,12 @@ public final class LoginService {
     }
 
     private String signJwtOnHost(NodeEntry node) {
-        return hosts.service(node).software().signToken(personalTokenName(), FALLBACK_JWT_TTL);
+        return cluster.node(node).software().signToken(personalTokenName(), FALLBACK_JWT_TTL);
     }
 
     /** Returns the name of the token that {@link #viaHost} obtains, such as {@code alice@ops1}. */
     public String personalTokenName() {
-        OperatorIdentity self = OperatorIdentity.of(environment);
-        String name = ((self.sudoUser() == null ? self.user() : self.sudoUser()) + "@" + self.host())
+        String name = ((operator.sudoUser() == null ? operator.user() : operator.sudoUser()) + "@" + operator.host())
                 .replaceAll("[^A-Za-z0-9._@-]", "_")
                 .replaceFirst("^[^A-Za-z0-9]+", "");
         return name.substring(0, Math.min(name.length(), NAME_CHARS_MAX));
@@ -157,8 +128,9 @@ public final class LoginService {
             if (!TOKEN_STORE_UNAVAILABLE.contains(e.errorCode())) {
                 throw e;
             }
-            output.warn("using a JWT that is valid for " + FALLBACK_JWT_TTL.toHours()
-                    + " hours, because the cluster cannot store a token now: " + e.getMessage());
+            cluster.output()
+                    .warn("using a JWT that is valid for " + FALLBACK_JWT_TTL.toHours()
+                            + " hours, because the cluster cannot store a token now: " + e.getMessage());
             return Optional.empty();
         }
         List<String> others = administrators.stream()
@@ -166,8 +138,9 @@ public final class LoginService {
                 .filter(other -> !other.equals(name))
                 .toList();
         if (!others.isEmpty()) {
-            output.info("other administrators: " + String.join(", ", others)
-                    + ". If one of these tokens is lost: raftkvctl token revoke NAME");
+            cluster.output()
+                    .info("other administrators: " + String.join(", ", others)
+                            + ". If one of these tokens is lost: raftkvctl token revoke NAME");
         }
         return Optional.of(new WhoAmIResponse(name, "token", ADMIN, expiryMillis, false));
     }

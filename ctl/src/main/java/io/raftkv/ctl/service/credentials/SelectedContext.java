@@ -4,6 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.base.output.CtlException;
+import java.nio.file.Path;
 import java.util.function.Supplier;
 
 /** The context that a command uses, for services that update the context while the command runs. */
@@ -31,8 +32,16 @@ public final class SelectedContext {
         return store.get();
     }
 
-    void reload() {
+    /** Stores a changed context, which the command uses from then on. */
+    void save(Context changed) {
+        store().writable().with(changed).save();
         reload.run();
+    }
+
+    /** Returns the file that is named after the context, in a directory next to the context file. */
+    Path localFile(String directory, String suffix) {
+        Path contexts = store().writable().path().toAbsolutePath();
+        return contexts.resolveSibling(directory).resolve(current().name() + suffix);
     }
 
     /** Returns the context as it is stored, without overrides. */

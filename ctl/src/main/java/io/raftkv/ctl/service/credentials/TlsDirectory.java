@@ -12,13 +12,13 @@ import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.host.RemoteFilePermissions;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.UncheckedIo;
 import io.raftkv.tls.CertificateChain;
 import io.raftkv.tls.CertificateNames;
 import io.raftkv.tls.IssuedCertificate;
 import io.raftkv.tls.PemFiles;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -145,13 +145,8 @@ public final class TlsDirectory {
         ADDRESSES.forEach(key -> configuration.value(key).ifPresent(names::addHostOf));
         // A node that advertises no address uses its host name.
         names.add(host.require(HostCommand.of("uname", "-n")).text().strip());
-        try {
-            if (certificateToReplace.isPresent()) {
-                CertificateNames.of(certificateToReplace.get()).names().forEach(names::add);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        certificateToReplace.ifPresent(
+                old -> UncheckedIo.get(() -> CertificateNames.of(old)).names().forEach(names::add));
         return names;
     }
 

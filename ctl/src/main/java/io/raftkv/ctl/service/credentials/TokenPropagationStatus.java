@@ -44,15 +44,12 @@ public record TokenPropagationStatus(List<String> inForce, List<String> behind) 
             Context context, AgentClient agents, Supplier<TokenChangeResponse> request) {
         Map<String, Optional<AgentClient>> nodes = nodes(context, agents);
         TokenChangeResponse change = sendWithRetries(request);
-        List<String> ids = List.copyOf(nodes.keySet());
-        List<Boolean> applied = Parallel.map(
-                ids,
+        List<String> inForce = Parallel.filter(
+                nodes.keySet(),
                 id -> nodes.get(id).filter(node -> awaitApplied(node, change)).isPresent());
-        TokenPropagationStatus tokenPropagation = new TokenPropagationStatus(new ArrayList<>(), new ArrayList<>());
-        for (int i = 0; i < ids.size(); i++) {
-            (applied.get(i) ? tokenPropagation.inForce : tokenPropagation.behind).add(ids.get(i));
-        }
-        return tokenPropagation;
+        List<String> behind = new ArrayList<>(nodes.keySet());
+        behind.removeAll(inForce);
+        return new TokenPropagationStatus(inForce, behind);
     }
 
     /**

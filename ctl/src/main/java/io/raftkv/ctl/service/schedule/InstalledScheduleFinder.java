@@ -1,9 +1,7 @@
 package io.raftkv.ctl.service.schedule;
 
 import io.raftkv.ctl.service.repository.monitoring.RepositoryIdentity;
-import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -44,28 +44,16 @@ public record InstalledScheduleFinder(Path directory, boolean cron) {
 
     /** Returns the repositories that receive copies of this repository's backups. */
     List<RepositoryIdentity> copyTargetsOf(RepositoryIdentity repository) throws IOException {
-        List<RepositoryIdentity> copies = new ArrayList<>();
-        for (BackupSchedule schedule : of(repository)) {
-            Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
-            if (schedule.purpose() == ScheduledJobKind.BACKUP && Files.isReadable(file)) {
-                BackupSchedule.parseCopyTarget(new String(TextFileReader.bytes(file), StandardCharsets.UTF_8))
-                        .ifPresent(copies::add);
-            }
-        }
-        return copies;
+        return jobTexts(repository, kind -> kind == ScheduledJobKind.BACKUP).stream()
+                .flatMap(text -> BackupSchedule.parseCopyTarget(text).stream())
+                .toList();
     }
 
     /** Returns the directories to which the repository's schedules write metrics. */
     public Set<Path> metricsDirectoriesOf(RepositoryIdentity repository) throws IOException {
-        Set<Path> directories = new LinkedHashSet<>();
-        for (BackupSchedule schedule : of(repository)) {
-            Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
-            if (Files.isReadable(file)) {
-                BackupSchedule.parseMetricsDirectory(new String(TextFileReader.bytes(file), StandardCharsets.UTF_8))
-                        .ifPresent(directories::add);
-            }
-        }
-        return directories;
+        return jobTexts(repository, kind -> true).stream()
+                .flatMap(text -> BackupSchedule.parseMetricsDirectory(text).stream())
+                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     /** Returns the cluster that the repository's schedules back up. */
@@ -77,14 +65,22 @@ public record InstalledScheduleFinder(Path directory, boolean cron) {
 
     /** Returns the contents of the repository's units or crontabs that contact the cluster. */
     public List<String> clusterJobTexts(RepositoryIdentity repository) throws IOException {
+        return jobTexts(repository, kind -> kind != ScheduledJobKind.COPY);
+    }
+
+    /** Returns the contents of the readable units or crontabs of these kinds. */
+    private List<String> jobTexts(RepositoryIdentity repository, Predicate<ScheduledJobKind> kinds) throws IOException {
         List<String> texts = new ArrayList<>();
         for (BackupSchedule schedule : of(repository)) {
-            Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
-            if (schedule.purpose() != ScheduledJobKind.COPY && Files.isReadable(file)) {
-                texts.add(new String(TextFileReader.bytes(file), StandardCharsets.UTF_8));
+            if (kinds.test(schedule.purpose()) && Files.isReadable(jobFile(schedule))) {
+                texts.add(ScheduleFileWriter.read(jobFile(schedule)));
             }
         }
         return texts;
+    }
+
+    private Path jobFile(BackupSchedule schedule) {
+        return directory.resolve(cron ? schedule.crontab() : schedule.service());
     }
 
     /** Returns whether the repository's schedule makes the nodes retain their logs. */
@@ -130,10 +126,9 @@ public record InstalledScheduleFinder(Path directory, boolean cron) {
     /** Returns another repository whose schedule already uses this repository's short name. */
     public Optional<RepositoryIdentity> conflictingOwner(RepositoryIdentity repository) throws IOException {
         for (BackupSchedule schedule : named(repository, repository.name())) {
-            Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
+            Path file = jobFile(schedule);
             Optional<RepositoryIdentity> owner = Files.exists(file)
-                    ? BackupSchedule.parseOwner(
-                            new String(TextFileReader.bytes(file), StandardCharsets.UTF_8), repository.name())
+                    ? BackupSchedule.parseOwner(ScheduleFileWriter.read(file), repository.name())
                     : Optional.empty();
             if (owner.isPresent() && !owner.get().isSameAs(repository)) {
                 return owner;
@@ -179,8 +174,7 @@ public record InstalledScheduleFinder(Path directory, boolean cron) {
                 if (!Files.exists(file)) {
                     continue;
                 }
-                Optional<RepositoryIdentity> owner =
-                        BackupSchedule.parseOwner(new String(TextFileReader.bytes(file), StandardCharsets.UTF_8), name);
+                Optional<RepositoryIdentity> owner = BackupSchedule.parseOwner(ScheduleFileWriter.read(file), name);
                 boolean isJobFile = cron || each.equals(schedule.service());
                 // "x-failed.service" is either the failure handler for "x" or the backup job for "x-failed".
                 if (owner.isEmpty() ? isJobFile : !owner.get().isSameAs(repository)) {

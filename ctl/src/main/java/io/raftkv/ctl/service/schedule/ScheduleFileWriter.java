@@ -43,12 +43,15 @@ public final class ScheduleFileWriter {
     public static boolean isCurrent(Path directory, Map<String, String> files) throws IOException {
         for (Map.Entry<String, String> each : files.entrySet()) {
             Path file = directory.resolve(each.getKey());
-            if (!Files.isReadable(file)
-                    || !each.getValue().equals(new String(TextFileReader.bytes(file), StandardCharsets.UTF_8))) {
+            if (!Files.isReadable(file) || !each.getValue().equals(read(file))) {
                 return false;
             }
         }
         return true;
+    }
+
+    static String read(Path file) throws IOException {
+        return new String(TextFileReader.bytes(file), StandardCharsets.UTF_8);
     }
 
     /** Deletes the files and returns the paths of those that existed. */

@@ -314,7 +314,7 @@ final class TlsCommandTest {
         Files.writeString(home.resolve("host1/tls/node.pem"), old.pem());
         try (Invocation invocation = invocation()) {
             ExpiringCertificateRenewer renewer = ExpiringCertificateRenewer.of(
-                    invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context());
+                    invocation.certificates(), invocation.output(), invocation.context()::nodes);
             assertThat(renewer.addedTo(new Plan("", List.of(), List.of())).consequences())
                     .singleElement()
                     .asString()
@@ -345,7 +345,7 @@ final class TlsCommandTest {
 
     private CertificateAuthority authority() {
         try (Invocation invocation = invocation()) {
-            return ContextCaLoader.load(invocation);
+            return invocation.certificates().authority();
         }
     }
 
