@@ -32,7 +32,7 @@ public final class AccessCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) {
             ClusterSecurity cluster = ClusterSecurity.fetch(invocation);
-            invocation.print(AccessStatusFormatter.of(invocation, cluster, InsecureClients.of(cluster)));
+            invocation.print(AccessStatusFormatter.of(cluster, InsecureClients.of(cluster)));
             return cluster.silent().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
         }
     }

@@ -32,28 +32,27 @@ class AccessDisableCommand extends SetupCommand {
     private boolean halfway;
 
     @Override
-    protected Change prepare(Invocation original) throws IOException {
-        ClusterSecurity cluster = ClusterSecurity.fetchForChange(original);
-        Invocation invocation = cluster.invocation();
+    protected Change prepare(Invocation invocation) throws IOException {
+        ClusterSecurity cluster = ClusterSecurity.fetchForChange(invocation);
         List<AccessMigrationPhase> phases = AccessMigrationPhase.toDisable(cluster.securityModes()).stream()
-                .filter(rolloutPhase -> !halfway || rolloutPhase.stage() == SecurityStage.CHANGING)
+                .filter(phase -> !halfway || phase.stage() == SecurityStage.CHANGING)
                 .toList();
         requireNoEtcdClientCa(cluster);
-        RestartRoundCoordinator.requireEditable(invocation, cluster, phases, CredentialInstallPlan.NONE);
-        Plan plan = phases.isEmpty() ? Plan.NONE : plan(invocation, cluster, phases);
-        return RestartRoundCoordinator.change(cluster, plan, () -> disable(invocation, phases));
+        RestartRoundCoordinator.requireEditable(cluster, phases, CredentialInstallPlan.NONE);
+        Plan plan = phases.isEmpty() ? Plan.NONE : plan(cluster, phases);
+        return RestartRoundCoordinator.change(cluster, plan, () -> disable(cluster.invocation(), phases));
     }
 
     private ExitCode disable(Invocation invocation, List<AccessMigrationPhase> phases) throws IOException {
-        for (AccessMigrationPhase rolloutPhase : phases) {
-            if (rolloutPhase.stage() == SecurityStage.OPEN) {
+        for (AccessMigrationPhase phase : phases) {
+            if (phase.stage() == SecurityStage.OPEN) {
                 invocation.contextTls().disableTls();
             }
             new SecurityStageOperation(invocation)
-                    .execute(ClusterSecurity.fetchForChange(invocation), rolloutPhase, CredentialInstallPlan.NONE);
+                    .execute(ClusterSecurity.fetchForChange(invocation), phase, CredentialInstallPlan.NONE);
         }
         ClusterSecurity after = ClusterSecurity.fetch(invocation);
-        CommandReport report = AccessStatusFormatter.of(invocation, after, InsecureClients.of(after));
+        CommandReport report = AccessStatusFormatter.of(after, InsecureClients.of(after));
         invocation.print(
                 halfway
                         ? report.line("to finish: raftkvctl access disable; to secure the cluster again: raftkvctl"
@@ -74,15 +73,14 @@ class AccessDisableCommand extends SetupCommand {
         }
     }
 
-    private Plan plan(Invocation invocation, ClusterSecurity cluster, List<AccessMigrationPhase> phases) {
+    private Plan plan(ClusterSecurity cluster, List<AccessMigrationPhase> phases) {
         List<String> consequences = new ArrayList<>(
                 List.of("UNSECURED: any client that can connect to a node can read and change everything"));
         if (!halfway && cluster.securityModes().stream().anyMatch(node -> node.http() != SecurityStage.OPEN)) {
             consequences.add("HTTPS clients fail once the last rolling restart begins; --halfway gives them time"
                     + " to switch to HTTP");
         }
-        String title =
-                "Disable TLS and authentication on " + invocation.context().name();
+        String title = "Disable TLS and authentication on " + cluster.name();
         return RestartRoundCoordinator.withRounds(new Plan(title, List.of(), consequences), cluster, phases);
     }
 }

@@ -11,6 +11,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -63,8 +64,8 @@ class AccessEnableCommand extends SetupCommand {
         Duration quietPeriod = parseQuietPeriod();
         ClusterSecurity before = ClusterSecurity.fetchForChange(original);
         Invocation invocation = before.invocation();
-        AccessEnablePlanner planner = new AccessEnablePlanner(invocation, plain);
-        AccessMigration migration = planner.plan(before, Optional.ofNullable(peerName), quietPeriod, anyway);
+        AccessEnablePlanner planner = new AccessEnablePlanner(before, plain);
+        AccessMigration migration = planner.plan(Optional.ofNullable(peerName), quietPeriod, anyway);
         Change.Action<ExitCode> enable = () -> enable(invocation, migration, quietPeriod);
         if (!migration.rounds().isEmpty()) {
             return RestartRoundCoordinator.change(before, planner.describe(migration), enable);
@@ -81,7 +82,7 @@ class AccessEnableCommand extends SetupCommand {
         ClusterSecurity cluster = migration.execute(invocation);
         boolean waitForClients = migration.waitsForClients();
         InsecureClients insecureClients = InsecureClients.of(cluster);
-        CommandReport report = AccessStatusFormatter.of(invocation, cluster, insecureClients);
+        CommandReport report = AccessStatusFormatter.of(cluster, insecureClients);
         if (migration.tokenExposed()) {
             report.line(
                     "the cluster token was sent over the network in plaintext; rotate it",
@@ -107,14 +108,10 @@ class AccessEnableCommand extends SetupCommand {
             Invocation invocation, CommandReport report, InsecureClients insecureClients, Duration quietPeriod) {
         report.line("give each client a token: raftkvctl token create NAME --role write");
         if (!plain) {
+            Optional<Path> ca = invocation.context().tls().ca();
             report.line(
                     "configure each client to use HTTPS",
-                    invocation
-                            .context()
-                            .tls()
-                            .ca()
-                            .map(ca -> " and to trust " + ca)
-                            .orElse(""));
+                    ca.map(file -> " and to trust " + file).orElse(""));
         }
         Duration remaining = quietPeriod.minus(insecureClients.quietPeriod());
         return report.line(

@@ -34,16 +34,12 @@ record AccessMigration(
     /** Runs the rounds, updates the context after each round, and returns the cluster's new state. */
     ClusterSecurity execute(Invocation invocation) throws IOException {
         ClusterSecurity cluster = updateContext(invocation, before, before.securityModes());
-        for (AccessMigrationPhase rolloutPhase : rounds) {
-            new SecurityStageOperation(invocation)
-                    .execute(
-                            cluster,
-                            rolloutPhase,
-                            rolloutPhase.equals(rounds.get(0)) ? credentials : CredentialInstallPlan.NONE);
-            cluster = updateContext(
-                    invocation,
-                    cluster,
-                    cluster.securityModes().stream().map(rolloutPhase::applyTo).toList());
+        for (AccessMigrationPhase phase : rounds) {
+            CredentialInstallPlan toInstall = phase.equals(rounds.get(0)) ? credentials : CredentialInstallPlan.NONE;
+            new SecurityStageOperation(invocation).execute(cluster, phase, toInstall);
+            List<SecurityMode> reached =
+                    cluster.securityModes().stream().map(phase::applyTo).toList();
+            cluster = updateContext(invocation, cluster, reached);
         }
         if (!rounds.isEmpty()) { // an earlier recovery kit would rebuild the cluster without this protection
             new RotationRecords(invocation.client()).record(RotatedSecret.JWT_SECRET, invocation.output());

@@ -47,13 +47,11 @@ record AccessMigrationPhase(boolean closing, boolean withTls, SecurityStage stag
     private static List<AccessMigrationPhase> needed(List<SecurityMode> nodes, Stream<AccessMigrationPhase> all) {
         List<AccessMigrationPhase> phases = new ArrayList<>();
         List<SecurityMode> current = nodes;
-        for (AccessMigrationPhase rolloutPhase : all.filter(
-                        each -> nodes.size() > 1 || each.stage != SecurityStage.ABLE)
+        for (AccessMigrationPhase phase : all.filter(each -> nodes.size() > 1 || each.stage != SecurityStage.ABLE)
                 .toList()) {
-            List<SecurityMode> next =
-                    current.stream().map(rolloutPhase::applyTo).toList();
+            List<SecurityMode> next = current.stream().map(phase::applyTo).toList();
             if (!next.equals(current)) {
-                phases.add(rolloutPhase);
+                phases.add(phase);
             }
             current = next;
         }

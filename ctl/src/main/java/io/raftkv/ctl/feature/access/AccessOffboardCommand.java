@@ -49,7 +49,7 @@ final class AccessOffboardCommand extends ChangeCommand {
                     invocation.context().name() + " accepts requests without a token, so nobody can be locked out",
                     "raftkvctl access enable");
         }
-        Offboarding offboarding = new Offboarding(invocation, cluster, options, passphrase);
+        Offboarding offboarding = new Offboarding(cluster, options, passphrase);
         WritableDirectoryCheck.requireWritable(options.kit().toAbsolutePath().getParent());
         if (offboarding.isFirstRun() && Files.exists(options.kit())) {
             throw new CtlException(

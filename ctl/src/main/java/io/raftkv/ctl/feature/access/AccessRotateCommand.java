@@ -4,7 +4,6 @@ import static io.raftkv.ctl.base.host.ServiceEnvFile.SECOND_SECRET;
 import static io.raftkv.ctl.base.host.ServiceEnvFile.SECRET;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.host.ServiceEnvFile;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -51,9 +50,7 @@ final class AccessRotateCommand extends ChangeCommand {
         ClusterSecurity cluster = ClusterSecurity.fetchForChange(original);
         Invocation invocation = cluster.invocation();
         cluster.members().forEach(member -> requireSecretInFile(invocation, member));
-        SecretRotationOperation rotation = new SecretRotationOperation(invocation);
-        List<String> files =
-                Parallel.map(cluster.ids(), node -> rotation.fileOf(node).text());
+        List<String> files = cluster.secretFiles();
         int number = nextNumber(files);
         boolean needsConsent = number > highestNumber(files) && !acceptIncomplete; // only a new rotation
         if (needsConsent && cluster.members().stream().anyMatch(AccessRotateCommand::hasOwnClusterToken)) {
@@ -62,9 +59,9 @@ final class AccessRotateCommand extends ChangeCommand {
                     "rotate both secrets manually: raftkvctl runbook show secret");
         }
         List<SecretRotationPhase> phases = pendingPhases(files, number, finish);
-        Plan plan = phases.isEmpty() ? Plan.NONE : plan(invocation, cluster, phases);
+        Plan plan = phases.isEmpty() ? Plan.NONE : plan(cluster, phases);
         return RestartRoundCoordinator.change(cluster, plan, () -> {
-            execute(invocation, cluster, phases, number);
+            execute(cluster, phases, number);
             return print(invocation);
         });
     }
@@ -88,22 +85,21 @@ final class AccessRotateCommand extends ChangeCommand {
     /** Returns the phases that at least one of the nodes' secrets files has not completed. */
     static List<SecretRotationPhase> pendingPhases(List<String> files, int number, boolean finish) {
         return Stream.of(SecretRotationPhase.values())
-                .filter(secretRotationPhase -> finish || secretRotationPhase != SecretRotationPhase.FORGET)
-                .filter(secretRotationPhase ->
-                        !files.stream().allMatch(text -> secretRotationPhase.isAppliedIn(text, number)))
+                .filter(phase -> finish || phase != SecretRotationPhase.FORGET)
+                .filter(phase -> !files.stream().allMatch(text -> phase.isAppliedIn(text, number)))
                 .toList();
     }
 
-    static void execute(Invocation invocation, ClusterSecurity cluster, List<SecretRotationPhase> phases, int number)
-            throws IOException {
+    static void execute(ClusterSecurity cluster, List<SecretRotationPhase> phases, int number) throws IOException {
+        Invocation invocation = cluster.invocation();
         SecretRotationOperation rotation = new SecretRotationOperation(invocation);
-        for (SecretRotationPhase secretRotationPhase : phases) {
-            if (secretRotationPhase == SecretRotationPhase.FORGET
+        for (SecretRotationPhase phase : phases) {
+            if (phase == SecretRotationPhase.FORGET
                     && cluster.securityModes().stream().noneMatch(node -> node.tokens() == SecurityStage.OPEN)) {
                 AdminTokenProvisioner.ensureAdministrator(
                         invocation, cluster.ids().get(0));
             }
-            rotation.execute(ClusterSecurity.fetchForChange(invocation), secretRotationPhase, number);
+            rotation.execute(ClusterSecurity.fetchForChange(invocation), phase, number);
         }
     }
 
@@ -118,7 +114,7 @@ final class AccessRotateCommand extends ChangeCommand {
     }
 
     private static void requireSecretInFile(Invocation invocation, MemberSecurity member) {
-        if (member.config().value(CredentialInstallPlan.JWT_SECRET_KEY).isEmpty()) {
+        if (!member.hasJwtSecret()) {
             throw new CtlException(
                     ExitCode.REFUSED, member.id() + " has no JWT secret", "to create one: raftkvctl access enable");
         }
@@ -164,12 +160,11 @@ final class AccessRotateCommand extends ChangeCommand {
         return highest;
     }
 
-    private Plan plan(Invocation invocation, ClusterSecurity cluster, List<SecretRotationPhase> phases) {
+    private Plan plan(ClusterSecurity cluster, List<SecretRotationPhase> phases) {
         return new Plan(
-                "Rotate the JWT secret of " + invocation.context().name(),
+                "Rotate the JWT secret of " + cluster.name(),
                 phases.stream()
-                        .map(secretRotationPhase ->
-                                RestartRoundCoordinator.describeStep(cluster, secretRotationPhase.description()))
+                        .map(phase -> RestartRoundCoordinator.describeStep(cluster, phase.description()))
                         .toList(),
                 List.of(
                         finish

@@ -3,9 +3,9 @@ package io.raftkv.ctl.feature.access;
 import io.raftkv.api.access.InsecureRequestSummary;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.Table;
-import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.credentials.SecurityStage;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Builds the status report that the {@code access} subcommands share. */
@@ -28,46 +28,24 @@ final class AccessStatusFormatter {
     private record NodeAccess(String id, SecurityStage http, SecurityStage raft, SecurityStage tokens) {}
 
     /** Builds the final report of every subcommand except {@code rotate}. */
-    static CommandReport of(Invocation invocation, ClusterSecurity cluster, InsecureClients insecureClients) {
-        String name = invocation.context().name();
+    static CommandReport of(ClusterSecurity cluster, InsecureClients insecureClients) {
+        String name = cluster.name();
         List<SecurityMode> all = cluster.securityModes();
         String state = state(all);
-        List<NodeAccess> nodes = cluster.members().stream()
-                .map(member -> new NodeAccess(
-                        member.id(),
-                        member.securityMode().http(),
-                        member.securityMode().raft(),
-                        member.securityMode().tokens()))
-                .toList();
-        CommandReport report = CommandReport.of(
-                        "Access",
-                        new Access(
-                                name,
-                                state,
-                                nodes,
-                                cluster.silent(),
-                                insecureClients.clients(),
-                                insecureClients.watchedMs()))
-                .name(state);
+        List<NodeAccess> nodes = new ArrayList<>();
         Table table = Table.withHeadings("NODE", "HTTP PORT", "RAFT PORT", "TOKEN");
         for (MemberSecurity member : cluster.members()) {
-            SecurityMode node = member.securityMode();
-            table.row(
-                    member.id(),
-                    describePort(node.http()),
-                    node.raft() == null ? "-" : describePort(node.raft()),
-                    describeTokens(node.tokens()));
+            SecurityMode mode = member.securityMode();
+            nodes.add(new NodeAccess(member.id(), mode.http(), mode.raft(), mode.tokens()));
+            String raft = mode.raft() == null ? "-" : describePort(mode.raft());
+            table.row(member.id(), describePort(mode.http()), raft, describeTokens(mode.tokens()));
         }
         cluster.silent().forEach(id -> table.row(id, "unreachable", "", ""));
-        report.line(
-                        name,
-                        " is ",
-                        switch (state) {
-                            case "open" -> "unsecured: any client that can connect can read and change everything";
-                            case "closed" -> "secured: both ports require TLS, and clients need a token";
-                            case "changing" -> "migrating and not secured yet";
-                            default -> "partly secured";
-                        })
+        Access access = new Access(
+                name, state, nodes, cluster.silent(), insecureClients.clients(), insecureClients.watchedMs());
+        CommandReport report = CommandReport.of("Access", access)
+                .name(state)
+                .line(name, " is ", describeState(state))
                 .table(table);
         return all.stream().anyMatch(SecurityMode::isLenient) ? insecureClients.addTo(report) : report;
     }
@@ -79,6 +57,15 @@ final class AccessStatusFormatter {
             return "changing";
         }
         return stages.size() == 1 ? stages.get(0).word() : "partly closed";
+    }
+
+    private static String describeState(String state) {
+        return switch (state) {
+            case "open" -> "unsecured: any client that can connect can read and change everything";
+            case "closed" -> "secured: both ports require TLS, and clients need a token";
+            case "changing" -> "migrating and not secured yet";
+            default -> "partly secured";
+        };
     }
 
     private static String describePort(SecurityStage port) {

@@ -30,8 +30,8 @@ final class CaOffboarding {
     private final boolean managed;
 
     /** @throws CtlException if the nodes use a built-in CA whose key is not on this machine */
-    CaOffboarding(Invocation invocation, ClusterSecurity cluster) {
-        this.invocation = invocation;
+    CaOffboarding(ClusterSecurity cluster) {
+        this.invocation = cluster.invocation();
         this.cluster = cluster;
         this.local = new LocalCaRotator(invocation.certificates().caFile().getParent());
         boolean builtIn = false;

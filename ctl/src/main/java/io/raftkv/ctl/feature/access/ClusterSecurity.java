@@ -9,6 +9,7 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.ServiceEnvFile;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
@@ -29,31 +30,25 @@ record ClusterSecurity(Invocation invocation, ClusterStatus status, List<MemberS
     static ClusterSecurity fetch(Invocation invocation) {
         invocation.client().nodes(); // throws with the cause if no node responds
         ClusterStatus status = invocation.clusterProbe().collectWithRetry();
-        List<MemberSecurity> members =
-                Parallel.map(status.members().stream().filter(NodeStatus::isUp).toList(), node -> {
-                    AgentClient agent = invocation
-                            .client()
-                            .at(invocation
-                                    .context()
-                                    .node(node.id())
-                                    .map(NodeEntry::http)
-                                    .orElse(node.http()));
-                    return new MemberSecurity(node.id(), node.version(), agent, agent.config());
-                });
-        return new ClusterSecurity(
-                invocation,
-                status,
-                members,
-                status.members().stream()
-                        .filter(node -> !node.isUp())
-                        .map(NodeStatus::id)
-                        .toList());
+        Context context = invocation.context();
+        List<NodeStatus> running =
+                status.members().stream().filter(NodeStatus::isUp).toList();
+        List<MemberSecurity> members = Parallel.map(running, node -> {
+            String url = context.node(node.id()).map(NodeEntry::http).orElse(node.http());
+            AgentClient agent = invocation.client().at(url);
+            return new MemberSecurity(node.id(), node.version(), agent, agent.config());
+        });
+        List<String> silent = status.members().stream()
+                .filter(node -> !node.isUp())
+                .map(NodeStatus::id)
+                .toList();
+        return new ClusterSecurity(invocation, status, members, silent);
     }
 
     /**
      * Fetches the configuration and checks that the cluster is ready for rolling restarts.
      *
-     * @throws CtlException unless every member responds, runs a recent enough version and has a host in the context
+     * @throws CtlException unless every member responds and has a host in the context
      */
     static ClusterSecurity fetchForChange(Invocation invocation) throws IOException {
         new OperationConflicts(invocation)
@@ -66,7 +61,6 @@ record ClusterSecurity(Invocation invocation, ClusterStatus status, List<MemberS
                     node + " is unreachable, and would be cut off if the other nodes were changed without it",
                     command("raftkvctl doctor; if the node is permanently lost: raftkvctl remove %s", node));
         }
-
         return cluster.requireHosts();
     }
 
@@ -104,13 +98,22 @@ record ClusterSecurity(Invocation invocation, ClusterStatus status, List<MemberS
     }
 
     /** Saves a single node's host in the context, so that an operation can be resumed and a token can be stored. */
-    static void storeContext(Invocation invocation) {
+    void storeContext() {
         Context context = invocation.context();
         Optional<Context> stored = invocation.storedContext(context.name());
         if (stored.isEmpty() || stored.get().nodes().isEmpty()) {
             Context withHost = stored.orElse(context).withNodes(context.nodes());
             invocation.contextStore().writable().with(withHost).save();
         }
+    }
+
+    String name() {
+        return invocation.context().name();
+    }
+
+    /** Returns the text of each member's {@code raftkv.env}. */
+    List<String> secretFiles() {
+        return Parallel.map(entries(), node -> new ServiceEnvFile(invocation.hosts(), node).text());
     }
 
     List<NodeEntry> entries() {

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.access;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
@@ -37,19 +38,21 @@ record CredentialInstallPlan(List<String> certified, List<String> moreNames, Str
      *
      * @param peerName the peer name that the operator specified, if any
      */
-    static CredentialInstallPlan of(
-            Invocation invocation, ClusterSecurity cluster, boolean withTls, Optional<String> peerName) {
+    static CredentialInstallPlan of(ClusterSecurity cluster, boolean withTls, Optional<String> peerName) {
         List<String> withSecret = needsSecret(cluster) ? cluster.ids() : List.of();
         List<SecurityMode> nodes = cluster.securityModes();
         if (!withTls || nodes.stream().flatMap(SecurityMode::ports).noneMatch(SecurityStage.OPEN::equals)) {
             return new CredentialInstallPlan(List.of(), List.of(), NONE.peerName, withSecret);
         }
         List<NodeEntry> entries = cluster.entries();
-        NodeCertificateProvisioner certificates = invocation.certificates();
+        NodeCertificateProvisioner certificates = cluster.invocation().certificates();
         List<Boolean> foreign = Parallel.map(entries, certificates::hasExternalCertificate);
         if (!foreign.contains(true)) {
             return new CredentialInstallPlan(
-                    cluster.ids(), loadBalancerHosts(invocation), peerName.orElse(NONE.peerName), withSecret);
+                    cluster.ids(),
+                    loadBalancerHosts(cluster.invocation().context()),
+                    peerName.orElse(NONE.peerName),
+                    withSecret);
         }
         NodeEntry first = entries.get(foreign.indexOf(true));
         String foreignCaMessage = first.id() + " has a certificate in " + certificates.nodeFile(first)
@@ -84,20 +87,18 @@ record CredentialInstallPlan(List<String> certified, List<String> moreNames, Str
     }
 
     /** Returns the hosts of the endpoints that do not belong to a node. */
-    private static List<String> loadBalancerHosts(Invocation invocation) {
-        List<String> nodeHosts = invocation.context().nodes().stream()
+    private static List<String> loadBalancerHosts(Context context) {
+        List<String> nodeHosts = context.nodes().stream()
                 .map(node -> Endpoint.parse(node.http()).host())
                 .toList();
-        return invocation.context().endpoints().stream()
+        return context.endpoints().stream()
                 .map(url -> Endpoint.parse(url).host())
                 .filter(host -> !nodeHosts.contains(host))
                 .toList();
     }
 
     DesiredTlsSettings certificatesOf(Invocation invocation, String node) {
-        NodeEntry entry = invocation.node(node);
-        NodeCertificateProvisioner certificates = invocation.certificates();
-        return new DesiredTlsSettings(certificates.nodeFile(entry), certificates.caFile(entry), peerName);
+        return DesiredTlsSettings.of(invocation.hosts(), invocation.node(node), peerName);
     }
 
     List<Step> steps(Invocation invocation) {

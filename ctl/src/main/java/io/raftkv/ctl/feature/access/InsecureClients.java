@@ -101,7 +101,7 @@ record InsecureClients(List<InsecureRequestSummary> clients, long watchedMs) {
         for (InsecureRequestSummary client : clients) {
             table.row(
                     client.address(),
-                    HumanDuration.format(Duration.ofMillis(client.agoMs())) + " ago",
+                    HumanDuration.formatMillis(client.agoMs()) + " ago",
                     client.lacks().stream().map(InsecureClients::describe).collect(Collectors.joining(", "))
                             + (client.token() == null ? "" : ", token " + client.token()),
                     Objects.requireNonNullElse(client.route(), "-"),

@@ -1,24 +1,20 @@
 package io.raftkv.ctl.feature.access;
 
-import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.host.ServiceEnvFile;
-import io.raftkv.ctl.cli.Invocation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Plans the part of an offboarding that {@code access rotate} performs. */
 final class JwtSecretOffboarding {
-    private final Invocation invocation;
     private final ClusterSecurity cluster;
     private final List<String> files;
 
-    JwtSecretOffboarding(Invocation invocation, ClusterSecurity cluster) {
-        this.invocation = invocation;
+    JwtSecretOffboarding(ClusterSecurity cluster) {
         this.cluster = cluster;
-        SecretRotationOperation rotation = new SecretRotationOperation(invocation);
-        this.files = Parallel.map(cluster.ids(), node -> rotation.fileOf(node).text());
+        this.files = cluster.secretFiles();
     }
 
     int highestNumber() {
@@ -49,27 +45,26 @@ final class JwtSecretOffboarding {
 
     List<String> consequences(OffboardingState state, boolean finish) {
         List<String> lines = new ArrayList<>();
-        if (isManaged()) {
-            rounds(files, state.jwtSecretNumber(), finish)
-                    .forEach((number, phases) -> lines.add(
-                            phases.contains(SecretRotationPhase.FORGET)
-                                    ? "LOCKED OUT: every client whose JWT is signed with a secret older than v" + number
-                                    : "a copy of the old JWT secret grants ADMIN access until --finish;"
-                                            + " if no client uses JWTs, run"
-                                            + " raftkvctl access rotate --finish after this command"));
-        }
+        pendingRounds(state, finish)
+                .forEach((number, phases) -> lines.add(
+                        phases.contains(SecretRotationPhase.FORGET)
+                                ? "LOCKED OUT: every client whose JWT is signed with a secret older than v" + number
+                                : "a copy of the old JWT secret grants ADMIN access until --finish; if no client uses JWTs, run"
+                                        + " raftkvctl access rotate --finish after this command"));
         return lines;
     }
 
     List<OffboardingTask> tasks(OffboardingState state, boolean finish) {
         List<OffboardingTask> tasks = new ArrayList<>();
-        if (isManaged()) {
-            rounds(files, state.jwtSecretNumber(), finish)
-                    .forEach((number, phases) -> phases.forEach(phase -> tasks.add(new OffboardingTask(
-                            "JWT secret: " + RestartRoundCoordinator.describeStep(cluster, phase.description()),
-                            () -> AccessRotateCommand.execute(invocation, cluster, List.of(phase), number)))));
-        }
+        pendingRounds(state, finish)
+                .forEach((number, phases) -> phases.forEach(phase -> tasks.add(new OffboardingTask(
+                        "JWT secret: " + RestartRoundCoordinator.describeStep(cluster, phase.description()),
+                        () -> AccessRotateCommand.execute(cluster, List.of(phase), number)))));
         return tasks;
+    }
+
+    private Map<Integer, List<SecretRotationPhase>> pendingRounds(OffboardingState state, boolean finish) {
+        return isManaged() ? rounds(files, state.jwtSecretNumber(), finish) : Map.of();
     }
 
     /**

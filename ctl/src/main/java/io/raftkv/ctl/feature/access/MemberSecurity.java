@@ -12,6 +12,10 @@ record MemberSecurity(String id, String version, AgentClient agent, ConfigRespon
         return SecurityMode.of(config);
     }
 
+    boolean hasJwtSecret() {
+        return config.value(CredentialInstallPlan.JWT_SECRET_KEY).isPresent();
+    }
+
     Optional<ReportedSetting> setting(String key) {
         return config.settings().stream().filter(each -> each.key().equals(key)).findFirst();
     }

@@ -55,20 +55,15 @@ final class Offboarding {
             List<String> manual) {}
 
     /** Plans the run without changing anything. */
-    Offboarding(
-            Invocation invocation,
-            ClusterSecurity cluster,
-            OffboardingOptions options,
-            PassphraseOption passphraseOption)
+    Offboarding(ClusterSecurity cluster, OffboardingOptions options, PassphraseOption passphraseOption)
             throws IOException {
-        this.invocation = invocation;
+        this.invocation = cluster.invocation();
         this.options = options;
         this.passphraseOption = passphraseOption;
         TokenOrigins origins = TokenOffboarding.fetch(cluster);
-        JwtSecretOffboarding secret = new JwtSecretOffboarding(invocation, cluster);
-        ca = new CaOffboarding(invocation, cluster);
-        directory = OffboardingDirectory.of(
-                invocation.contextStore(), invocation.context().name(), options.person());
+        JwtSecretOffboarding secret = new JwtSecretOffboarding(cluster);
+        ca = new CaOffboarding(cluster);
+        directory = OffboardingDirectory.of(invocation.contextStore(), cluster.name(), options.person());
         String clusterId = cluster.status().clusterId();
         Optional<OffboardingState> saved = directory.load(clusterId);
         firstRun = saved.isEmpty();
@@ -204,24 +199,19 @@ final class Offboarding {
     private CommandReport report(List<String> remaining, List<String> deliveries) {
         String cluster = invocation.context().name();
         boolean finished = remaining.isEmpty();
-        CommandReport report = CommandReport.of(
-                        "Offboarding",
-                        new Result(
-                                cluster,
-                                state.names(),
-                                finished,
-                                options.kit(),
-                                directory.path(),
-                                remaining,
-                                deliveries,
-                                OUTSIDE_RAFTKV))
+        Result result = new Result(
+                cluster,
+                state.names(),
+                finished,
+                options.kit(),
+                directory.path(),
+                remaining,
+                deliveries,
+                OUTSIDE_RAFTKV);
+        String outcome = finished ? " is finished" : " is NOT finished:";
+        CommandReport report = CommandReport.of("Offboarding", result)
                 .name(options.person())
-                .line(
-                        "the offboarding of ",
-                        options.person(),
-                        " from ",
-                        cluster,
-                        finished ? " is finished" : " is NOT finished:");
+                .line("the offboarding of ", options.person(), " from ", cluster, outcome);
         remaining.forEach(report::item);
         report.line("distribute the new credentials, if you have not done so:");
         deliveries.forEach(report::item);

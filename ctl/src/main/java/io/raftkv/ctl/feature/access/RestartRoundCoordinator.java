@@ -8,6 +8,7 @@ import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.config.ConfigEdit;
+import io.raftkv.ctl.service.credentials.DesiredTlsSettings;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.rolling.NodeFile;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
@@ -30,24 +31,21 @@ final class RestartRoundCoordinator {
      * @throws io.raftkv.ctl.base.output.CtlException if a setting could not be changed in some phase
      */
     static void requireEditable(
-            Invocation invocation,
-            ClusterSecurity cluster,
-            List<AccessMigrationPhase> phases,
-            CredentialInstallPlan hostCredentials) {
+            ClusterSecurity cluster, List<AccessMigrationPhase> phases, CredentialInstallPlan hostCredentials) {
         if (phases.isEmpty()) {
             return;
         }
+        Invocation invocation = cluster.invocation();
         for (MemberSecurity member : cluster.members()) {
             NodeFile file = NodeFile.ofConfiguration(
                     invocation.cluster(), member.id(), member.config().file());
             Host host = invocation.hosts().host(invocation.node(member.id()));
             String text = new RemoteFile(host, file.path()).text();
+            DesiredTlsSettings tlsFiles = hostCredentials.certificatesOf(invocation, member.id());
             SecurityMode current = member.securityMode();
-            for (AccessMigrationPhase rolloutPhase : phases) {
-                List<ConfigEdit> edits =
-                        rolloutPhase.edits(member, current, hostCredentials.certificatesOf(invocation, member.id()));
-                text = ConfigEdit.apply(member.id() + ": " + file.path(), text, edits);
-                current = rolloutPhase.applyTo(current);
+            for (AccessMigrationPhase phase : phases) {
+                text = ConfigEdit.apply(member.id() + ": " + file.path(), text, phase.edits(member, current, tlsFiles));
+                current = phase.applyTo(current);
             }
         }
     }
@@ -80,7 +78,7 @@ final class RestartRoundCoordinator {
                 plan.withConsequencesAdded(rolling.consequences(OBSERVATION_PERIOD)),
                 Consent.toRestart(rolling),
                 () -> {
-                    ClusterSecurity.storeContext(invocation);
+                    cluster.storeContext();
                     return rounds.run();
                 });
     }

@@ -63,16 +63,16 @@ public final class SecretRotationOperation extends RollingOperation<SecretRotati
     }
 
     /** Runs the phase and returns once all nodes have completed it. */
-    void execute(ClusterSecurity cluster, SecretRotationPhase secretRotationPhase, int number) throws IOException {
+    void execute(ClusterSecurity cluster, SecretRotationPhase phase, int number) throws IOException {
         List<String> pending = cluster.ids().stream()
-                .filter(node -> !secretRotationPhase.isAppliedIn(fileOf(node).text(), number))
+                .filter(node -> !phase.isAppliedIn(fileOf(node).text(), number))
                 .toList();
         List<NodeFile> files = pending.stream()
                 .map(node -> NodeFile.of(node, fileOf(node).file()))
                 .toList();
         RollingUpdatePlan rolling = RollingUpdatePlan.plan(invocation.cluster(), cluster.status(), pending);
         new OperationRunner(invocation)
-                .execute(this, procedure(new Parameters(secretRotationPhase, number, cluster.ids(), rolling, files)));
+                .execute(this, procedure(new Parameters(phase, number, cluster.ids(), rolling, files)));
     }
 
     @Override

@@ -60,19 +60,17 @@ public final class SecurityStageOperation extends RollingOperation<SecurityStage
     private record Done(String cluster, boolean closing, SecurityStage stage, List<String> nodes) {}
 
     /** Runs the phase and returns once all nodes have reached its stage. */
-    void execute(ClusterSecurity cluster, AccessMigrationPhase rolloutPhase, CredentialInstallPlan hostCredentials)
+    void execute(ClusterSecurity cluster, AccessMigrationPhase phase, CredentialInstallPlan hostCredentials)
             throws IOException {
         awaitUrls(cluster);
         Map<String, NodeTransition> moves = new TreeMap<>();
         List<NodeFile> files = new ArrayList<>();
         for (MemberSecurity member : cluster.members()) {
             SecurityMode current = member.securityMode();
-            if (!rolloutPhase.applyTo(current).equals(current)) {
-                DesiredTlsSettings nodeTlsSettings = hostCredentials.certificatesOf(invocation, member.id());
-                moves.put(
-                        member.id(),
-                        new NodeTransition(
-                                rolloutPhase.edits(member, current, nodeTlsSettings), rolloutPhase.applyTo(current)));
+            SecurityMode next = phase.applyTo(current);
+            if (!next.equals(current)) {
+                DesiredTlsSettings tlsFiles = hostCredentials.certificatesOf(invocation, member.id());
+                moves.put(member.id(), new NodeTransition(phase.edits(member, current, tlsFiles), next));
                 files.add(NodeFile.ofConfiguration(
                         invocation.cluster(), member.id(), member.config().file()));
             }
@@ -80,7 +78,7 @@ public final class SecurityStageOperation extends RollingOperation<SecurityStage
         RollingUpdatePlan rolling =
                 RollingUpdatePlan.plan(invocation.cluster(), cluster.status(), List.copyOf(moves.keySet()));
         new OperationRunner(invocation)
-                .execute(this, procedure(new Parameters(rolloutPhase, hostCredentials, rolling, files, moves)));
+                .execute(this, procedure(new Parameters(phase, hostCredentials, rolling, files, moves)));
     }
 
     /**
@@ -133,23 +131,22 @@ public final class SecurityStageOperation extends RollingOperation<SecurityStage
     @Override
     public CommandReport report(Operation done) {
         Parameters parameters = parameters(done);
-        AccessMigrationPhase rolloutPhase = parameters.round();
+        AccessMigrationPhase phase = parameters.round();
         RollingUpdatePlan rolling = parameters.rolling();
         return CommandReport.of(
-                        "AccessRound",
-                        new Done(rolling.cluster(), rolloutPhase.closing(), rolloutPhase.stage(), rolling.ids()))
-                .line("all nodes of ", rolling.cluster(), " now ", rolloutPhase.description())
+                        "AccessRound", new Done(rolling.cluster(), phase.closing(), phase.stage(), rolling.ids()))
+                .line("all nodes of ", rolling.cluster(), " now ", phase.description())
                 .names(rolling.ids());
     }
 
     @Override
     public Optional<String> continuation(Operation done) {
-        AccessMigrationPhase rolloutPhase = parameters(done).round();
-        if (rolloutPhase.stage() == SecurityStage.CLOSED || rolloutPhase.stage() == SecurityStage.OPEN) {
+        AccessMigrationPhase phase = parameters(done).round();
+        if (phase.stage() == SecurityStage.CLOSED || phase.stage() == SecurityStage.OPEN) {
             return Optional.empty();
         }
-        return Optional.of(command("continue with: raftkvctl access %s", rolloutPhase.closing() ? "enable" : "disable")
-                + (rolloutPhase.withTls() ? "" : " --plain")
+        return Optional.of(command("continue with: raftkvctl access %s", phase.closing() ? "enable" : "disable")
+                + (phase.withTls() ? "" : " --plain")
                 + command(" --context %s", done.begun().context()));
     }
 

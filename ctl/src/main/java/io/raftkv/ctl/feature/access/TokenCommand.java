@@ -12,6 +12,7 @@ import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.access.TokenChangeResponse;
 import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.api.access.TokensResponse;
+import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.context.StagedSecretFile;
 import io.raftkv.ctl.base.journal.Plan;
@@ -42,6 +43,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -77,6 +79,12 @@ public final class TokenCommand extends GroupCommand {
         return invocation.agentOf(status, status.requireLeader()).tokens(true);
     }
 
+    /** Sends a change to the tokens, and waits until the nodes have applied it. */
+    static TokenPropagationStatus apply(Invocation invocation, Function<AgentClient, TokenChangeResponse> change) {
+        AgentClient agents = invocation.client();
+        return TokenPropagationStatus.applyAndAwait(invocation.context(), agents, () -> change.apply(agents));
+    }
+
     /** Generates a token secret, registers its hash, and prints the secret or writes it to a file. */
     static final class SecretIssuer {
         @Option(
@@ -103,44 +111,33 @@ public final class TokenCommand extends GroupCommand {
         }
 
         /**
-         * Confirms the plan and issues a new secret.
+         * Issues a new secret.
          *
          * @param summary the message to print on success
-         * @param invalidatesOldSecret whether the change immediately invalidates another secret
          * @param request sends the change, given the secret's hash
          */
-        Change issue(
+        TokenPropagationStatus issue(
                 Invocation invocation,
                 String name,
                 Long expiryMillis,
-                Plan plan,
                 String summary,
-                boolean invalidatesOldSecret,
-                Function<String, TokenChangeResponse> request)
+                BiFunction<AgentClient, String, TokenChangeResponse> request)
                 throws IOException {
-            return Change.printing(invocation, plan, Consent.IF_PROTECTED, () -> {
-                String secret = TokenSecretFormat.random();
-                Path out = file();
-                TokenPropagationStatus tokenPropagation;
-                try (StagedSecretFile file = out == null ? null : StagedSecretFile.prepare(out, secret)) {
-                    tokenPropagation = TokenPropagationStatus.applyAndAwait(
-                            invocation.context(),
-                            invocation.client(),
-                            () -> request.apply(TokenSecretFormat.hash(secret)));
-                    if (file != null) {
-                        file.commit();
-                    }
+            String secret = TokenSecretFormat.random();
+            Path out = file();
+            TokenPropagationStatus propagation;
+            try (StagedSecretFile file = out == null ? null : StagedSecretFile.prepare(out, secret)) {
+                propagation = apply(invocation, agents -> request.apply(agents, TokenSecretFormat.hash(secret)));
+                if (file != null) {
+                    file.commit();
                 }
-                invocation.success(summary + "; " + tokenPropagation.description());
-                String shown = out == null ? secret : null;
-                CommandReport report = CommandReport.of(
-                        "Token",
-                        new Issued(
-                                name, shown, out, expiryMillis, tokenPropagation.inForce(), tokenPropagation.behind()));
-                invocation.print((out == null ? report.line(secret) : report.line("the secret was written to ", out))
-                        .name(name));
-                return tokenPropagation.warnAboutLaggingNodes(invocation.output(), invalidatesOldSecret);
-            });
+            }
+            invocation.success(summary + "; " + propagation.description());
+            String shown = out == null ? secret : null;
+            Issued issued = new Issued(name, shown, out, expiryMillis, propagation.inForce(), propagation.behind());
+            String line = out == null ? secret : "the secret was written to " + out;
+            invocation.print(CommandReport.of("Token", issued).line(line).name(name));
+            return propagation;
         }
     }
 
@@ -222,14 +219,22 @@ public final class TokenCommand extends GroupCommand {
                 throw new CtlException(ExitCode.REFUSED, secret.file() + " already exists", "specify another file");
             }
             String permissions = GrantFormat.describe(grants) + ", " + TokenExpiryOption.describeValidity(expiryMillis);
-            Plan plan = new Plan(
-                    "Create the token " + name + " in " + invocation.context().name(),
-                    List.of("grant " + permissions),
-                    List.of());
             String summary = "token " + name + ": " + permissions;
-            Function<String, TokenChangeResponse> request =
-                    hash -> invocation.client().createToken(new CreateTokenRequest(name, hash, grants, expiryMillis));
-            return secret.issue(invocation, name, expiryMillis, plan, summary, false, request);
+            BiFunction<AgentClient, String, TokenChangeResponse> request =
+                    (agents, hash) -> agents.createToken(new CreateTokenRequest(name, hash, grants, expiryMillis));
+            return create(
+                    invocation, permissions, () -> secret.issue(invocation, name, expiryMillis, summary, request));
+        }
+
+        private Change create(Invocation invocation, String permissions, Change.Action<TokenPropagationStatus> action) {
+            String title =
+                    "Create the token " + name + " in " + invocation.context().name();
+            Plan plan = new Plan(title, List.of("grant " + permissions), List.of());
+            return Change.printing(
+                    invocation,
+                    plan,
+                    Consent.IF_PROTECTED,
+                    () -> action.run().warnAboutLaggingNodes(invocation.output(), false));
         }
 
         private Change keep(Invocation invocation, StoredToken token, List<Grant> grants) throws IOException {
@@ -277,24 +282,16 @@ public final class TokenCommand extends GroupCommand {
                         "issue a certificate with another common name, and create its token");
             }
             String permissions = GrantFormat.describe(grants) + ", for etcd client certificates with CN=" + name;
-            Plan plan = new Plan(
-                    "Create the token " + name + " in " + invocation.context().name(),
-                    List.of("grant " + permissions),
-                    List.of());
-            return Change.printing(invocation, plan, Consent.IF_PROTECTED, () -> {
-                CreateTokenRequest request =
-                        new CreateTokenRequest(name, TokenSecretFormat.certificateHash(name), grants, null);
-                TokenPropagationStatus propagation = TokenPropagationStatus.applyAndAwait(
-                        invocation.context(),
-                        invocation.client(),
-                        () -> invocation.client().createToken(request));
-                invocation.print(CommandReport.of(
-                                "Token",
-                                new SecretIssuer.Issued(
-                                        name, null, null, null, propagation.inForce(), propagation.behind()))
+            CreateTokenRequest request =
+                    new CreateTokenRequest(name, TokenSecretFormat.certificateHash(name), grants, null);
+            return create(invocation, permissions, () -> {
+                TokenPropagationStatus propagation = apply(invocation, agents -> agents.createToken(request));
+                Object issued =
+                        new SecretIssuer.Issued(name, null, null, null, propagation.inForce(), propagation.behind());
+                invocation.print(CommandReport.of("Token", issued)
                         .line("token ", name, ": ", permissions, "; ", propagation.description())
                         .name(name));
-                return propagation.warnAboutLaggingNodes(invocation.output(), false);
+                return propagation;
             });
         }
 
@@ -394,10 +391,12 @@ public final class TokenCommand extends GroupCommand {
                     List.of(before + "; any older secret expires immediately"));
             String summary = "token " + name + " has a new secret, valid "
                     + TokenExpiryOption.describeValidity(expiryMillis) + "; " + before;
-            Function<String, TokenChangeResponse> request = hash -> invocation
-                    .client()
-                    .rotateToken(new RotateTokenRequest(name, hash, overlap.toMillis(), expiryMillis));
-            return secret.issue(invocation, name, expiryMillis, plan, summary, overlap.isZero(), request);
+            BiFunction<AgentClient, String, TokenChangeResponse> request = (agents, hash) ->
+                    agents.rotateToken(new RotateTokenRequest(name, hash, overlap.toMillis(), expiryMillis));
+            return Change.printing(invocation, plan, Consent.IF_PROTECTED, () -> {
+                TokenPropagationStatus propagation = secret.issue(invocation, name, expiryMillis, summary, request);
+                return propagation.warnAboutLaggingNodes(invocation.output(), overlap.isZero());
+            });
         }
     }
 
@@ -441,26 +440,24 @@ public final class TokenCommand extends GroupCommand {
                     List.of("revoke it on all nodes"),
                     consequences);
             return Change.printing(invocation, plan.unless(absent), Consent.ALWAYS, () -> {
-                TokenPropagationStatus tokenPropagation = TokenPropagationStatus.applyAndAwait(
-                        invocation.context(),
-                        invocation.client(),
-                        () -> absent
+                TokenPropagationStatus propagation = apply(
+                        invocation,
+                        agents -> absent
                                 ? new TokenChangeResponse(name, current.revision())
-                                : invocation.client().revokeToken(name, jwt));
-                invocation.print(CommandReport.of(
-                                "TokenRevoked",
-                                new Revoked(
-                                        name,
-                                        jwt,
-                                        tokenPropagation.inForce(),
-                                        tokenPropagation.behind(),
-                                        issued.stream().map(StoredToken::name).toList()))
-                        .line(target, absent ? " does not exist; " : " is revoked; ", tokenPropagation.description())
-                        .name(name));
+                                : agents.revokeToken(name, jwt));
+                invocation.print(report(target + (absent ? " does not exist" : " is revoked"), propagation, issued));
                 describe(issued).ifPresent(invocation::warn);
-                ExitCode propagated = tokenPropagation.warnAboutLaggingNodes(invocation.output(), true);
+                ExitCode propagated = propagation.warnAboutLaggingNodes(invocation.output(), true);
                 return lookup.isPresent() ? propagated : ExitCode.PARTIAL;
             });
+        }
+
+        private CommandReport report(String outcome, TokenPropagationStatus propagation, List<StoredToken> issued) {
+            List<String> names = issued.stream().map(StoredToken::name).toList();
+            Revoked revoked = new Revoked(name, jwt, propagation.inForce(), propagation.behind(), names);
+            return CommandReport.of("TokenRevoked", revoked)
+                    .line(outcome, "; ", propagation.description())
+                    .name(name);
         }
 
         /** Returns the tokens that the credential issued. A failed lookup must not prevent the revocation. */

@@ -15,7 +15,6 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.credentials.LoginService;
 import io.raftkv.ctl.service.credentials.ScheduleTokenFiles;
-import io.raftkv.ctl.service.credentials.TokenPropagationStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,15 +38,10 @@ import java.util.function.Function;
 record TokenOffboarding(
         Invocation invocation, OffboardingState state, OffboardingDirectory directory, Duration overlap) {
 
-    /**
-     * Reads the tokens from the most up-to-date member.
-     *
-     * @throws CtlException if a member does not record origins, because every replacement would be suspect again
-     */
+    /** Reads the tokens from the most up-to-date member. */
     static TokenOrigins fetch(ClusterSecurity cluster) {
         List<TokensResponse> responses =
                 Parallel.map(cluster.members(), member -> member.agent().tokens(true));
-
         return new TokenOrigins(Collections.max(responses, Comparator.comparingLong(TokensResponse::revision)));
     }
 
@@ -227,10 +221,7 @@ record TokenOffboarding(
     }
 
     private void apply(Function<AgentClient, TokenChangeResponse> change) {
-        AgentClient agents = invocation.client();
-        List<String> behind = TokenPropagationStatus.applyAndAwait(
-                        invocation.context(), agents, () -> change.apply(agents))
-                .behind();
+        List<String> behind = TokenCommand.apply(invocation, change).behind();
         if (!behind.isEmpty()) {
             throw new CtlException(
                     ExitCode.FAILURE,
