@@ -128,6 +128,10 @@ public record ClusterStatus(
         return nodes.stream().filter(NodeStatus::isMember).toList();
     }
 
+    public List<String> memberIds() {
+        return members().stream().map(NodeStatus::id).toList();
+    }
+
     public List<String> voterIds() {
         return nodes.stream().filter(NodeStatus::isVoter).map(NodeStatus::id).toList();
     }

@@ -140,7 +140,6 @@ public final class HeldLease implements AutoCloseable {
      * @throws CtlException if the lease's state cannot be determined
      */
     public void requireValid() {
-
         Deadline deadline = Deadline.in(client.timeout());
         while (true) {
             try {

@@ -47,4 +47,8 @@ public final class HumanDuration {
         }
         return seconds / 86_400 + "d";
     }
+
+    public static String formatMillis(long millis) {
+        return format(Duration.ofMillis(millis));
+    }
 }

@@ -3,22 +3,16 @@ package io.raftkv.ctl.base.output;
 import org.jline.jansi.Ansi;
 
 /** Renders text styles as ANSI colors or as plain text. Jansi's escape builder is loaded only if colors are enabled. */
-public final class Palette {
-    public static final Palette NONE = new Palette(false);
-    public static final Palette COLORS = new Palette(true);
-
-    private final boolean colors;
-
-    private Palette(boolean colors) {
-        this.colors = colors;
-    }
+public enum Palette {
+    NONE,
+    COLORS;
 
     public boolean hasColors() {
-        return colors;
+        return this == COLORS;
     }
 
     public String paint(String text, TextStyle style) {
-        if (!colors || style == TextStyle.PLAIN || text.isEmpty()) {
+        if (!hasColors() || style == TextStyle.PLAIN || text.isEmpty()) {
             return text;
         }
         Ansi ansi = Ansi.ansi();

@@ -18,4 +18,9 @@ record AgentInstallSpec(
     AgentInstallSpec {
         edits = List.copyOf(edits);
     }
+
+    /** Returns a copy with the binary that another administrator found on the host. */
+    AgentInstallSpec replacing(String previous) {
+        return new AgentInstallSpec(mark, version, previous, source, file, edits);
+    }
 }

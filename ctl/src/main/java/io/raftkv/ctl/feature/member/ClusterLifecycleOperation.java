@@ -21,7 +21,6 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationRunner;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -139,7 +138,7 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
         CommandReport report = CommandReport.of(
                 "ClusterChanged",
                 new ClusterChangeResult(change.cluster(), change.joiningIds(), change.leavingIds(), millis));
-        String time = "  " + HumanDuration.format(Duration.ofMillis(millis));
+        String time = "  " + HumanDuration.formatMillis(millis);
         if (isCreation(change)) {
             report.line(change.cluster(), " is running with nodes " + String.join(", ", change.joiningIds()), time);
             if (change.closed() != null) {

@@ -213,7 +213,7 @@ final class ClusterPlacementCommand extends SetupCommand {
                     placement.zones().get(node.id()));
             report.name(node.id());
         }
-        report.line("waiting period: " + HumanDuration.format(Duration.ofMillis(placement.swapAfterMs())))
+        report.line("waiting period: " + HumanDuration.formatMillis(placement.swapAfterMs()))
                 .line("leader's preferred zone: " + Objects.requireNonNullElse(placement.leaderZone(), "none"));
         if (!placement.absentSpares().isEmpty()) {
             report.line("spares that have not joined: " + String.join(", ", placement.absentSpares()));

@@ -9,7 +9,6 @@ import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.cluster.RecordCheck;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentInstaller;
-import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.output.CtlException;
@@ -21,9 +20,9 @@ import io.raftkv.ctl.cli.ProvisioningSteps;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.config.ConfigTemplate;
 import io.raftkv.ctl.service.config.ListenAddresses;
+import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.credentials.DesiredTlsSettings;
 import io.raftkv.ctl.service.credentials.JwtSecretProvisioner;
-import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.datadir.FileView;
 import java.io.IOException;
@@ -35,6 +34,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Plans the installation of a cluster on new hosts over SSH. */
 public record HostClusterProvisioner(Invocation invocation) implements ClusterProvisioner {
@@ -59,35 +60,18 @@ public record HostClusterProvisioner(Invocation invocation) implements ClusterPr
             AgentInstallSpec spec = planned.outfit();
             check.require(spec.mark().equals(first.outfit().mark()), "the package");
             check.require((planned.instance() == null) == (first.instance() == null), "the bootstrap node");
-            nodes.add(new JoiningNode(
-                    planned.place(),
-                    planned.address(),
-                    check.word(first.instance()),
-                    null,
-                    false,
-                    false,
-                    false,
-                    0,
-                    new AgentInstallSpec(
-                            spec.mark(),
-                            spec.version(),
-                            check.word(first.outfit().before()),
-                            null,
-                            spec.file(),
-                            spec.edits())));
+            String instance = check.word(first.instance());
+            AgentInstallSpec adopted = spec.replacing(check.word(first.outfit().before()));
+            nodes.add(JoiningNode.ofNewCluster(planned.entry(), planned.address(), instance, adopted));
         }
         return parameters(request, nodes);
     }
 
     private static JsonNode parameters(ProvisioningRequest request, List<JoiningNode> nodes) {
+        SecureBootstrapOptions security = request.secure() ? new SecureBootstrapOptions(request.tlsNames()) : null;
         return Json.mapper()
-                .valueToTree(new MemberChangeParameters(
-                        request.context(),
-                        null,
-                        nodes,
-                        List.of(),
-                        List.of(),
-                        request.secure() ? new SecureBootstrapOptions(request.tlsNames()) : null));
+                .valueToTree(
+                        new MemberChangeParameters(request.context(), null, nodes, List.of(), List.of(), security));
     }
 
     @Override
@@ -191,22 +175,16 @@ public record HostClusterProvisioner(Invocation invocation) implements ClusterPr
     private void checkHost(NodeEntry entry, ProvisioningRequest request, StartGuard.Purpose purpose)
             throws IOException {
         List<NodeEntry> nodes = request.nodes();
-        Host host = invocation.hosts().host(entry);
         ManagedNode node = invocation.cluster().node(entry);
-        HostPreflightChecks survey = new HostPreflightChecks(host);
+        HostPreflightChecks survey = new HostPreflightChecks(invocation.hosts().host(entry));
         survey.requireAccess();
         survey.requireIdle(node.service());
-        HostPreflightChecks.requireConnectivityFrom(
-                host,
-                nodes.stream()
-                        .flatMap(other ->
-                                List.of(
-                                        raftAddress(other, request),
-                                        address(
-                                                other,
-                                                Endpoint.parse(other.http()).port()))
-                                        .stream())
-                        .toList());
+        List<String> ports = nodes.stream()
+                .flatMap(other -> Stream.of(
+                        raftAddress(other, request),
+                        address(other, Endpoint.parse(other.http()).port())))
+                .toList();
+        survey.requireFreePorts(ports);
         survey.requireClockInSync(invocation.hosts().host(nodes.get(0)));
         survey.requireDiskSpace(node.files().view().usableBytes(entry.dataDirectory()), 0, RESERVE_BYTES);
         if (MemberChangePlanner.hasData(node)
@@ -253,12 +231,10 @@ public record HostClusterProvisioner(Invocation invocation) implements ClusterPr
         String installedVersion = agentInstallation.installed().orElse(null);
         String mark = agentInstallation.stage(request.agent(), COPY_TIMEOUT);
         boolean bootstrap = node.equals(nodes.get(0));
-        String others = String.join(
-                ",",
-                nodes.stream()
-                        .filter(other -> !other.equals(node))
-                        .map(NodeEntry::http)
-                        .toList());
+        String others = nodes.stream()
+                .filter(other -> !other.equals(node))
+                .map(NodeEntry::http)
+                .collect(Collectors.joining(","));
         List<ConfigEdit> edits = new ArrayList<>(template.map(ConfigTemplate::edits)
                 .orElse(List.of(
                         new ConfigEdit("raft.enabled", "true"),
@@ -269,32 +245,15 @@ public record HostClusterProvisioner(Invocation invocation) implements ClusterPr
             edits.add(new ConfigEdit("raft.join_addr", others));
         }
         if (request.secure()) {
-
-            NodeCertificateProvisioner certificates = invocation.certificates(request.context());
-            edits.addAll(SecurityMode.UNSECURED.editsTo(
-                    SecurityMode.SECURED,
-                    new DesiredTlsSettings(
-                            certificates.nodeFile(node),
-                            certificates.caFile(node),
-                            NodeCertificateProvisioner.PEER_NAME)));
+            DesiredTlsSettings tlsFiles =
+                    DesiredTlsSettings.of(invocation.hosts(), node, CertificateAuthority.MEMBER_NAME);
+            edits.addAll(SecurityMode.UNSECURED.editsTo(SecurityMode.SECURED, tlsFiles));
         } else if (template.isEmpty()) {
             edits.addAll(ListenAddresses.keepReachable(key -> Optional.empty(), edits, Set.of()));
         }
-        return new JoiningNode(
-                MemberLocation.of(node),
-                raftAddress(node, request),
-                bootstrap ? null : UUID.randomUUID().toString(),
-                null,
-                false,
-                false,
-                false,
-                0,
-                new AgentInstallSpec(
-                        mark,
-                        request.agent().name(),
-                        installedVersion,
-                        null,
-                        template.map(ConfigTemplate::file).orElse(null),
-                        edits));
+        String file = template.map(ConfigTemplate::file).orElse(null);
+        AgentInstallSpec spec = new AgentInstallSpec(mark, request.agent().name(), installedVersion, null, file, edits);
+        String instance = bootstrap ? null : UUID.randomUUID().toString();
+        return JoiningNode.ofNewCluster(node, raftAddress(node, request), instance, spec);
     }
 }

@@ -44,7 +44,7 @@ final class HostNodeProvisioner implements NodeProvisioner {
 
     HostNodeProvisioner(Invocation invocation, String operation, JoiningNode joiningNode) {
         this.invocation = invocation;
-        this.entry = joiningNode.place().entry();
+        this.entry = joiningNode.entry();
         this.instance = joiningNode.instance();
         this.installation = joiningNode.outfit();
         this.host = invocation.hosts().host(entry);

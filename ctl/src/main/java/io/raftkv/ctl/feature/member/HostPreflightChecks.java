@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Checks that a host can run a node before anything on it is changed. Each failure includes a remedy. */
-final class HostPreflightChecks {
+record HostPreflightChecks(Host host) {
     /**
      * NTP keeps clocks within milliseconds. Skew matters because a point-in-time restore relies on the leader's clock.
      */
@@ -35,12 +35,6 @@ final class HostPreflightChecks {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern TLS_FILE = Pattern.compile("(raft\\.)?tls\\.(certificate|key|ca)");
     private static final int FILE_BYTES_MAX = 1 << 20;
-
-    private final Host host;
-
-    HostPreflightChecks(Host host) {
-        this.host = host;
-    }
 
     /** The result of a connection attempt. */
     enum PortState {
@@ -81,42 +75,34 @@ final class HostPreflightChecks {
 
     /** @param addresses the addresses of running members */
     void requireConnectivityTo(List<String> addresses) {
-        probePorts(host, addresses).forEach((address, portState) -> {
-            if (portState != PortState.OPEN) {
-                throw connectivityError(host.node(), address, portState);
-            }
-        });
+        requirePorts(addresses, PortState.OPEN);
     }
 
-    /** @param addresses the new host's addresses, which must not be in use yet */
-    static void requireConnectivityFrom(Host member, List<String> addresses) {
-        probePorts(member, addresses).forEach((address, portState) -> {
-            if (portState != PortState.REFUSED) {
-                throw connectivityError(member.node(), address, portState);
-            }
-        });
+    /** @param addresses a new host's addresses, which must not be in use yet */
+    void requireFreePorts(List<String> addresses) {
+        requirePorts(addresses, PortState.REFUSED);
     }
 
-    private static CtlException connectivityError(String from, String address, PortState portState) {
+    private CtlException connectivityError(String address, PortState portState) {
         return new CtlException(
                 ExitCode.REFUSED,
-                "from " + from + " to " + address + ": " + portState.description,
+                "from " + host.node() + " to " + address + ": " + portState.description,
                 portState == PortState.OPEN
                         ? "stop the process that uses the port, or choose another port"
                         : "members connect to each other's Raft and HTTP ports, in both directions: check names and firewalls");
     }
 
-    private static Map<String, PortState> probePorts(Host from, List<String> addresses) {
+    private void requirePorts(List<String> addresses, PortState expected) {
         List<String> command = new ArrayList<>(List.of("sh", "-c", ShellScript.load("probe-ports.sh"), "reach"));
         command.addAll(addresses);
-        Map<String, PortState> reached = new LinkedHashMap<>();
-        for (String line : from.require(
-                        HostCommand.of(command.toArray(String[]::new)).withTimeout(PROBE_TIMEOUT))
-                .lines()) {
+        HostCommand probe = HostCommand.of(command.toArray(String[]::new)).withTimeout(PROBE_TIMEOUT);
+        for (String line : host.require(probe).lines()) {
             int blank = line.lastIndexOf(' ');
-            reached.put(line.substring(0, blank), PortState.valueOf(line.substring(blank + 1)));
+            PortState state = PortState.valueOf(line.substring(blank + 1));
+            if (state != expected) {
+                throw connectivityError(line.substring(0, blank), state);
+            }
         }
-        return reached;
     }
 
     /** Checks the host's clock against a member's clock. */
@@ -125,7 +111,7 @@ final class HostPreflightChecks {
         if (Math.abs(difference) > MAX_CLOCK_SKEW.toMillis()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    host.node() + ": its clock is " + HumanDuration.format(Duration.ofMillis(Math.abs(difference)))
+                    host.node() + ": its clock is " + HumanDuration.formatMillis(Math.abs(difference))
                             + (difference > 0 ? " ahead of" : " behind") + " the clock on " + member.node(),
                     "enable NTP: timedatectl set-ntp true");
         }

@@ -112,26 +112,26 @@ public class JoinCommand extends SetupCommand {
         boolean done = placement(address).isInEffect(status)
                 && (url == null || url.equals(status.require(id).http()));
         Plan plan = plan(invocation, status, address).unless(done);
-        return Change.of(invocation, plan, Consent.ALWAYS, () -> {
-            JoinResponse response = done
-                    ? new JoinResponse(
-                            status.clusterId(),
-                            status.require(id).epoch(),
-                            id,
-                            nonvoter ? "Nonvoter" : "Voter",
-                            true,
-                            null)
-                    : add(invocation, address, url);
-            // Wait without holding the lease: catch-up continues automatically and can take hours for a large data set.
-            String suffrage = noWait ? response.suffrage() : awaitCaughtUp(invocation);
-            return CommandReport.of(
-                            "NodeJoined", new JoinResult(id, suffrage, response.alreadyMember(), response.clusterId()))
-                    .line(
-                            id,
-                            response.alreadyMember() ? " was already a member, " : " joined, ",
-                            spare ? "spare" : suffrage)
-                    .name(id);
-        });
+        return Change.of(
+                invocation,
+                plan,
+                Consent.ALWAYS,
+                () -> conclude(invocation, done ? existingMember(status) : add(invocation, address, url)));
+    }
+
+    private JoinResponse existingMember(ClusterStatus status) {
+        String suffrage = nonvoter ? "Nonvoter" : "Voter";
+        return new JoinResponse(status.clusterId(), status.require(id).epoch(), id, suffrage, true, null);
+    }
+
+    private CommandReport conclude(Invocation invocation, JoinResponse response) {
+        // Wait without holding the lease: catch-up continues automatically and can take hours for a large data set.
+        String suffrage = noWait ? response.suffrage() : awaitCaughtUp(invocation);
+        JoinResult result = new JoinResult(id, suffrage, response.alreadyMember(), response.clusterId());
+        String outcome = response.alreadyMember() ? " was already a member, " : " joined, ";
+        return CommandReport.of("NodeJoined", result)
+                .line(id, outcome, spare ? "spare" : suffrage)
+                .name(id);
     }
 
     private JoinResponse add(Invocation invocation, String address, String url) {
@@ -218,10 +218,9 @@ public class JoinCommand extends SetupCommand {
                 "add " + id + " (" + address + ") as a " + (spare ? "spare" : "nonvoter"), "wait for it to catch up"));
         List<String> consequences = new ArrayList<>();
         placement(address).zoneWarning(status, Optional.empty()).ifPresent(consequences::add);
-        Optional<NodeStatus> existingVoter = status.node(id).filter(NodeStatus::isVoter);
         if (nonvoter) {
             consequences.add(describeResultingVoters(status));
-        } else if (existingVoter.isEmpty()) {
+        } else if (!status.isVoter(id)) {
             steps.add("promote it to voter");
             consequences.add(describeResultingVoters(status));
         }
@@ -236,15 +235,15 @@ public class JoinCommand extends SetupCommand {
                 InterruptHook ignored = InterruptHook.withMessage(
                         invocation.output(),
                         () -> "interrupted: " + id + " was added, and joins automatically once it is running")) {
-            warnIfUnreachable(invocation, cluster);
+            if (!isRunning(cluster.status())) {
+                invocation.warn(
+                        id
+                                + " was added but is unreachable; if it is configured for this cluster, start it now so that it can join");
+            }
             cluster.timeouts()
                     .awaitCondition(
                             timeout,
-                            () -> {
-                                ClusterStatus status = awaitRunning(invocation, cluster);
-                                new OldDataCheck(invocation, id).afterJoin(status);
-                                return unmetCondition(status);
-                            },
+                            () -> unmetCondition(invocation),
                             progress::note,
                             description -> new CtlException(
                                     ExitCode.TIMEOUT,
@@ -255,16 +254,9 @@ public class JoinCommand extends SetupCommand {
         }
     }
 
-    private void warnIfUnreachable(Invocation invocation, Cluster cluster) {
-        if (!isRunning(cluster.status())) {
-            invocation.warn(
-                    id
-                            + " was added but is unreachable; if it is configured for this cluster, start it now so that it can join");
-        }
-    }
-
     /** Waits for a node that has not started yet, or that has failed while it was catching up. */
-    private ClusterStatus awaitRunning(Invocation invocation, Cluster cluster) {
+    private ClusterStatus awaitRunning(Invocation invocation) {
+        Cluster cluster = invocation.cluster();
         Duration timeout = invocation.timeoutOr(START_TIMEOUT);
         return cluster.requireStatus(
                 timeout,
@@ -290,7 +282,9 @@ public class JoinCommand extends SetupCommand {
      * Returns the unmet condition, if any. The node counts as making progress while the leader reports its membership
      * change as pending.
      */
-    private Optional<UnmetCondition> unmetCondition(ClusterStatus status) {
+    private Optional<UnmetCondition> unmetCondition(Invocation invocation) {
+        ClusterStatus status = awaitRunning(invocation);
+        new OldDataCheck(invocation, id).afterJoin(status);
         NodeStatus node = status.node(id).orElse(null);
         if (node != null && hasJoined(node)) {
             return Optional.empty();

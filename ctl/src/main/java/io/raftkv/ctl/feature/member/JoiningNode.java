@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.member;
 
+import io.raftkv.ctl.base.context.NodeEntry;
+
 /**
  * A node that joins the cluster in a membership change.
  *
@@ -24,17 +26,9 @@ record JoiningNode(
         long bytes,
         AgentInstallSpec outfit,
         Boolean emptyMount) {
-    JoiningNode(
-            MemberLocation place,
-            String address,
-            String instance,
-            String aside,
-            boolean ran,
-            boolean nonvoter,
-            boolean comesBack,
-            long bytes,
-            AgentInstallSpec outfit) {
-        this(place, address, instance, aside, ran, nonvoter, comesBack, bytes, outfit, null);
+    /** Returns a voter of a new cluster, whose host has no data. */
+    static JoiningNode ofNewCluster(NodeEntry entry, String address, String instance, AgentInstallSpec outfit) {
+        return new JoiningNode(MemberLocation.of(entry), address, instance, null, false, false, false, 0, outfit, null);
     }
 
     boolean hasOldData() {
@@ -43,5 +37,9 @@ record JoiningNode(
 
     String id() {
         return place.id();
+    }
+
+    NodeEntry entry() {
+        return place.entry();
     }
 }

@@ -19,7 +19,6 @@ import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.feature.member.LeaderCommand.LeaderShowCommand;
 import io.raftkv.ctl.feature.member.LeaderCommand.LeaderTransferCommand;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -118,7 +117,7 @@ public final class LeaderCommand extends GroupCommand {
                     .line(
                             response.leader(),
                             " is the leader  term " + response.term(),
-                            "  " + HumanDuration.format(Duration.ofMillis(response.durationMs())))
+                            "  " + HumanDuration.formatMillis(response.durationMs()))
                     .name(response.leader());
         }
     }

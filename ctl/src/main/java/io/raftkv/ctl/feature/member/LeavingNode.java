@@ -10,4 +10,9 @@ package io.raftkv.ctl.feature.member;
  * @param deletesCredentials whether the host's credentials are deleted; false in a journal from before version 2.0
  */
 record LeavingNode(
-        String id, MemberLocation place, String aside, boolean ran, boolean deletes, boolean deletesCredentials) {}
+        String id, MemberLocation place, String aside, boolean ran, boolean deletes, boolean deletesCredentials) {
+    /** Returns a node whose host is left as it is. */
+    static LeavingNode untouched(String id) {
+        return new LeavingNode(id, null, null, false, false, false);
+    }
+}

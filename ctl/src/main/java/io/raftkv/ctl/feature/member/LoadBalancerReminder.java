@@ -11,12 +11,17 @@ final class LoadBalancerReminder {
 
     /** Prints to standard error, because scripts parse the command's result. */
     static void print(Output output, List<String> addedIds, List<String> removedIds) {
-        String changes = Stream.concat(
-                        addedIds.stream().map(id -> "add " + id),
-                        removedIds.stream().map(id -> "remove " + id))
-                .collect(Collectors.joining(", "));
+        String changes = describe(addedIds, removedIds);
         if (!changes.isEmpty()) {
             output.info("update any load balancer or client that lists the nodes: " + changes);
         }
+    }
+
+    /** Returns text such as {@code add node4, remove node2}. */
+    static String describe(List<String> addedIds, List<String> removedIds) {
+        return Stream.concat(
+                        addedIds.stream().map(id -> "add " + id),
+                        removedIds.stream().map(id -> "remove " + id))
+                .collect(Collectors.joining(", "));
     }
 }

@@ -131,13 +131,12 @@ record MemberChangeAdoption(
                 planned.mark().equals(recorded.mark())
                         || cluster.status().member(entry.id()).isEmpty(),
                 "the package");
-        return new AgentInstallSpec(
-                planned.mark(), planned.version(), before, planned.source(), planned.file(), planned.edits());
+        return planned.replacing(before);
     }
 
     private LeavingNode departure(LeavingNode node, RecordCheck check) {
         if (node.place() == null) {
-            return new LeavingNode(check.word(node.id()), null, null, false, false, false);
+            return LeavingNode.untouched(check.word(node.id()));
         }
         NodeEntry entry = inventoryEntry(node.id(), check);
         return new LeavingNode(

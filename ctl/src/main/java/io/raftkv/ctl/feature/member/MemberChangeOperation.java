@@ -27,7 +27,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -132,7 +131,7 @@ public sealed class MemberChangeOperation extends OperationKind<MemberChangePara
     }
 
     private AgentInstaller software(JoiningNode joiningNode) {
-        return invocation.hosts().service(joiningNode.place().entry()).software();
+        return invocation.hosts().service(joiningNode.entry()).software();
     }
 
     Consent consent(MemberChangeParameters change) {
@@ -196,19 +195,14 @@ public sealed class MemberChangeOperation extends OperationKind<MemberChangePara
         if (!change.leavingIds().isEmpty()) {
             details.add("take " + String.join(", ", change.leavingIds()) + " out");
         }
-        return details.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new UpdateInventoryStep(
-                                "context " + change.cluster() + " on this machine: " + String.join(", ", details),
-                                invocation,
-                                change.cluster(),
-                                joining,
-                                change.leavingIds())
-                        .describedAs("update context " + change.cluster() + " on this machine: "
-                                + Stream.concat(
-                                                joining.stream().map(entry -> "add " + entry.id()),
-                                                change.leavingIds().stream().map(id -> "remove " + id))
-                                        .collect(Collectors.joining(", "))));
+        if (details.isEmpty()) {
+            return Optional.empty();
+        }
+        String context = "context " + change.cluster() + " on this machine: ";
+        String name = context + String.join(", ", details);
+        Step step = new UpdateInventoryStep(name, invocation, change.cluster(), joining, change.leavingIds());
+        return Optional.of(step.describedAs(
+                "update " + context + LoadBalancerReminder.describe(change.newIds(), change.leavingIds())));
     }
 
     /** Rejects a rollback once a node has been removed or has lost its credentials, because the node cannot rejoin. */
@@ -282,10 +276,7 @@ public sealed class MemberChangeOperation extends OperationKind<MemberChangePara
         change.joiningIds().forEach(id -> report.line(id, " is a member of ", change.cluster()));
         change.leavingIds().forEach(id -> report.line(id, " was removed from ", change.cluster()));
         aside.forEach(path -> report.line("  set aside  ", path));
-        LoadBalancerReminder.print(
-                invocation.output(),
-                change.newEntries().stream().map(NodeEntry::id).toList(),
-                change.leavingIds());
+        LoadBalancerReminder.print(invocation.output(), change.newIds(), change.leavingIds());
         return report.names(change.joiningIds().isEmpty() ? change.leavingIds() : change.joiningIds());
     }
 }

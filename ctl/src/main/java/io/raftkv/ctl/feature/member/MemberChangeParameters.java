@@ -41,15 +41,19 @@ record MemberChangeParameters(
 
     /** Returns the inventory entries of the nodes that join or rejoin. */
     List<NodeEntry> joiningEntries() {
-        return arrivals.stream().map(arrival -> arrival.place().entry()).toList();
+        return arrivals.stream().map(JoiningNode::entry).toList();
     }
 
     /** Returns the inventory entries of the joining nodes, except members that are rebuilt on the same host. */
     List<NodeEntry> newEntries() {
         return arrivals.stream()
                 .filter(arrival -> !arrival.comesBack())
-                .map(arrival -> arrival.place().entry())
+                .map(JoiningNode::entry)
                 .toList();
+    }
+
+    List<String> newIds() {
+        return newEntries().stream().map(NodeEntry::id).toList();
     }
 
     List<String> leavingIds() {

@@ -6,7 +6,6 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
 import io.raftkv.config.ConfigFile;
-import io.raftkv.config.EffectiveSetting;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.AgentVersions;
 import io.raftkv.ctl.base.cluster.Cluster;
@@ -54,17 +53,9 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /** Plans a membership change by inspecting the cluster and the hosts that join or leave. */
-final class MemberChangePlanner {
+record MemberChangePlanner(Invocation invocation, ClusterStatus status) {
     private static final Duration COPY_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
-
-    private final Invocation invocation;
-    private final ClusterStatus status;
-
-    MemberChangePlanner(Invocation invocation, ClusterStatus status) {
-        this.invocation = invocation;
-        this.status = status;
-    }
 
     /** Collects the status. Waits briefly for an election if the leader has failed and the other voters have quorum. */
     static ClusterStatus statusAfterElection(Invocation invocation) {
@@ -80,12 +71,7 @@ final class MemberChangePlanner {
                 .orElseThrow(() -> new CtlException(
                         ExitCode.NOT_FOUND,
                         "there is no member '" + id + "'",
-                        "members are "
-                                + String.join(
-                                        ", ",
-                                        status.members().stream()
-                                                .map(NodeStatus::id)
-                                                .toList())));
+                        "members are " + String.join(", ", status.memberIds())));
     }
 
     /**
@@ -133,11 +119,7 @@ final class MemberChangePlanner {
     /** A running member with a reachable host, whose setup is copied to the new node. */
     private record TemplateNode(NodeEntry entry, NodeStatus node, String file, String text, ConfigFile configuration) {
         String value(String key) {
-            return configuration.settings().stream()
-                    .filter(setting -> setting.key().equals(key))
-                    .findFirst()
-                    .flatMap(EffectiveSetting::value)
-                    .orElse("");
+            return configuration.value(key).orElse("");
         }
     }
 
@@ -302,14 +284,15 @@ final class MemberChangePlanner {
             if (peers.stream().noneMatch(peer -> peer.id().equals(entry.id()))) {
                 continue;
             }
-            Host member = invocation.hosts().host(entry);
+            HostPreflightChecks member =
+                    new HostPreflightChecks(invocation.hosts().host(entry));
             try {
-                new HostPreflightChecks(member).requireAccess();
+                member.requireAccess();
             } catch (HostException noAccess) {
                 invocation.warn("connections from one member were not checked: " + noAccess.getMessage());
                 continue;
             }
-            HostPreflightChecks.requireConnectivityFrom(member, addresses);
+            member.requireFreePorts(addresses);
         }
     }
 
@@ -358,7 +341,7 @@ final class MemberChangePlanner {
                             : command("raftkvctl remove %s, then run this command again", id));
         }
         invocation.info(id + " is already a member, so its agent is not installed again");
-        return new JoiningNode(MemberLocation.of(complete), address, null, null, false, nonvoter, false, 0, null);
+        return new JoiningNode(MemberLocation.of(complete), address, null, null, false, nonvoter, false, 0, null, null);
     }
 
     /**
@@ -599,7 +582,7 @@ final class MemberChangePlanner {
             throws IOException {
         if (!wipes) {
             remarks.add("the service and data of " + id + " are left in place; its agent no longer serves requests");
-            return new LeavingNode(id, null, null, false, false, false);
+            return LeavingNode.untouched(id);
         }
         status.requireCurrentHost(id);
         NodeEntry entry = retiredHost(id).orElseGet(() -> invocation.node(id));
@@ -641,7 +624,7 @@ final class MemberChangePlanner {
                 + ", so it is not wiped. If the host comes back, its agent is fenced; stop the agent with: "
                 + (entry.ssh().isPresent() ? invocation.hosts().manualCommand(entry, stop) : stop));
         remarks.add("the host of " + entry.id() + " is not changed");
-        return new LeavingNode(entry.id(), null, null, false, false, false);
+        return LeavingNode.untouched(entry.id());
     }
 
     /** A rebuild stops the node before removing it, so the other voters must be a quorum of the current membership. */

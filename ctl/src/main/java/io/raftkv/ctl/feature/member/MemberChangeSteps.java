@@ -73,24 +73,19 @@ record MemberChangeSteps(
         List<Step> steps = new ArrayList<>();
         List<Step> later = new ArrayList<>(credentials);
         List<Step> starts = new ArrayList<>();
+        List<String> urls =
+                change.joiningEntries().stream().map(NodeEntry::http).toList();
         for (JoiningNode joiningNode : change.arrivals()) {
             String id = joiningNode.id();
             boolean bootstrap = joiningNode.instance() == null;
-            ManagedNode node = cluster.node(joiningNode.place().entry());
+            ManagedNode node = cluster.node(joiningNode.entry());
             DataLocation location = location(node, joiningNode.aside());
             steps.add(install(joiningNode, Purpose.CREATE));
             (credentials.isEmpty() ? steps : later).add(configure(joiningNode));
-            starts.add(new StartStep(
-                            "start " + id + (bootstrap ? ": it founds the cluster" : ": it joins"),
-                            cluster,
-                            node,
-                            location,
-                            Purpose.CREATE,
-                            () -> change.joiningEntries().stream()
-                                    .map(NodeEntry::http)
-                                    .toList())
-                    .describedAs("start " + id
-                            + (bootstrap ? " and bootstrap the cluster" : " and join it to the cluster")));
+            String name = "start " + id + (bootstrap ? ": it founds the cluster" : ": it joins");
+            String purpose = bootstrap ? " and bootstrap the cluster" : " and join it to the cluster";
+            starts.add(new StartStep(name, cluster, node, location, Purpose.CREATE, () -> urls)
+                    .describedAs("start " + id + purpose));
         }
         steps.addAll(later);
         steps.addAll(starts);
@@ -101,19 +96,16 @@ record MemberChangeSteps(
 
     /** Returns the step that configures a node of a new cluster. */
     Step configure(JoiningNode joiningNode) {
-        ManagedNode node = cluster.node(joiningNode.place().entry());
-        return new ConfigureStep(
-                        node.id() + ": configure it",
-                        node,
-                        location(node, joiningNode.aside()),
-                        setups.apply(joiningNode),
-                        joiningNode.instance() != null)
+        ManagedNode node = cluster.node(joiningNode.entry());
+        DataLocation location = location(node, joiningNode.aside());
+        boolean joins = joiningNode.instance() != null;
+        return new ConfigureStep(node.id() + ": configure it", node, location, setups.apply(joiningNode), joins)
                 .describedAs(node.id() + ": write the configuration");
     }
 
     /** Returns the step that installs the agent. The step that starts the node must lift the start guard. */
     Step install(JoiningNode joiningNode, Purpose purpose) {
-        ManagedNode node = cluster.node(joiningNode.place().entry());
+        ManagedNode node = cluster.node(joiningNode.entry());
         Runnable stopOldAgent = () -> {
             if (joiningNode.comesBack() && joiningNode.outfit().before() != null) {
                 MemberChangePlanner.requireQuorumToStop(cluster, node);
@@ -141,27 +133,14 @@ record MemberChangeSteps(
     private void addJoinSteps(JoiningNode joiningNode, List<Step> steps) {
         String id = joiningNode.id();
         AgentInstallSpec installation = joiningNode.outfit();
-        ManagedNode node = cluster.node(joiningNode.place().entry());
+        ManagedNode node = cluster.node(joiningNode.entry());
         DataLocation location = location(node, joiningNode.aside());
         NodeProvisioner setup = setups.apply(joiningNode);
         if (installation != null) {
             steps.add(install(joiningNode, Purpose.JOIN));
         }
         if (joiningNode.aside() != null) {
-            steps.add(new CheckedSetAsideStep(new SetAsideStep(
-                                    id
-                                            + (joiningNode.hasOldData()
-                                                    ? ": set its old data aside as " + joiningNode.aside()
-                                                    : ": prepare its empty data directory"),
-                                    cluster,
-                                    node,
-                                    location,
-                                    joiningNode.ran())
-                            .guardedFor(Purpose.JOIN))
-                    .describedAs(id
-                            + (joiningNode.hasOldData()
-                                    ? ": stop the service and move the old data to " + joiningNode.aside()
-                                    : ": prepare the empty data directory")));
+            steps.add(setAside(joiningNode, node, location));
         }
         if (joiningNode.comesBack()) {
             steps.add(new RemoveForRejoinStep(
@@ -207,6 +186,17 @@ record MemberChangeSteps(
                 id,
                 joiningNode.nonvoter() ? NONVOTER : VOTER,
                 change.leavingIds()));
+    }
+
+    private Step setAside(JoiningNode joiningNode, ManagedNode node, DataLocation location) {
+        String name = ": prepare its empty data directory";
+        String description = ": prepare the empty data directory";
+        if (joiningNode.hasOldData()) {
+            name = ": set its old data aside as " + joiningNode.aside();
+            description = ": stop the service and move the old data to " + joiningNode.aside();
+        }
+        SetAsideStep step = new SetAsideStep(node.id() + name, cluster, node, location, joiningNode.ran());
+        return new CheckedSetAsideStep(step.guardedFor(Purpose.JOIN)).describedAs(node.id() + description);
     }
 
     private void addRemovalSteps(LeavingNode leavingNode, List<Step> steps) {

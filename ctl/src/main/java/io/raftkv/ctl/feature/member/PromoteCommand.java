@@ -9,8 +9,8 @@ import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -38,19 +38,16 @@ public final class PromoteCommand extends SetupCommand {
         if (insteadOf != null) {
             return new ManualSwap(invocation, id, insteadOf).change(status, voting);
         }
+        if (status.hasLeader() && status.isVoter(id) && status.require(id).replicates()) {
+            return Change.none(invocation, voting);
+        }
+        List<String> consequences = new ArrayList<>();
+        MemberChangePlanner.zoneWarning(status, id, true).ifPresent(consequences::add);
+        consequences.add(MemberChangePlanner.describeQuorumChange(status, 1));
         Plan plan = new Plan(
                 "Promote " + id + " in " + invocation.context().name(),
                 List.of("make " + id + " a voter, if it is at most 100 entries behind"),
-                Stream.concat(
-                                MemberChangePlanner.zoneWarning(status, id, true).stream(),
-                                Stream.of(MemberChangePlanner.describeQuorumChange(status, 1)))
-                        .toList());
-        boolean done = status.hasLeader()
-                && status.voterIds().contains(id)
-                && status.require(id).replicates();
-        if (done) {
-            return Change.none(invocation, voting);
-        }
+                consequences);
         return Change.of(
                 invocation,
                 plan,

@@ -6,6 +6,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.HostRecorder;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -80,15 +81,12 @@ public class RemoveCommand extends SetupCommand {
     }
 
     private ExitCode remove(Invocation invocation) {
+        RemoveRequest request = new RemoveRequest(id, acceptDataLoss);
+        HostRecorder records = invocation.hostRecords();
         RemoveResponse response = invocation.changeMembers(
                 "remove " + id,
-                leader -> invocation
-                        .hostRecords()
-                        .recordRemoval(
-                                id,
-                                () -> MemberChangeRetry.call(
-                                        invocation.cluster(),
-                                        () -> leader.remove(new RemoveRequest(id, acceptDataLoss)))));
+                leader -> records.recordRemoval(
+                        id, () -> MemberChangeRetry.call(invocation.cluster(), () -> leader.remove(request))));
         if (response.warning() != null) {
             invocation.warn(response.warning());
         }

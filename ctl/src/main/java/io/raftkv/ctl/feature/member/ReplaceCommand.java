@@ -92,14 +92,16 @@ public final class ReplaceCommand extends ChangeCommand {
     private Change newChange(Invocation invocation, MemberChangeOperation kind, ClusterStatus status)
             throws IOException {
         MemberChangePlanner planner = new MemberChangePlanner(invocation, status);
-        List<String> remarks = new ArrayList<>();
         if (newId == null) {
-            return kind.change(planRebuild(invocation, status, planner, remarks));
+            boolean unlisted = status.hasLeader()
+                    && status.member(id).isEmpty()
+                    && invocation.context().node(id).isEmpty();
+            return kind.change(unlisted ? planReturn(invocation.context(), planner) : planRebuild(planner));
         }
         boolean nonvoter = planner.staysNonvoter(MemberChangePlanner.member(status, id));
         NewMemberPlacement placement = new NewMemberPlacement(
                 newId, NewHostOptions.raftAddress(host), nonvoter, status.isSpare(id), newZone(invocation, status));
-        MemberChangeParameters requested = planReplacement(invocation.context(), status, planner, placement, remarks);
+        MemberChangeParameters requested = planReplacement(invocation.context(), planner, placement);
         return kind.change(requested, wipe, () -> placement.save(invocation.client()));
     }
 
@@ -138,19 +140,12 @@ public final class ReplaceCommand extends ChangeCommand {
         }
     }
 
-    private MemberChangeParameters planRebuild(
-            Invocation invocation, ClusterStatus status, MemberChangePlanner planner, List<String> remarks)
-            throws IOException {
-        Context context = invocation.context();
-        if (status.hasLeader()
-                && status.member(id).isEmpty()
-                && context.node(id).isEmpty()) {
-            return planReturn(context, status, planner, remarks);
-        }
-        JoiningNode joiningNode = new RebuildPlanner(invocation, status, planner).plan(id);
-        boolean voter = status.isVoter(id);
+    private MemberChangeParameters planRebuild(MemberChangePlanner planner) throws IOException {
+        ClusterStatus status = planner.status();
+        JoiningNode joiningNode = new RebuildPlanner(planner.invocation(), status, planner).plan(id);
+        List<String> remarks = new ArrayList<>();
         remarks.add(
-                voter
+                status.isVoter(id)
                         ? "until " + id + " has caught up, the cluster has " + (status.voters() - 1)
                                 + " voters, of which " + new Quorum(status.voters() - 1).faultTolerance()
                                 + " may fail"
@@ -169,9 +164,8 @@ public final class ReplaceCommand extends ChangeCommand {
     }
 
     /** Sets a former member up like a new host, because the version, secrets and members may have changed since it left. */
-    private MemberChangeParameters planReturn(
-            Context context, ClusterStatus status, MemberChangePlanner planner, List<String> remarks)
-            throws IOException {
+    private MemberChangeParameters planReturn(Context context, MemberChangePlanner planner) throws IOException {
+        ClusterStatus status = planner.status();
         RemovedHost removed = planner.removedHost(id)
                 .orElseThrow(() -> new CtlException(
                         ExitCode.NOT_FOUND,
@@ -186,6 +180,7 @@ public final class ReplaceCommand extends ChangeCommand {
                 removed.record().address(), Endpoint.parse(entry.http()).host()));
         JoiningNode joiningNode =
                 planner.planJoin(entry, address, planner.returnsAsSpare(id), Optional.empty(), Optional.empty());
+        List<String> remarks = new ArrayList<>();
         remarks.add(id + " is a former member; the cluster recorded its host as "
                 + entry.ssh().orElseThrow());
         remarks.add(
@@ -197,15 +192,12 @@ public final class ReplaceCommand extends ChangeCommand {
     }
 
     private MemberChangeParameters planReplacement(
-            Context context,
-            ClusterStatus status,
-            MemberChangePlanner planner,
-            NewMemberPlacement placement,
-            List<String> remarks)
-            throws IOException {
+            Context context, MemberChangePlanner planner, NewMemberPlacement placement) throws IOException {
+        ClusterStatus status = planner.status();
         NodeEntry entry = machine.entry(context, newId, placement.address(), http);
         JoiningNode joiningNode = planner.planJoin(
                 entry, placement.address(), placement.nonvoter(), machine.agentPackage(), Optional.of(id));
+        List<String> remarks = new ArrayList<>();
         if (placement.spare()) {
             remarks.add(newId + " joins as a spare");
         }

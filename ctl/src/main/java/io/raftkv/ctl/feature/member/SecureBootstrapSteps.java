@@ -22,21 +22,13 @@ import java.util.List;
 import java.util.Optional;
 
 /** Provides the additional steps that make a new cluster secured from its first start. */
-final class SecureBootstrapSteps {
-    private final Invocation invocation;
-    private final MemberChangeParameters change;
-    private final String operation;
-    private final NodeCertificateProvisioner certificates;
-
-    SecureBootstrapSteps(Invocation invocation, MemberChangeParameters change, String operation) {
-        this.invocation = invocation;
-        this.change = change;
-        this.operation = operation;
-        this.certificates = invocation.certificates(change.cluster());
+record SecureBootstrapSteps(Invocation invocation, MemberChangeParameters change, String operation) {
+    private NodeCertificateProvisioner certificates() {
+        return invocation.certificates(change.cluster());
     }
 
     Step caStep() {
-        return new CreateCaStep("make the CA of " + change.cluster() + ", unless there is one", certificates)
+        return new CreateCaStep("make the CA of " + change.cluster() + ", unless there is one", certificates())
                 .describedAs("create the CA of " + change.cluster() + " if it does not exist");
     }
 
@@ -46,7 +38,7 @@ final class SecureBootstrapSteps {
      */
     List<Step> credentialSteps() {
         List<Step> steps = new ArrayList<>();
-        change.arrivals().forEach(joiningNode -> steps.add(new CertificateStep(joiningNode)));
+        change.joiningEntries().forEach(node -> steps.add(new CertificateStep(node)));
         steps.add(JwtSecretProvisioner.distributionStep(invocation.hosts(), change.joiningEntries()));
         return steps;
     }
@@ -62,7 +54,7 @@ final class SecureBootstrapSteps {
 
     /** Removes the directories that were needed only to verify the steps. */
     void cleanUp() {
-        change.arrivals().forEach(joiningNode -> new CertificateStep(joiningNode).cleanUp());
+        change.joiningEntries().forEach(node -> new CertificateStep(node).cleanUp());
     }
 
     private record CreateCaStep(String name, NodeCertificateProvisioner certificates) implements Step {
@@ -93,12 +85,10 @@ final class SecureBootstrapSteps {
      * access to this cluster. The set-aside directory is created atomically and indicates that the step has started.
      */
     private final class CertificateStep implements Step {
-        private final JoiningNode joiningNode;
         private final NodeEntry node;
 
-        CertificateStep(JoiningNode joiningNode) {
-            this.joiningNode = joiningNode;
-            this.node = joiningNode.place().entry();
+        CertificateStep(NodeEntry node) {
+            this.node = node;
         }
 
         @Override
@@ -116,14 +106,13 @@ final class SecureBootstrapSteps {
         public boolean isComplete() {
             return host().run(command("certificate-is-new.sh", "check the certificate"))
                             .isSuccess()
-                    && certificates.hasValidCertificate(node);
+                    && certificates().hasValidCertificate(node);
         }
 
-        /** Checks the installed package if it could not be checked earlier because the host had no Java. */
         @Override
         public void execute(ProgressListener listener) {
             host().require(command("certificate-set-aside.sh", "set the previous certificates aside"));
-            certificates.issue(node, change.closed().names());
+            certificates().issue(node, change.closed().names());
         }
 
         @Override
@@ -142,16 +131,11 @@ final class SecureBootstrapSteps {
 
         /** @param description a description of the script, for messages */
         private HostCommand command(String script, String description) {
-            String nodeFile = certificates.nodeFile(node);
+            String nodeFile = certificates().nodeFile(node);
             Path aside = Path.of(nodeFile).resolveSibling("before-" + operation);
+            String caFile = certificates().caFile(node);
             return host().privileged(
-                            "sh",
-                            "-c",
-                            ShellScript.load(script),
-                            description,
-                            aside.toString(),
-                            nodeFile,
-                            certificates.caFile(node));
+                            "sh", "-c", ShellScript.load(script), description, aside.toString(), nodeFile, caFile);
         }
     }
 

@@ -47,7 +47,7 @@ final class ClusterLifecycleOperationTest {
                     .save();
             MemberLocation host = new MemberLocation("node1", prod.endpoints(), "host1", null, null, false);
             AgentInstallSpec agent = new AgentInstallSpec("0a1b", "agent.deb", null, null, null, List.of());
-            JoiningNode node = new JoiningNode(host, "host1:7000", null, null, false, false, false, 0, agent);
+            JoiningNode node = new JoiningNode(host, "host1:7000", null, null, false, false, false, 0, agent, null);
             MemberChangeParameters change =
                     new MemberChangeParameters("prod", null, List.of(node), List.of(), List.of());
             ClusterLifecycleOperation creation = new ClusterLifecycleOperation(invocation);

@@ -39,11 +39,11 @@ final class InterruptedMembershipTest {
     private static JoiningNode newNode() {
         AgentInstallSpec installation =
                 new AgentInstallSpec("1", "1.1.0", null, "node1", "/etc/raftkv/config.yaml", List.of());
-        return new JoiningNode(location("new"), "new:7000", "a1", null, false, false, false, 0, installation);
+        return new JoiningNode(location("new"), "new:7000", "a1", null, false, false, false, 0, installation, null);
     }
 
     private static JoiningNode rebuiltNode2() {
-        return new JoiningNode(location("node2"), "node2:7000", "b2", SET_ASIDE, true, false, true, 0, null);
+        return new JoiningNode(location("node2"), "node2:7000", "b2", SET_ASIDE, true, false, true, 0, null, null);
     }
 
     private static LeavingNode leavingNode2(boolean deletes) {

@@ -97,7 +97,7 @@ final class MemberChangeAdoptionTest {
         return new MemberChangeParameters(
                 FIRST,
                 SimulatedCluster.ID,
-                List.of(new JoiningNode(location, "new:7000", "a1", null, false, false, false, 0, INSTALLATION)),
+                List.of(new JoiningNode(location, "new:7000", "a1", null, false, false, false, 0, INSTALLATION, null)),
                 List.of(new LeavingNode("node2", MemberLocation.of(old), setAsidePath(old), false, false, false)),
                 List.of());
     }
@@ -105,7 +105,7 @@ final class MemberChangeAdoptionTest {
     private static MemberChangeParameters rebuild(TwoAdministrators team) {
         NodeEntry node = team.inventory().get(1);
         JoiningNode rebuilt = new JoiningNode(
-                MemberLocation.of(node), "node2:7000", "b2", setAsidePath(node), true, false, true, 0, null);
+                MemberLocation.of(node), "node2:7000", "b2", setAsidePath(node), true, false, true, 0, null, null);
         return new MemberChangeParameters(FIRST, SimulatedCluster.ID, List.of(rebuilt), List.of(), List.of());
     }
 
@@ -197,7 +197,8 @@ final class MemberChangeAdoptionTest {
                         false,
                         true,
                         0,
-                        new AgentInstallSpec("1", "1.4.0", "1", "node1", "/etc/raftkv/config.yaml", List.of()));
+                        new AgentInstallSpec("1", "1.4.0", "1", "node1", "/etc/raftkv/config.yaml", List.of()),
+                        null);
                 team.interrupt(
                         new MemberChangeParameters(
                                 FIRST, SimulatedCluster.ID, List.of(reinstalled), List.of(), List.of()),

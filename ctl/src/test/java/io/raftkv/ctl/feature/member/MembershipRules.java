@@ -25,7 +25,8 @@ public final class MembershipRules {
     /** Returns the remedy for an unfinished rebuild of a running node with data, if the {@code lost} nodes are gone. */
     public static Optional<Remedy> rebuildWithout(
             Operation operation, NodeEntry node, ClusterStatus status, List<String> lost) {
-        JoiningNode rebuilt = new JoiningNode(MemberLocation.of(node), "", "", "aside", true, false, true, 0, null);
+        JoiningNode rebuilt =
+                new JoiningNode(MemberLocation.of(node), "", "", "aside", true, false, true, 0, null, null);
         MemberChangeParameters change =
                 new MemberChangeParameters(status.name(), status.clusterId(), List.of(rebuilt), List.of(), List.of());
         return new LostNodeRemedy(operation, change, status).without(lost);
