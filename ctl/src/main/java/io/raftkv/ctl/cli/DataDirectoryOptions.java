@@ -1,7 +1,6 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.output.CtlException;
@@ -22,7 +21,7 @@ public final class DataDirectoryOptions {
     private String id;
 
     public DataDirectoryLocation resolve(Invocation invocation) {
-        if (directory == null && id == null || directory != null && id != null) {
+        if ((directory == null) == (id == null)) {
             throw new CtlException(
                     ExitCode.USAGE,
                     directory == null ? "no data directory was given" : "both a data directory and a node were given",
@@ -38,8 +37,7 @@ public final class DataDirectoryOptions {
     }
 
     public static DataDirectoryLocation ofInventory(Invocation invocation, String id) {
-        Context context = invocation.context();
-        NodeEntry node = NodeArgument.entry(context, id);
+        NodeEntry node = invocation.node(id);
         return new DataDirectoryLocation(
                 invocation.hosts().offlineAgent(node), node.dataDirectory().toString());
     }

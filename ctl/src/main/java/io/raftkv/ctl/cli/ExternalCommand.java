@@ -136,17 +136,13 @@ public final class ExternalCommand {
         }
     }
 
-    private String startFailureMessage(IOException problem) {
-        Throwable cause = problem.getCause() == null ? problem : problem.getCause();
-        return "cannot run " + name() + ": "
-                + SYSTEM_ERROR.matcher(String.valueOf(cause.getMessage())).replaceFirst("$1");
-    }
-
     private CtlException startFailure(IOException problem) {
         return startFailure(problem, "the command is not run in a shell; to use a shell: -- sh -c 'COMMAND'");
     }
 
     private CtlException startFailure(IOException problem, String remedy) {
-        return new CtlException(ExitCode.USAGE, startFailureMessage(problem), remedy, problem);
+        Throwable cause = problem.getCause() == null ? problem : problem.getCause();
+        String reason = SYSTEM_ERROR.matcher(String.valueOf(cause.getMessage())).replaceFirst("$1");
+        return new CtlException(ExitCode.USAGE, "cannot run " + name() + ": " + reason, remedy, problem);
     }
 }

@@ -112,9 +112,8 @@ record LiveCluster(Invocation invocation) implements ConnectedCluster {
     @Override
     public void transferLeadership(String toNode) {
         membershipClient().transfer(Optional.of(toNode));
-        if (Optional.ofNullable(invocation.client().nodes().placement())
-                .map(Placement::leaderZone)
-                .isPresent()) {
+        Placement placement = client().nodes().placement();
+        if (placement != null && placement.leaderZone() != null) {
             new PlacementClient(invocation.client()).releaseLeader(); // a drain does not choose a permanent leader
         }
     }

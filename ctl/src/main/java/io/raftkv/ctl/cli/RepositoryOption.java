@@ -115,11 +115,7 @@ public final class RepositoryOption {
                     known.isEmpty()
                             ? command("raftkvctl repo init DIR --name %s", given)
                             : "known repositories: "
-                                    + String.join(
-                                            ", ",
-                                            known.stream()
-                                                    .map(NamedRepository::name)
-                                                    .toList()));
+                                    + known.stream().map(NamedRepository::name).collect(Collectors.joining(", ")));
         }
         Optional<NamedRepository> byAddress = known.stream()
                 .filter(each -> each.address().key().equals(address.key()))

@@ -4,7 +4,7 @@ import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Lists the subcommands that users are shown. Earlier spellings still work, but are hidden. */
+/** Lists the subcommands that users are shown. Aliases and hidden commands are left out. */
 public final class Subcommands {
     private Subcommands() {}
 

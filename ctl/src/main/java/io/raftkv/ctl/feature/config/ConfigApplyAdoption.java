@@ -60,10 +60,10 @@ record ConfigApplyAdoption(
                 .forEach(file -> check.require(
                         configFile.apply(check.entry(file.node())).equals(file.path()), "the file " + file.path()));
         if (recorded.aborting()) {
-            return new ConfigApplyParameters(rolling.toJson(), List.of(), change.files());
+            return new ConfigApplyParameters(rolling, List.of(), change.files());
         }
         check.require(
                 isRequested.orElseThrow().test(change), change.describe() + " on " + String.join(", ", rolling.ids()));
-        return new ConfigApplyParameters(rolling.toJson(), change.edits(), change.files());
+        return new ConfigApplyParameters(rolling, change.edits(), change.files());
     }
 }

@@ -1,7 +1,5 @@
 package io.raftkv.ctl.feature.config;
 
-import static io.raftkv.util.ShellCommand.command;
-
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.config.ConfigFile;
@@ -16,7 +14,6 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
-import io.raftkv.disk.TextFileReader;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -93,9 +90,8 @@ final class ConfigApplyCommand extends SetupCommand {
     private boolean isRequested(Invocation invocation, ConfigApplyParameters recorded) {
         ClusterStatus status = invocation.clusterProbe().collect();
         List<String> ids = recorded.rolling().ids();
-        List<String> omitted = (nodes.isEmpty() ? status.members().stream().map(NodeStatus::id) : nodes.stream())
-                .filter(id -> !ids.contains(id))
-                .toList();
+        List<String> omitted = (nodes.isEmpty() ? status.memberIds() : nodes)
+                .stream().filter(id -> !ids.contains(id)).toList();
         boolean sameNodes = (nodes.isEmpty() || nodes.containsAll(ids))
                 && ConfigEditCheck.outdatedNodes(invocation, status, omitted, recorded.edits())
                         .isEmpty();
@@ -117,15 +113,14 @@ final class ConfigApplyCommand extends SetupCommand {
     }
 
     private static void requireUp(ClusterStatus status, List<String> ids) {
-        status.nodes().stream()
-                .filter(node -> ids.contains(node.id()) && !node.isUp())
-                .findFirst()
-                .ifPresent(node -> {
-                    throw new CtlException(
-                            ExitCode.REFUSED,
-                            node.id() + " is down, so its configuration file cannot be located",
-                            "raftkvctl doctor shows how to bring the node back or replace it");
-                });
+        for (NodeStatus node : status.nodes()) {
+            if (ids.contains(node.id()) && !node.isUp()) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        node.id() + " is down, so its configuration file cannot be located",
+                        "raftkvctl doctor shows how to bring the node back or replace it");
+            }
+        }
     }
 
     private List<ConfigEdit> edits(Invocation invocation, ClusterStatus status, List<String> ids) throws IOException {
@@ -186,15 +181,7 @@ final class ConfigApplyCommand extends SetupCommand {
 
     /** Returns the settings that the file sets, except those that are node-specific. */
     private List<EffectiveSetting> fileSettings() throws IOException {
-        ConfigFile parsed = ConfigFile.read(file.toString(), TextFileReader.bytes(file));
-        if (!parsed.problems().isEmpty()) {
-            throw new CtlException(
-                    ExitCode.USAGE,
-                    "an agent would not start with this file: "
-                            + parsed.problems().get(0),
-                    command("raftkvctl config validate %s", file));
-        }
-        return parsed.settings().stream()
+        return ConfigCommand.readValid(file).settings().stream()
                 .filter(setting -> setting.source() == SettingSource.FILE && !setting.perNode())
                 .toList();
     }

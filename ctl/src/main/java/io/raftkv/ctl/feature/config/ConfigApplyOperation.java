@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.config;
 
+import io.raftkv.api.node.ConfigResponse;
+import io.raftkv.ctl.base.cluster.ConnectedCluster;
 import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -38,17 +40,14 @@ public final class ConfigApplyOperation extends RollingOperation<ConfigApplyPara
      * @throws CtlException if any agent would not start with its edited file, in which case nothing is changed
      */
     ConfigApplyParameters validatedParameters(RollingUpdatePlan rolling, List<ConfigEdit> edits) {
-        List<NodeFile> files = rolling.ids().stream()
-                .map(node -> NodeFile.ofConfiguration(
-                        invocation.cluster(),
-                        node,
-                        invocation
-                                .client()
-                                .at(invocation.node(node).http())
-                                .config()
-                                .file()))
-                .toList();
-        ConfigApplyParameters parameters = new ConfigApplyParameters(rolling.toJson(), edits, files);
+        ConnectedCluster cluster = invocation.cluster();
+        List<NodeFile> files = new ArrayList<>();
+        for (String node : rolling.ids()) {
+            ConfigResponse running =
+                    cluster.client().at(cluster.entry(node).http()).config();
+            files.add(NodeFile.ofConfiguration(cluster, node, running.file()));
+        }
+        ConfigApplyParameters parameters = new ConfigApplyParameters(rolling, edits, files);
         new ConfigFiles(parameters).requireValid(rolling.ids());
         return parameters;
     }

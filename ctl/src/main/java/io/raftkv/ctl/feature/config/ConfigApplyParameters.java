@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.rolling.NodeFile;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
@@ -9,16 +9,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** The parameters of {@code config apply}, as stored in the journal. */
-record ConfigApplyParameters(JsonNode nodes, List<ConfigEdit> edits, List<NodeFile> files)
+record ConfigApplyParameters(
+        @JsonProperty("nodes") RollingUpdatePlan rolling, List<ConfigEdit> edits, List<NodeFile> files)
         implements RolloutParameters {
     ConfigApplyParameters {
         edits = List.copyOf(edits);
         files = List.copyOf(files);
-    }
-
-    @Override
-    public RollingUpdatePlan rolling() {
-        return RollingUpdatePlan.of(nodes);
     }
 
     String describe() {

@@ -1,7 +1,10 @@
 package io.raftkv.ctl.feature.config;
 
+import static io.raftkv.util.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.AgentConfig;
+import io.raftkv.config.ConfigFile;
 import io.raftkv.config.ConfigLoader;
 import io.raftkv.config.ConfigProblem;
 import io.raftkv.config.ConfigSources;
@@ -10,11 +13,13 @@ import io.raftkv.config.LoadedConfig;
 import io.raftkv.config.PortTlsFilesResolver;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.feature.config.ConfigCommand.ConfigValidateCommand;
+import io.raftkv.disk.TextFileReader;
 import io.raftkv.disk.UserPath;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +38,19 @@ import picocli.CommandLine.Parameters;
         description = "Validate, compare and change the nodes' configuration.",
         subcommands = {ConfigValidateCommand.class, ConfigDiffCommand.class, ConfigApplyCommand.class})
 public final class ConfigCommand extends GroupCommand {
+    /** Reads a file on this machine, and rejects it if an agent would. */
+    static ConfigFile readValid(Path file) throws IOException {
+        ConfigFile read = ConfigFile.read(file.toString(), TextFileReader.bytes(file));
+        if (!read.problems().isEmpty()) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "an agent would not start with this file: "
+                            + read.problems().get(0),
+                    command("raftkvctl config validate %s", file));
+        }
+        return read;
+    }
+
     /** Implements {@code raftkvctl config validate}. */
     @Command(
             name = "validate",

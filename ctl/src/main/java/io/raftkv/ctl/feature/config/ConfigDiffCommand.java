@@ -1,7 +1,5 @@
 package io.raftkv.ctl.feature.config;
 
-import static io.raftkv.util.ShellCommand.command;
-
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.config.ConfigFile;
@@ -21,7 +19,6 @@ import io.raftkv.ctl.feature.config.ConfigDiffCommand.ConfigDiffReport.PendingCh
 import io.raftkv.ctl.service.config.ComparedSettingValue;
 import io.raftkv.ctl.service.config.ConfigComparison;
 import io.raftkv.ctl.service.config.SettingDifference;
-import io.raftkv.disk.TextFileReader;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -98,15 +95,7 @@ public final class ConfigDiffCommand extends CtlCommand {
 
     private ConfigFile localFile() {
         try {
-            ConfigFile read = ConfigFile.read(file.toString(), TextFileReader.bytes(file));
-            if (!read.problems().isEmpty()) {
-                throw new CtlException(
-                        ExitCode.USAGE,
-                        "an agent would not start with this file: "
-                                + read.problems().get(0),
-                        command("raftkvctl config validate %s", file));
-            }
-            return read;
+            return ConfigCommand.readValid(file);
         } catch (NoSuchFileException e) {
             throw new CtlException(ExitCode.NOT_FOUND, "there is no file " + file);
         } catch (IOException e) {

@@ -3,7 +3,6 @@ package io.raftkv.ctl.feature.consul;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.raftkv.api.kv.SessionResponse;
 import io.raftkv.ctl.base.output.HumanDuration;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,16 +21,13 @@ record SessionSummary(String id, @JsonUnwrapped SessionResponse details) {
     }
 
     Optional<String> expiresIn() {
-        return Optional.ofNullable(details.expiresInMs())
-                .map(Duration::ofMillis)
-                .map(HumanDuration::format);
+        return Optional.ofNullable(details.expiresInMs()).map(HumanDuration::formatMillis);
     }
 
     Optional<String> lockDelay() {
         return Optional.ofNullable(details.lockDelayMs())
                 .filter(millis -> millis > 0)
-                .map(Duration::ofMillis)
-                .map(HumanDuration::format);
+                .map(HumanDuration::formatMillis);
     }
 
     /** Lists the first keys and counts the rest. Returns empty if the session has no keys. */

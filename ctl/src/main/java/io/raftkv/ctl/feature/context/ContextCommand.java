@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -50,6 +51,12 @@ import picocli.CommandLine.Parameters;
             ContextRemoveCommand.class
         })
 public final class ContextCommand extends GroupCommand {
+    /** Returns the result of a change to the context file. */
+    static CommandReport changed(String name, ContextFile file, String outcome) {
+        Map<String, String> result = Map.of("name", name, "file", file.path().toString());
+        return CommandReport.of("ContextChange", result).line(outcome).name(name);
+    }
+
     /** Implements {@code raftkvctl context add}. */
     @Command(
             name = "add",
@@ -124,11 +131,7 @@ public final class ContextCommand extends GroupCommand {
                     ContextFile changed = file.with(context);
                     (changed.contexts().size() == 1 ? changed.withCurrent(name) : changed).save();
                 }
-                return CommandReport.of(
-                                "ContextChange",
-                                Map.of("name", name, "file", file.path().toString()))
-                        .line(done ? name + " is unchanged" : "added " + name + " to " + file.path())
-                        .name(name);
+                return changed(name, file, done ? name + " is unchanged" : "added " + name + " to " + file.path());
             });
         }
 
@@ -248,7 +251,7 @@ public final class ContextCommand extends GroupCommand {
             Context context = name == null
                     ? invocation.context()
                     : invocation.contextStore().require(name);
-            ContextDetails contextDetails = new ContextDetails(
+            ContextDetails details = new ContextDetails(
                     context.name(),
                     context.isProtected(),
                     context.clusterId().orElse(null),
@@ -258,31 +261,29 @@ public final class ContextCommand extends GroupCommand {
                     context.nodes().stream().map(ContextShowCommand::node).toList());
             Optional<String> learned =
                     LearnedClusterIds.of(invocation.environment()).find(context);
-            CommandReport report = CommandReport.of("Context", contextDetails)
-                    .line("name        ", contextDetails.name())
-                    .line("protected   ", contextDetails.isProtected() ? "yes" : "no")
+            CommandReport report = CommandReport.of("Context", details)
+                    .line("name        ", details.name())
+                    .line("protected   ", details.isProtected() ? "yes" : "no")
                     .line(
                             "cluster ID  ",
                             context.clusterId()
                                     .or(() -> learned.map(id -> id + " (learned)"))
                                     .orElse("not known yet"))
-                    .line("endpoints   ", String.join(", ", contextDetails.endpoints()))
-                    .line(
-                            "token file  ",
-                            context.tokenFile().map(Path::toString).orElse("none"))
-                    .name(contextDetails.name());
+                    .line("endpoints   ", String.join(", ", details.endpoints()))
+                    .line("token file  ", Objects.requireNonNullElse(details.tokenFile(), "none"))
+                    .name(details.name());
             context.prometheus().ifPresent(server -> report.line("prometheus  ", server.url()));
-            if (!contextDetails.nodes().isEmpty()) {
+            if (!details.nodes().isEmpty()) {
                 Table table = Table.withHeadings("NODE", "HTTP", "SSH", "SERVICE", "DATA DIR", "SUDO");
-                contextDetails
-                        .nodes()
-                        .forEach(node -> table.row(
-                                node.id(),
-                                node.http(),
-                                node.ssh(),
-                                node.service(),
-                                node.dataDir(),
-                                node.sudo() ? "yes" : null));
+                for (Node node : details.nodes()) {
+                    table.row(
+                            node.id(),
+                            node.http(),
+                            node.ssh(),
+                            node.service(),
+                            node.dataDir(),
+                            node.sudo() ? "yes" : null);
+                }
                 report.line().table(table);
             }
             invocation.print(report);
@@ -364,11 +365,8 @@ public final class ContextCommand extends GroupCommand {
                     file.without(name).save();
                     LearnedClusterIds.of(invocation.environment()).forget(name);
                 }
-                return CommandReport.of(
-                                "ContextChange",
-                                Map.of("name", name, "file", file.path().toString()))
-                        .line(absent ? name + " is not in " : "removed " + name + " from ", file.path())
-                        .name(name);
+                return changed(
+                        name, file, (absent ? name + " is not in " : "removed " + name + " from ") + file.path());
             });
         }
     }

@@ -7,7 +7,6 @@ import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextFile;
 import io.raftkv.ctl.base.context.PrometheusEndpoint;
-import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.GlobalOptions;
@@ -19,7 +18,6 @@ import io.raftkv.util.Check;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -98,24 +96,15 @@ final class ContextSetCommand extends LocalSetupCommand {
         Context before = argument.stored(invocation);
         Context after = OptionValueParser.parse(() -> withSettings(withNodes(before), invocation.globalOptions()));
         ContextFile file = invocation.contextStore().writable();
-        return change(
-                invocation, "Change context " + after.name(), "write " + file.path(), after.equals(before), () -> {
-                    if (!after.equals(before)) {
-                        file.with(after).save();
-                    }
-                    return CommandReport.of(
-                                    "ContextChange",
-                                    Map.of(
-                                            "name",
-                                            after.name(),
-                                            "file",
-                                            file.path().toString()))
-                            .line(
-                                    after.equals(before)
-                                            ? after.name() + " is unchanged"
-                                            : "updated " + after.name() + " in " + file.path())
-                            .name(after.name());
-                });
+        String name = after.name();
+        boolean done = after.equals(before);
+        return change(invocation, "Change context " + name, "write " + file.path(), done, () -> {
+            if (done) {
+                return ContextCommand.changed(name, file, name + " is unchanged");
+            }
+            file.with(after).save();
+            return ContextCommand.changed(name, file, "updated " + name + " in " + file.path());
+        });
     }
 
     private Context withNodes(Context stored) {

@@ -61,8 +61,7 @@ public final class CompactCommand extends ChangeCommand {
         }
         List<NodeStatus> nodes = only != null
                 ? List.of(status.require(only))
-                : status.nodes().stream()
-                        .filter(NodeStatus::isMember)
+                : status.members().stream()
                         .sorted(Comparator.comparing(node -> node.id().equals(status.leader())))
                         .toList();
         return Change.printing(
@@ -115,12 +114,7 @@ public final class CompactCommand extends ChangeCommand {
         if (!lowOnDisk.isEmpty()) {
             consequences.add("nodes that are low on disk space (" + String.join(", ", lowOnDisk)
                     + ") delete the WAL that incremental backups need");
-            consequences.addAll(recoveryGaps(
-                    invocation,
-                    status.nodes().stream()
-                            .filter(NodeStatus::isMember)
-                            .map(NodeStatus::id)
-                            .allMatch(lowOnDisk::contains)));
+            consequences.addAll(recoveryGaps(invocation, lowOnDisk.containsAll(status.memberIds())));
         }
         return new Plan(
                 "Compact " + invocation.context().name(),
@@ -147,7 +141,7 @@ public final class CompactCommand extends ChangeCommand {
                                             + " has every change so far; changes made before its next backup can leave "
                                             + gap
                                     : "the changes of the last "
-                                            + HumanDuration.format(Duration.ofMillis(backup.lagMs()))
+                                            + HumanDuration.formatMillis(backup.lagMs())
                                             + " are not backed up to "
                                             + backup.position().name() + ", which leaves " + gap
                                             + command(
@@ -191,7 +185,7 @@ public final class CompactCommand extends ChangeCommand {
                 node.nodeId(),
                 HumanSize.format(node.freeBytesBefore()),
                 HumanSize.format(node.freeBytesAfter()),
-                HumanDuration.format(Duration.ofMillis(node.durationMs()))));
+                HumanDuration.formatMillis(node.durationMs())));
         return CommandReport.of("Compaction", new Result(compacted))
                 .table(table)
                 .names(compacted.stream().map(CompactResponse::nodeId).toList());

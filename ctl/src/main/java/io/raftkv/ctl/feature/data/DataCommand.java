@@ -36,11 +36,7 @@ public final class DataCommand extends GroupCommand {
 
         @Override
         List<String> arguments() {
-            List<String> arguments = new ArrayList<>(List.of("hash"));
-            if (index != null) {
-                arguments.add("--at-index=" + index);
-            }
-            return arguments;
+            return index == null ? List.of("hash") : List.of("hash", "--at-index=" + index);
         }
     }
 
@@ -72,11 +68,7 @@ public final class DataCommand extends GroupCommand {
 
         @Override
         List<String> arguments() {
-            List<String> arguments = new ArrayList<>(List.of("repair", "--to=" + target));
-            if (dryRun) {
-                arguments.add("--dry-run");
-            }
-            return arguments;
+            return dryRun ? List.of("repair", "--to=" + target, "--dry-run") : List.of("repair", "--to=" + target);
         }
     }
 

@@ -51,7 +51,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -112,7 +114,7 @@ public final class SnapshotCommand extends GroupCommand {
                             id + ":" + created.snapshot(),
                             "  index " + created.index() + "  term " + created.term(),
                             "  " + HumanSize.format(created.sizeBytes()),
-                            "  " + HumanDuration.format(Duration.ofMillis(created.durationMs())))
+                            "  " + HumanDuration.formatMillis(created.durationMs()))
                     .name(created.snapshot()));
             if (created.warning() != null) {
                 invocation.warn(created.warning());
@@ -264,8 +266,6 @@ public final class SnapshotCommand extends GroupCommand {
 
         private record Items(List<Item> snapshots) {}
 
-        private record LocalDataDirectory(String node, Path directory) {}
-
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             List<Item> items = new ArrayList<>();
@@ -274,20 +274,17 @@ public final class SnapshotCommand extends GroupCommand {
                     : invocation.context().nodes().stream()
                             .filter(node -> node.ssh().isPresent())
                             .toList();
-            List<LocalDataDirectory> localDirectories = localDirectories(invocation);
+            Map<String, Path> localDirectories = localDirectories(invocation);
             if (localDirectories.isEmpty() && remote.isEmpty()) {
                 throw new CtlException(
                         ExitCode.NOT_FOUND,
                         "the context has no local data directory and no SSH host",
                         "--data-dir DIR");
             }
-            for (LocalDataDirectory local : localDirectories) {
-                for (SnapshotCandidate found : new SnapshotStore(new LocalDisk(), local.directory()).candidates()) {
-                    items.add(item(
-                            local.node(),
-                            found.directory().toString(),
-                            found.snapshot().map(PublishedSnapshot::manifest),
-                            found.problem()));
+            for (Map.Entry<String, Path> local : localDirectories.entrySet()) {
+                for (SnapshotCandidate found : new SnapshotStore(new LocalDisk(), local.getValue()).candidates()) {
+                    Optional<SnapshotManifest> manifest = found.snapshot().map(PublishedSnapshot::manifest);
+                    items.add(item(local.getKey(), found.directory().toString(), manifest, found.problem()));
                 }
             }
             List<Optional<List<Item>>> remoteResults = Parallel.map(remote, node -> {
@@ -341,11 +338,8 @@ public final class SnapshotCommand extends GroupCommand {
                             .filter(file -> !files.contains(file.name() + " " + file.sizeBytes()))
                             .map(file -> "file " + file.name() + " is missing or has the wrong size")
                             .findFirst();
-                    items.add(item(
-                            host.node(),
-                            parts[i],
-                            problem.isEmpty() ? Optional.of(manifest) : Optional.empty(),
-                            problem.orElse(null)));
+                    Optional<SnapshotManifest> usable = problem.isEmpty() ? Optional.of(manifest) : Optional.empty();
+                    items.add(item(host.node(), parts[i], usable, problem.orElse(null)));
                 } catch (SnapshotInvalidException e) {
                     items.add(item(host.node(), parts[i], Optional.empty(), e.reason()));
                 }
@@ -354,15 +348,16 @@ public final class SnapshotCommand extends GroupCommand {
             return items;
         }
 
-        private List<LocalDataDirectory> localDirectories(Invocation invocation) {
+        /** Returns the data directories on this machine by node ID. */
+        private Map<String, Path> localDirectories(Invocation invocation) {
             if (dataDirectory != null) {
-                return List.of(new LocalDataDirectory("-", dataDirectory));
+                return Map.of("-", dataDirectory);
             }
-            List<LocalDataDirectory> localDirectories = new ArrayList<>();
+            Map<String, Path> localDirectories = new LinkedHashMap<>();
             for (NodeEntry node : invocation.context().nodes()) {
                 node.dataDir()
                         .filter(directory -> node.isLocal() && Files.isDirectory(directory))
-                        .ifPresent(directory -> localDirectories.add(new LocalDataDirectory(node.id(), directory)));
+                        .ifPresent(directory -> localDirectories.put(node.id(), directory));
             }
             return localDirectories;
         }

@@ -74,17 +74,12 @@ final class KitCreateCommand extends CtlCommand {
                     "the kit would contain no backup repository, and a cluster cannot be recovered without a backup",
                     "specify a repository with --repo, or create one first: raftkvctl runbook show repository");
         }
-        RecoveryKit kit = new KitWriter(
-                        invocation.contextStore(), invocation.selectedContext().stored(), invocation.cluster())
-                .write(
-                        file,
-                        passphrase.readNew(invocation),
-                        invocation.clusterProbe().collect(),
-                        included);
-        invocation.print(
-                KitSummary.report(file, kit)
-                        .line(
-                                "  next: store the kit and its passphrase away from this machine: raftkvctl runbook show total-loss"));
+        KitWriter writer = new KitWriter(
+                invocation.contextStore(), invocation.selectedContext().stored(), invocation.cluster());
+        RecoveryKit kit = writer.write(
+                file, passphrase.readNew(invocation), invocation.cluster().status(), included);
+        String next = "store the kit and its passphrase away from this machine: raftkvctl runbook show total-loss";
+        invocation.print(KitSummary.report(file, kit).line("  next: " + next));
         return ExitCode.OK;
     }
 

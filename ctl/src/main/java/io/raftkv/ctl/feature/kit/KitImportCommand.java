@@ -66,32 +66,24 @@ final class KitImportCommand extends ChangeCommand {
                 kit,
                 OptionValueParser.parse(
                         () -> Context.of(context, kit.context().endpoints()).withNodes(nodes)));
-        return Change.printing(
-                invocation,
-                new Plan("Import " + file, planned.changes(), planned.warnings()),
-                Consent.NOT_NEEDED,
-                () -> {
-                    planned.apply();
-                    CommandReport report = CommandReport.of("KitImported", new Imported(context, planned.changes()))
-                            .name(context)
-                            .line("imported the kit from " + kit.created() + " as context ", context);
-                    planned.changes().forEach(each -> report.line("  ", each));
-                    boolean needsLogin = kit.requiresTokens()
-                            && invocation
-                                    .contextStore()
-                                    .require(context)
-                                    .tokenFile()
-                                    .isEmpty();
-                    invocation.print(report.line(command("  next: raftkvctl --context %s", context)
-                                    + (needsLogin
-                                            ? command(
-                                                    " login --host %s",
-                                                    nodes.get(0).id())
-                                            : " status"))
-                            .line("  if all nodes are lost: raftkvctl runbook show total-loss"));
-                    planned.warnings().forEach(invocation::warn);
-                    return ExitCode.OK;
-                });
+        Plan plan = new Plan("Import " + file, planned.changes(), planned.warnings());
+        return Change.printing(invocation, plan, Consent.NOT_NEEDED, () -> apply(invocation, kit, planned, context));
+    }
+
+    private static ExitCode apply(Invocation invocation, RecoveryKit kit, KitImport planned, String context)
+            throws IOException {
+        planned.apply();
+        CommandReport report = CommandReport.of("KitImported", new Imported(context, planned.changes()))
+                .name(context)
+                .line("imported the kit from " + kit.created() + " as context ", context);
+        planned.changes().forEach(each -> report.line("  ", each));
+        boolean needsLogin = kit.requiresTokens()
+                && invocation.contextStore().require(context).tokenFile().isEmpty();
+        String next = needsLogin ? command(" login --host %s", kit.nodeIds().get(0)) : " status";
+        invocation.print(report.line(command("  next: raftkvctl --context %s", context) + next)
+                .line("  if all nodes are lost: raftkvctl runbook show total-loss"));
+        planned.warnings().forEach(invocation::warn);
+        return ExitCode.OK;
     }
 
     private NodeEntry withSshUser(NodeEntry node) {

@@ -130,9 +130,7 @@ public final class MonitorCommand extends GroupCommand {
                 compareTargets(status, client.targets(), rules, problems);
                 compareAlerts(alerts, rules, problems);
             }
-            int members = (int) status.nodes().stream()
-                    .filter(node -> node.suffrage() != null)
-                    .count();
+            int members = status.members().size();
             if (members == 0) {
                 problems.add("no node returned the member list, so no target was checked: raftkvctl status");
             }
@@ -156,21 +154,23 @@ public final class MonitorCommand extends GroupCommand {
                 if (node.suffrage() == null || node.http() == null) {
                     continue;
                 }
-                Optional<JsonNode> target = Optional.ofNullable(
-                        byAddress.get(Endpoint.parse(node.http()).authority()));
-                if (target.isEmpty()) {
+                JsonNode target = byAddress.get(Endpoint.parse(node.http()).authority());
+                if (target == null) {
                     problems.add(node.id() + " (" + node.http() + ") is not a scrape target");
-                } else if ("unknown".equals(target.get().path("health").asText())) {
+                    continue;
+                }
+                String health = target.path("health").asText();
+                String job = target.path("labels").path("job").asText();
+                if (health.equals("unknown")) {
                     problems.add(node.id() + " is a target, but Prometheus has not scraped it yet");
-                } else if (!"up".equals(target.get().path("health").asText())) {
+                } else if (!health.equals("up")) {
                     problems.add(node.id() + " is a target, but the scrape fails: "
-                            + target.get().path("lastError").asText());
-                } else if (target.get().path("labels").path("cluster").isMissingNode()) {
+                            + target.path("lastError").asText());
+                } else if (target.path("labels").path("cluster").isMissingNode()) {
                     problems.add("the target " + node.id() + " has no label 'cluster', which the alerts need");
-                } else if (isUnmatchedJob(
-                        target.get().path("labels").path("job").asText(), rules)) {
-                    problems.add("the target " + node.id() + " has a job name that the alert rules do not match: "
-                            + target.get().path("labels").path("job").asText());
+                } else if (isUnmatchedJob(job, rules)) {
+                    problems.add(
+                            "the target " + node.id() + " has a job name that the alert rules do not match: " + job);
                 }
             }
         }

@@ -56,15 +56,9 @@ final class MonitoringFiles {
         StringBuilder lines = new StringBuilder("    scheme: 'https'\n");
         if (!tls.equals(ClientTlsFiles.NONE)) {
             lines.append("    tls_config:              # files on the machine that runs Prometheus\n");
-            tls.ca()
-                    .ifPresent(file ->
-                            lines.append("      ca_file: '").append(file).append("'\n"));
-            tls.certificate()
-                    .ifPresent(file ->
-                            lines.append("      cert_file: '").append(file).append("'\n"));
-            tls.key()
-                    .ifPresent(file ->
-                            lines.append("      key_file: '").append(file).append("'\n"));
+            tls.ca().ifPresent(file -> lines.append("      ca_file: '" + file + "'\n"));
+            tls.certificate().ifPresent(file -> lines.append("      cert_file: '" + file + "'\n"));
+            tls.key().ifPresent(file -> lines.append("      key_file: '" + file + "'\n"));
         }
         return lines.toString();
     }

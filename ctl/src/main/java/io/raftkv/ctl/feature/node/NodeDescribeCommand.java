@@ -58,33 +58,26 @@ final class NodeDescribeCommand extends CtlCommand {
                         each -> new ServiceView(each.state().label(), each.pid().orElse(null), each.detail()))
                 .orElse(null);
         String host = NodeListCommand.host(entry);
-        CommandReport report = CommandReport.of(
-                        "Node",
-                        new Description(
-                                nodeStatus,
-                                host,
-                                entry.serviceName(),
-                                entry.dataDirectory().toString(),
-                                process,
-                                problem))
+        String dataDir = entry.dataDirectory().toString();
+        Description description = new Description(nodeStatus, host, entry.serviceName(), dataDir, process, problem);
+        return CommandReport.of("Node", description)
                 .line("node      ", nodeStatus.id())
                 .line(
                         "role      ",
                         nodeStatus.role(),
                         nodeStatus.suffrage() == null ? "" : "  " + nodeStatus.suffrage())
                 .line("state     ", nodeStatus.state(), reasons(nodeStatus))
-                .line("version   ", orDash(nodeStatus.version()))
-                .line("applied   ", orDash(nodeStatus.appliedIndex()), "  lag ", orDash(nodeStatus.lag()))
-                .line("keys      ", orDash(nodeStatus.keyCount()), "  snapshot ", orDash(nodeStatus.snapshotIndex()))
+                .line("version   ", nodeStatus.version())
+                .line("applied   ", nodeStatus.appliedIndex(), "  lag ", nodeStatus.lag())
+                .line("keys      ", nodeStatus.keyCount(), "  snapshot ", nodeStatus.snapshotIndex())
                 .line("log       ", nodeStatus.walBytes() == null ? "-" : HumanSize.format(nodeStatus.walBytes()))
                 .line("uptime    ", uptime(nodeStatus))
-                .line("http      ", orDash(nodeStatus.http()))
-                .line("raft      ", orDash(nodeStatus.address()))
-                .line("host      ", orDash(host), entry.sudo() ? "  with sudo" : "")
+                .line("http      ", nodeStatus.http())
+                .line("raft      ", nodeStatus.address())
+                .line("host      ", host, entry.sudo() ? "  with sudo" : "")
                 .line("service   ", entry.serviceName(), "  ", describe(process))
                 .line("data      ", entry.dataDirectory())
                 .name(nodeStatus.id());
-        return report;
     }
 
     private static String describe(ServiceView process) {
@@ -102,9 +95,5 @@ final class NodeDescribeCommand extends CtlCommand {
         return nodeStatus.uptimeSeconds() == null
                 ? "-"
                 : HumanDuration.format(Duration.ofSeconds(nodeStatus.uptimeSeconds()));
-    }
-
-    private static Object orDash(Object value) {
-        return value == null ? "-" : value;
     }
 }

@@ -72,8 +72,6 @@ final class NodeLogsCommand extends CtlCommand {
             description = "Keep showing new lines, until Ctrl-C.")
     private boolean follow;
 
-    private record Line(String node, String line) {}
-
     @Override
     protected ExitCode run(Invocation invocation) {
         invocation.tolerateOtherCluster();
@@ -123,7 +121,7 @@ final class NodeLogsCommand extends CtlCommand {
 
     private static void print(Output output, NodeLogLine line, String prefix) {
         if (output.format() == OutputFormat.JSON || output.format() == OutputFormat.YAML) {
-            output.printRefreshed(CommandReport.of("LogLine", new Line(line.node(), line.text())));
+            output.printRefreshed(CommandReport.of("LogLine", line));
         } else {
             output.writeRaw(
                     (prefix + TerminalEscaper.escapeMessage(line.text()) + "\n").getBytes(StandardCharsets.UTF_8));

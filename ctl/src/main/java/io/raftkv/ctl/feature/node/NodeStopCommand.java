@@ -73,15 +73,14 @@ final class NodeStopCommand extends SetupCommand {
     private CommandReport stop(Invocation invocation, HostService service, ServiceStatus before, boolean outage) {
         NodeStateWaiter waiter = new NodeStateWaiter(invocation, TIMEOUT);
         try (InterruptHook ignored = waiter.interruption()) {
-            if (before.isDown()) {
-                return awaitDown(invocation, waiter, service, outage);
+            if (!before.isDown()) {
+                if (outage) { // there may be no leader to grant a lease
+                    service.stop(waiter.remaining());
+                } else {
+                    stopWithLease(invocation, service, waiter);
+                }
             }
-            if (outage) { // there may be no leader to grant a lease
-                service.stop(waiter.remaining());
-            } else {
-                stopWithLease(invocation, service, waiter);
-            }
-            return awaitDown(invocation, waiter, service, outage);
+            return awaitDown(waiter, service, outage);
         }
     }
 
@@ -140,8 +139,7 @@ final class NodeStopCommand extends SetupCommand {
                 : QuorumSafetyCheck.rejectionReason(clusterStatus, node.id());
     }
 
-    private CommandReport awaitDown(
-            Invocation invocation, NodeStateWaiter waiter, HostService service, boolean outage) {
+    private CommandReport awaitDown(NodeStateWaiter waiter, HostService service, boolean outage) {
         ServiceStatus after = service.status();
         if (!after.isDown()) {
             throw new HostException(
@@ -171,7 +169,7 @@ final class NodeStopCommand extends SetupCommand {
         if (refusal.isEmpty()
                 && clusterStatus.voterIds().contains(node.id())
                 && !placement.spares().isEmpty()) {
-            consequences.add("if it stays down for " + HumanDuration.format(Duration.ofMillis(placement.swapAfterMs()))
+            consequences.add("if it stays down for " + HumanDuration.formatMillis(placement.swapAfterMs())
                     + ", a spare takes over its vote, and it returns as a spare");
         }
         refusal.filter(reason -> acceptOutage).ifPresent(reason -> consequences.add(0, "OUTAGE ACCEPTED: " + reason));

@@ -52,7 +52,7 @@ public final class RollingRestartOperation extends RollingOperation<RollingUpdat
                         String.join(", ", change.ids()),
                         " of ",
                         change.cluster(),
-                        "  " + HumanDuration.format(Duration.ofMillis(Math.max(0, millis))))
+                        "  " + HumanDuration.formatMillis(Math.max(0, millis)))
                 .names(change.ids());
     }
 

@@ -55,14 +55,10 @@ public final class LeaseCommand extends GroupCommand {
             }
             return Change.of(invocation, plan(invocation, lease), Consent.byName(lease.holder()), () -> {
                 LeaseAdminClient.revoke(invocation.client(), lease);
-                return CommandReport.of(
-                                "LeaseBroken", new RevokedLease(lease.lease(), lease.holder(), lease.operation()))
-                        .line(
-                                "lease ",
-                                lease.lease(),
-                                " of ",
-                                lease.holder(),
-                                " was revoked; the next operation can start")
+                RevokedLease revoked = new RevokedLease(lease.lease(), lease.holder(), lease.operation());
+                String subject = "lease " + lease.lease() + " of " + lease.holder();
+                return CommandReport.of("LeaseBroken", revoked)
+                        .line(subject, " was revoked; the next operation can start")
                         .name(lease.holder());
             });
         }

@@ -68,13 +68,10 @@ final class OpAbortCommand extends ChangeCommand {
         }
         Plan plan =
                 operation.ended().isPresent() ? Plan.NONE : runner.check(operation, () -> plan(invocation, operation));
-        return Change.printing(
-                invocation,
-                plan,
-                Consent.IRREVERSIBLE,
-                () -> print(
-                        invocation,
-                        asItStands ? runner.abandon(open) : runner.abort(invocation.kindOf(operation), open)));
+        return Change.printing(invocation, plan, Consent.IRREVERSIBLE, () -> {
+            Operation ended = asItStands ? runner.abandon(open) : runner.abort(invocation.kindOf(operation), open);
+            return print(invocation, ended);
+        });
     }
 
     private boolean hasEndedAsRequested(Operation operation) {

@@ -10,6 +10,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationAdvice;
 import io.raftkv.ctl.cli.OperationCatalog;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -36,13 +37,11 @@ final class OpShowCommand extends CtlCommand {
         if (stored.operation().isEmpty()) {
             throw new CtlException(ExitCode.DAMAGED, stored.problem().orElseThrow());
         }
-        List<KnownOperation> shared =
-                stored.isUnfinished() && stored.pid().isEmpty() && OpListCommand.hasContext(invocation)
-                        ? new OperationCatalog(invocation)
-                                .listIncludingHosts().stream()
-                                        .filter(known -> known.id().equals(argument.id))
-                                        .toList()
-                        : List.of();
+        List<KnownOperation> shared = new ArrayList<>();
+        if (stored.isUnfinished() && stored.pid().isEmpty() && OpListCommand.hasContext(invocation)) {
+            shared.addAll(new OperationCatalog(invocation).listIncludingHosts());
+            shared.removeIf(known -> !known.id().equals(argument.id));
+        }
         return OperationFormatter.of(
                 ListedOperation.merge(List.of(stored), shared).get(0));
     }

@@ -15,7 +15,6 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -188,7 +187,7 @@ final class OperationFormatter {
     }
 
     private static String age(long sinceMillis) {
-        return HumanDuration.format(Duration.ofMillis(Math.max(0, System.currentTimeMillis() - sinceMillis)));
+        return HumanDuration.formatMillis(Math.max(0, System.currentTimeMillis() - sinceMillis));
     }
 
     private static String formatTime(long millis) {
@@ -199,7 +198,7 @@ final class OperationFormatter {
         boolean rolledBack = step.state() == StepPhase.UNDONE || step.state() == StepPhase.NOT_UNDONE;
         return rolledBack || step.begunMillis() == null || step.endedMillis() == null
                 ? null
-                : HumanDuration.format(Duration.ofMillis(Math.max(0, step.endedMillis() - step.begunMillis())));
+                : HumanDuration.formatMillis(Math.max(0, step.endedMillis() - step.begunMillis()));
     }
 
     private static TextStyle style(OperationState state) {

@@ -8,7 +8,6 @@ import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.base.journal.OperationOutcome;
 import io.raftkv.ctl.base.journal.Procedure;
-import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
@@ -16,7 +15,6 @@ import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.credentials.RotatedSecret;
 import io.raftkv.ctl.service.credentials.RotationRecords;
-import io.raftkv.ctl.service.rolling.NodeUpdate;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,24 +52,15 @@ public final class CaRotationOperation extends OperationKind<CaRotationParameter
     Procedure procedure(CaRotationParameters change) {
         RollingUpdatePlan rolling = change.rolling();
         CaRotationSteps rotationSteps = new CaRotationSteps(invocation, change);
-        List<Step> steps = new ArrayList<>();
         List<String> consequences = new ArrayList<>();
-        if (change.makes()) {
-            steps.add(rotationSteps.createCa());
-        }
-        rolling.ids().forEach(id -> steps.add(rotationSteps.trustNewCa(id)));
         if (change.reach() != CaRotationStage.TRUST) {
-            rolling.ids().forEach(id -> steps.add(rotationSteps.installCertificate(id)));
             consequences.add(
                     change.crossSigned()
                             ? "clients that trust only the old CA keep working, because it cross-signs the new CA"
                             : "clients without the new " + caFile() + " will reject the nodes' certificates");
         }
         if (change.reach() == CaRotationStage.END) {
-            NodeUpdate removeOldCa = rotationSteps.removeOldCa();
-            steps.addAll(rolling.steps(invocation.cluster(), removeOldCa));
-            steps.add(rotationSteps.finishRotation());
-            consequences.addAll(rolling.consequences(removeOldCa));
+            consequences.addAll(rotationSteps.restartConsequences());
             if (change.clientCertificates()) {
                 consequences.add("clients with a certificate from the old CA will be rejected");
             }
@@ -85,7 +74,7 @@ public final class CaRotationOperation extends OperationKind<CaRotationParameter
                 rolling.cluster(),
                 rolling.clusterId(),
                 change,
-                steps,
+                rotationSteps.steps(),
                 consequences);
     }
 

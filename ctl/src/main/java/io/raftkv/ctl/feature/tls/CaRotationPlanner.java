@@ -58,24 +58,23 @@ final class CaRotationPlanner {
         boolean clientCertificates = Parallel.map(rolling.ids(), id -> checkNode(status.require(id), former))
                 .contains(true);
         boolean crossSigned = createsCa || former.stream().allMatch(authority::isCrossSignedBy);
-        CaRotationStage caRotationStage = CaRotationStage.END;
+        CaRotationStage stage = CaRotationStage.END;
         if (!clientsReady && !crossSigned) {
-            caRotationStage = CaRotationStage.TRUST;
+            stage = CaRotationStage.TRUST;
         } else if (clientCertificates
                 && (createsCa || !clientsReady)) { // clients cannot be ready for a CA that does not exist yet
-            caRotationStage = CaRotationStage.CERTIFICATES;
+            stage = CaRotationStage.CERTIFICATES;
         }
-        if (caRotationStage == CaRotationStage.END
+        if (stage == CaRotationStage.END
                 && !crossSigned
                 && !invocation.contextTls().usesTrustedCopy()) {
             requireContextTrustsNewCa();
         }
-        if (caRotationStage == CaRotationStage.END && clientCertificates) {
+        if (stage == CaRotationStage.END && clientCertificates) {
             requireNewClientCertificate();
         }
         List<String> fingerprints = former.stream().map(PemFiles::fingerprint).toList();
-        return new CaRotationParameters(
-                rolling, fingerprints, createsCa, crossSigned, clientCertificates, caRotationStage);
+        return new CaRotationParameters(rolling, fingerprints, createsCa, crossSigned, clientCertificates, stage);
     }
 
     /**

@@ -15,12 +15,14 @@ import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.credentials.LocalCaRotator;
 import io.raftkv.ctl.service.credentials.TlsDirectory;
 import io.raftkv.ctl.service.rolling.NodeUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
 import io.raftkv.tls.IssuedCertificate;
 import io.raftkv.tls.PemFiles;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,28 +43,30 @@ final class CaRotationSteps {
         this.caRotation = new LocalCaRotator(invocation.certificates().caFile().getParent());
     }
 
-    Step createCa() {
-        return new CreateCa();
+    /** Returns the steps up to the stage that this operation reaches. */
+    List<Step> steps() {
+        RollingUpdatePlan rolling = parameters.rolling();
+        List<Step> steps = new ArrayList<>();
+        if (parameters.makes()) {
+            steps.add(new CreateCa());
+        }
+        rolling.ids().forEach(id -> steps.add(new TrustNewCa(id)));
+        if (parameters.reach() != CaRotationStage.TRUST) {
+            rolling.ids().forEach(id -> steps.add(new InstallCertificate(id)));
+        }
+        if (parameters.reach() == CaRotationStage.END) {
+            steps.addAll(rolling.steps(invocation.cluster(), new RemoveOldCa()));
+            steps.add(new FinishRotation());
+        }
+        return steps;
     }
 
-    Step trustNewCa(String id) {
-        return new TrustNewCa(id);
-    }
-
-    Step installCertificate(String id) {
-        return new InstallCertificate(id);
-    }
-
-    NodeUpdate removeOldCa() {
-        return new RemoveOldCa();
-    }
-
-    Step finishRotation() {
-        return new FinishRotation();
+    List<String> restartConsequences() {
+        return parameters.rolling().consequences(new RemoveOldCa());
     }
 
     void deleteRollbackCopy(String id) {
-        rollbackCopy(directoryOf(id)).delete();
+        rollbackCopy(invocation.tlsDirectory(id)).delete();
     }
 
     /**
@@ -73,8 +77,12 @@ final class CaRotationSteps {
         return tlsDirectory.nodeFile().withSuffix(".before");
     }
 
-    private TlsDirectory directoryOf(String id) {
-        return invocation.tlsDirectory(id);
+    private CertificateReloadCheck reloadCheck(String id) {
+        return new CertificateReloadCheck(invocation.cluster(), invocation.tlsDirectory(id));
+    }
+
+    private static void failWith(String problem) {
+        throw new CtlException(ExitCode.FAILURE, problem);
     }
 
     private CertificateAuthority authority() {
@@ -86,7 +94,11 @@ final class CaRotationSteps {
     }
 
     private boolean hasNewCertificate(String id) {
-        return directoryOf(id).nodeCertificate().filter(authority()::hasSigned).isPresent();
+        return invocation
+                .tlsDirectory(id)
+                .nodeCertificate()
+                .filter(authority()::hasSigned)
+                .isPresent();
     }
 
     private boolean isNewCaInUse() {
@@ -152,22 +164,15 @@ final class CaRotationSteps {
 
         @Override
         public boolean isComplete() {
-            TlsDirectory tlsDirectory = directoryOf(id);
             X509Certificate next = authority().own().certificate();
-            return tlsDirectory.trusts(next)
-                    && !new CertificateReloadCheck(invocation.cluster(), tlsDirectory).distrusts(next);
+            return invocation.tlsDirectory(id).trusts(next) && !reloadCheck(id).distrusts(next);
         }
 
         @Override
         public void execute(ProgressListener listener) {
-            TlsDirectory tlsDirectory = directoryOf(id);
             X509Certificate next = authority().own().certificate();
-            tlsDirectory.trust(List.of(next));
-            new CertificateReloadCheck(invocation.cluster(), tlsDirectory)
-                    .awaitTrust(next)
-                    .ifPresent(problem -> {
-                        throw new CtlException(ExitCode.FAILURE, problem);
-                    });
+            invocation.tlsDirectory(id).trust(List.of(next));
+            reloadCheck(id).awaitTrust(next).ifPresent(CaRotationSteps::failWith);
         }
 
         @Override
@@ -175,7 +180,7 @@ final class CaRotationSteps {
             if (isNewCaInUse()) {
                 return STILL_NEEDED;
             }
-            directoryOf(id).distrust(authority().own().certificate()::equals);
+            invocation.tlsDirectory(id).distrust(authority().own().certificate()::equals);
             return UndoResult.UNDONE;
         }
     }
@@ -203,19 +208,18 @@ final class CaRotationSteps {
 
         @Override
         public boolean isComplete() {
-            TlsDirectory tlsDirectory = directoryOf(id);
-            return tlsDirectory
+            return invocation
+                    .tlsDirectory(id)
                     .nodeCertificate()
                     .filter(authority()::hasSigned)
-                    .filter(own -> !new CertificateReloadCheck(invocation.cluster(), tlsDirectory)
-                            .usesDifferentCertificate(own))
+                    .filter(own -> !reloadCheck(id).usesDifferentCertificate(own))
                     .isPresent();
         }
 
         @Override
         public void execute(ProgressListener listener) throws IOException {
             invocation.contextTls().updateTrustedCopy(authority().own().certificate(), List.of());
-            TlsDirectory tlsDirectory = directoryOf(id);
+            TlsDirectory tlsDirectory = invocation.tlsDirectory(id);
             if (!hasNewCertificate(id)) {
                 CertificateAuthority authority = authority();
                 List<String> hosts = tlsDirectory
@@ -224,35 +228,32 @@ final class CaRotationSteps {
                 rollbackCopy(tlsDirectory).write(tlsDirectory.nodeFile().bytes(), tlsDirectory.permissions());
                 tlsDirectory.install(authority, authority.issueForNode(id, hosts));
             }
-            awaitReload(tlsDirectory);
+            awaitReload();
         }
 
         @Override
         public UndoResult undo(ProgressListener listener) {
-            TlsDirectory tlsDirectory = directoryOf(id);
+            TlsDirectory tlsDirectory = invocation.tlsDirectory(id);
             if (hasNewCertificate(id)) {
-                if (!tlsDirectory.exists(rollbackCopy(tlsDirectory))) {
-                    return UndoResult.impossible(
-                            "there is no " + rollbackCopy(tlsDirectory).path());
+                RemoteFile saved = rollbackCopy(tlsDirectory);
+                if (!tlsDirectory.exists(saved)) {
+                    return UndoResult.impossible("there is no " + saved.path());
                 }
-                tlsDirectory.write(
-                        tlsDirectory.nodeFile(), rollbackCopy(tlsDirectory).text(), tlsDirectory.permissions());
+                tlsDirectory.write(tlsDirectory.nodeFile(), saved.text(), tlsDirectory.permissions());
             }
-            awaitReload(tlsDirectory);
+            awaitReload();
             deleteRollbackCopy(id);
             return UndoResult.UNDONE;
         }
 
-        private void awaitReload(TlsDirectory tlsDirectory) {
-            CertificateReloadCheck certificateReloadCheck =
-                    new CertificateReloadCheck(invocation.cluster(), tlsDirectory);
-            tlsDirectory
+        private void awaitReload() {
+            CertificateReloadCheck check = reloadCheck(id);
+            invocation
+                    .tlsDirectory(id)
                     .nodeCertificate()
-                    .filter(certificateReloadCheck::usesDifferentCertificate)
-                    .flatMap(certificateReloadCheck::await)
-                    .ifPresent(problem -> {
-                        throw new CtlException(ExitCode.FAILURE, problem);
-                    });
+                    .filter(check::usesDifferentCertificate)
+                    .flatMap(check::await)
+                    .ifPresent(CaRotationSteps::failWith);
         }
     }
 
@@ -287,30 +288,29 @@ final class CaRotationSteps {
          */
         @Override
         public void prepare(String node) {
-            invocation.cluster().status().members().stream()
-                    .filter(member -> !hasNewCertificate(member.id()))
-                    .findFirst()
-                    .ifPresent(member -> {
-                        throw new OutdatedOperationException(
-                                member.id() + " has no certificate from the new CA, and would be cut off",
-                                ROLLING.run(CertificateAuthority.ROTATE_COMMAND));
-                    });
+            for (String member : invocation.cluster().status().memberIds()) {
+                if (!hasNewCertificate(member)) {
+                    throw new OutdatedOperationException(
+                            member + " has no certificate from the new CA, and would be cut off",
+                            ROLLING.run(CertificateAuthority.ROTATE_COMMAND));
+                }
+            }
         }
 
         @Override
         public void apply(String node) {
-            directoryOf(node).distrust(CaRotationSteps.this::isFormer);
+            invocation.tlsDirectory(node).distrust(CaRotationSteps.this::isFormer);
         }
 
         @Override
         public boolean isRolledBack(String node) {
-            TlsDirectory tlsDirectory = directoryOf(node);
+            TlsDirectory tlsDirectory = invocation.tlsDirectory(node);
             return tlsDirectory.certificates(tlsDirectory.caFile()).stream().anyMatch(CaRotationSteps.this::isFormer);
         }
 
         @Override
         public void rollBack(String node) {
-            directoryOf(node).trust(UncheckedIo.get(caRotation::former));
+            invocation.tlsDirectory(node).trust(UncheckedIo.get(caRotation::former));
         }
     }
 

@@ -162,7 +162,7 @@ final class TlsAddCommand extends ChangeCommand {
         List<String> hosts = withExtraNames(tlsDirectory.names(
                 tlsDirectory.configuration(),
                 rejecting.isPresent() ? tlsDirectory.nodeCertificate() : tlsDirectory.certificateToReplace(authority)));
-        CertificateReloadCheck certificateReloadCheck = new CertificateReloadCheck(invocation.cluster(), tlsDirectory);
+        CertificateReloadCheck reloadCheck = new CertificateReloadCheck(invocation.cluster(), tlsDirectory);
         String file = tlsDirectory.nodeFile().path();
         String ca = tlsDirectory.caFile().path();
         List<String> steps = List.of(
@@ -175,17 +175,21 @@ final class TlsAddCommand extends ChangeCommand {
             rejecting.ifPresent(member -> invocation.certificates().resetTrust(tlsDirectory, member));
             tlsDirectory.install(authority, issued);
             invocation.print(IssueResult.of(node, file, ca, issued, hosts).report());
-            if (!certificateReloadCheck.usesCertificateFile()) {
-                invocation.info(
-                        rejecting.isPresent()
-                                ? node + " uses the new certificate when it starts"
-                                : node + " does not report using this file. To enable TLS: raftkvctl access enable");
-                return ExitCode.OK;
+            if (reloadCheck.usesCertificateFile()) {
+                return awaitReload(invocation, reloadCheck, issued);
             }
-            Optional<String> problem = certificateReloadCheck.await(issued.certificate());
-            problem.ifPresentOrElse(invocation::warn, () -> invocation.success(node + " uses the new certificate"));
-            return problem.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+            invocation.info(
+                    rejecting.isPresent()
+                            ? node + " uses the new certificate when it starts"
+                            : node + " does not report using this file. To enable TLS: raftkvctl access enable");
+            return ExitCode.OK;
         });
+    }
+
+    private ExitCode awaitReload(Invocation invocation, CertificateReloadCheck check, IssuedCertificate issued) {
+        Optional<String> problem = check.await(issued.certificate());
+        problem.ifPresentOrElse(invocation::warn, () -> invocation.success(node + " uses the new certificate"));
+        return problem.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
     private static List<NodeEntry> runningMembers(Invocation invocation) {

@@ -151,8 +151,7 @@ final class TlsShowCommand extends CtlCommand {
     }
 
     private static Cell expiryCell(CertificateInUse port) {
-        CertificateValidity first =
-                Objects.requireNonNullElse(port.firstToExpire(), new CertificateValidity("", 0, port.notAfterMs()));
+        CertificateValidity first = port.firstToExpire();
         CertificateExpiry expiry = new CertificateExpiry(
                 port.file(), Instant.ofEpochMilli(first.notBeforeMs()), Instant.ofEpochMilli(first.notAfterMs()));
         Instant now = Instant.now();

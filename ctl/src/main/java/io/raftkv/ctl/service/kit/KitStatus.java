@@ -25,11 +25,9 @@ public record KitStatus(KitState state, String description) {
             if (!caller.isAnybody() && !caller.isAdministrator()) {
                 return new KitStatus(KitState.UNKNOWN, "only an administrator can check the recovery kit");
             }
-            return of(
-                    client,
-                    new RecordClient(client)
-                            .list(KitRecord.NAME, KitRecord.class)
-                            .get(""));
+            Map<String, ClusterRecord<KitRecord>> records =
+                    new RecordClient(client).list(KitRecord.NAME, KitRecord.class);
+            return of(client, records.get(""));
         } catch (CtlException e) {
             return new KitStatus(KitState.UNKNOWN, "cannot read the recovery kit's record: " + e.getMessage());
         }

@@ -49,7 +49,7 @@ final class ConfigApplyAdoptionTest {
         RollingUpdatePlan plan = SimulatedUpdate.plan();
         team.interrupt(
                 new ConfigApplyParameters(
-                        plan.toJson(),
+                        plan,
                         List.of(new ConfigEdit("cache.max_size", "2")),
                         plan.ids().stream()
                                 .map(id -> new NodeFile(id, "/etc/raftkv/config.yaml", "00"))
