@@ -174,7 +174,7 @@ final class VoterDiskMonitorTest {
     void shouldReportWhetherOtherVotersHaveTheirFiles() {
         assertThat(monitor.isSafeWithoutThisNode()).as("no voter responds").isFalse();
         receiveHello("node2", FULL);
-        receiveHello("node3", null);
+        receiveHello("node3", FULL);
         assertThat(monitor.isSafeWithoutThisNode()).isTrue();
         receiveHello("node3", DELETED);
         assertThat(monitor.isSafeWithoutThisNode()).isFalse();
