@@ -9,6 +9,7 @@ import io.raftkv.backup.BackupWriter;
 import io.raftkv.backup.VerifiedBackup;
 import io.raftkv.backup.WrittenArchive;
 import io.raftkv.ctl.base.client.BackupTransferException;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.disk.Disk;
 import io.raftkv.wal.WalGapException;
 import java.io.IOException;
@@ -23,12 +24,6 @@ import java.util.function.Function;
  * name.
  */
 public final class VerifyingBackupWriter {
-    /**
-     * A node may fail mid-transfer or delete the snapshot being read, so a retry with another node or snapshot may
-     * succeed.
-     */
-    private static final int ATTEMPTS_MAX = 2;
-
     private final Disk disk;
     private final Clock clock;
     private final Optional<BackupKey> key;
@@ -68,14 +63,22 @@ public final class VerifyingBackupWriter {
 
     private WrittenArchive write(ContentSource origin, Path file, Function<String, BackupProgressListener> progress)
             throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return new BackupWriter(disk, clock, key).writeFile(origin.prepare(), file, progress.apply("archive"));
-            } catch (WalGapException | NoSuchFileException | BackupTransferException e) {
-                if (attempt == ATTEMPTS_MAX) {
-                    throw e;
-                }
-            }
+        BackupWriter writer = new BackupWriter(disk, clock, key);
+        try {
+            return writer.writeFile(origin.prepare(), file, progress.apply("archive"));
+        } catch (WalGapException | NoSuchFileException | BackupTransferException e) {
+            // A node may fail mid-transfer or delete the snapshot being read, so another node or snapshot may succeed.
+            return writer.writeFile(prepareRetry(origin, e), file, progress.apply("archive"));
+        }
+    }
+
+    /** Reports the first failure if no node is left for the retry, because that failure ended the backup. */
+    private static BackupContent prepareRetry(ContentSource origin, IOException first) throws IOException {
+        try {
+            return origin.prepare();
+        } catch (CtlException e) {
+            first.addSuppressed(e);
+            throw first;
         }
     }
 }

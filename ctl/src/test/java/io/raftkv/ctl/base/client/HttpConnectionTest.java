@@ -7,18 +7,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.kv.KeysResponse;
+import io.raftkv.backup.BackupContent;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.backup.VerifyingBackupWriter;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.disk.LocalDisk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
@@ -184,6 +192,41 @@ final class HttpConnectionTest {
                     .isInstanceOf(BackupTransferException.class)
                     .hasMessageContaining("was cut off");
         }
+    }
+
+    @Test
+    void shouldReportTheCutOffBackupIfItsOnlyNodeHasDied() throws IOException {
+        try (ScriptedServer server = ScriptedServer.responding(
+                        OK + Framing.UNTIL_CLOSE.frame(gzipMember().substring(0, 100)));
+                AgentClient client = client(server);
+                BackupStream backup = client.backup(BACKUP, Optional.empty())) {
+            Queue<BackupStream> streams = new ArrayDeque<>(List.of(backup));
+            VerifyingBackupWriter.ContentSource node = () -> {
+                if (streams.isEmpty()) {
+                    throw new CtlException(ExitCode.FAILURE, "the node is unreachable");
+                }
+                return content(streams.remove());
+            };
+            VerifyingBackupWriter writer =
+                    new VerifyingBackupWriter(new LocalDisk(), Clock.systemUTC(), Optional.empty());
+
+            assertThatThrownBy(() -> writer.run(node, home.resolve("backup"), pass -> BackupProgressListener.NONE))
+                    .hasMessageContaining("was cut off");
+        }
+    }
+
+    private static BackupContent content(BackupStream stream) {
+        return new BackupContent() {
+            @Override
+            public long sizeBytes() {
+                return stream.contentBytes();
+            }
+
+            @Override
+            public void writeTo(OutputStream target, BackupProgressListener progress) throws IOException {
+                stream.copyTo(target, done -> {});
+            }
+        };
     }
 
     @Test
