@@ -142,7 +142,11 @@ public final class JwtCodec {
                         AuthFailureReason.BAD_TOKEN,
                         "the token is not valid yet: its iat or nbf is more than " + CLOCK_SKEW_SECONDS_MAX
                                 + " s ahead of this node's clock; check both clocks");
-            } catch (JWTVerificationException | IllegalArgumentException | DateTimeException malformed) {
+            } catch (JWTVerificationException
+                    | IllegalArgumentException
+                    | DateTimeException
+                    | NullPointerException malformed) {
+                // The library throws a NullPointerException if the header or the claims are JSON's null.
                 break;
             }
         }
