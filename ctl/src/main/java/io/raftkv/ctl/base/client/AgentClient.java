@@ -468,8 +468,8 @@ public final class AgentClient implements Closeable {
                 .<KeyTtl>map(KeyTtl.OfSession::new)
                 .or(() ->
                         reply.header(SessionApi.HOLDER.toLowerCase(Locale.ROOT)).map(KeyTtl.Held::new))
-                .or(() -> reply.header(SessionApi.EXPIRES_IN.toLowerCase(Locale.ROOT))
-                        .map(seconds -> new KeyTtl.Timed(1000 * Long.parseLong(seconds))))
+                .or(() -> reply.number(SessionApi.EXPIRES_IN.toLowerCase(Locale.ROOT))
+                        .map(seconds -> new KeyTtl.Timed(1000 * seconds)))
                 .orElse(KeyTtl.PERMANENT);
         long flags = reply.header(KeyFlags.HEADER.toLowerCase(Locale.ROOT))
                 .flatMap(KeyFlags::parse)
@@ -573,12 +573,7 @@ public final class AgentClient implements Closeable {
     }
 
     private static long revision(HttpReply reply) {
-        String tag = reply.header("etag").orElse("").replace("\"", "");
-        try {
-            return tag.isEmpty() ? 0 : Long.parseLong(tag);
-        } catch (NumberFormatException e) {
-            return 0;
-        }
+        return reply.number("etag").orElse(0L);
     }
 
     @Override

@@ -36,12 +36,7 @@ public final class BackupStream implements Closeable {
 
     /** Returns the uncompressed size. The archive is at most slightly larger, and often smaller. */
     public long contentBytes() {
-        try {
-            return Long.parseLong(
-                    reply.head().header("x-raftkv-backup-content-bytes").orElse("0"));
-        } catch (NumberFormatException e) {
-            return 0;
-        }
+        return reply.head().number("x-raftkv-backup-content-bytes").orElse(0L);
     }
 
     /**

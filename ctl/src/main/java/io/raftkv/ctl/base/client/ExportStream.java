@@ -25,9 +25,9 @@ public final class ExportStream {
 
     ExportStream(StreamedReply reply) throws IOException {
         this.reply = reply;
-        this.revision = Long.parseLong(reply.head()
-                .header(KeysResponse.REVISION_HEADER.toLowerCase(Locale.ROOT))
-                .orElseThrow(() -> new IOException("the response has no revision")));
+        this.revision = reply.head()
+                .number(KeysResponse.REVISION_HEADER.toLowerCase(Locale.ROOT))
+                .orElseThrow(() -> new IOException("the response has no revision"));
         this.json = Json.mapper().createParser(reply.body());
         if (json.nextToken() != JsonToken.START_ARRAY) {
             throw new IOException("the response is not an array");

@@ -25,6 +25,15 @@ record HttpReply(int status, Map<String, String> headers, byte[] body) {
         return Optional.ofNullable(headers.get(lowerCaseName));
     }
 
+    /** Returns a header's value if it is a number, which may be quoted as in an ETag. */
+    Optional<Long> number(String lowerCaseName) {
+        try {
+            return header(lowerCaseName).map(text -> Long.valueOf(text.replace("\"", "")));
+        } catch (NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
     /** Returns the header that every agent sends, except while it is starting and has no cluster yet. */
     Optional<ClusterTag> clusterTag() {
         return header(ClusterTag.HEADER).flatMap(ClusterTag::parse);

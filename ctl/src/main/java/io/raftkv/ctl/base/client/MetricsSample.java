@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /** A point-in-time sample of one agent's {@code /metrics}. */
 public final class MetricsSample {
-    private static final Pattern BOUND = Pattern.compile("le=\"([^\"]+)\"");
+    private static final Pattern BOUND = Pattern.compile("le=\"(\\+Inf|\\d+(?:\\.\\d+)?(?:[eE][+-]?\\d+)?)\"");
     private static final String INFINITE = "+Inf";
 
     /** Keyed by the printed series: the metric name followed by its labels in braces. */

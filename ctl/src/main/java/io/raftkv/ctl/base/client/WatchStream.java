@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 /** Reads one agent's {@code GET /watch} stream, one bookmark at a time. */
@@ -45,7 +46,7 @@ public final class WatchStream implements Closeable {
         List<WatchChange> changes = new ArrayList<>();
         boolean reset = false;
         for (String text = lines.readLine(); text != null; text = lines.readLine()) {
-            WatchLine line = Json.mapper().readValue(text, WatchLine.class);
+            WatchLine line = parse(text);
             if (ErrorCode.UNAUTHENTICATED.name().equals(line.end()) && refreshToken.getAsBoolean()) {
                 throw new EOFException("the token was rotated");
             }
@@ -64,6 +65,14 @@ public final class WatchStream implements Closeable {
             }
         }
         throw new EOFException("the connection was closed");
+    }
+
+    private static WatchLine parse(String text) throws IOException {
+        WatchLine line = Json.mapper().readValue(text, WatchLine.class);
+        if (line == null || (line.changes() != null && line.changes().stream().anyMatch(Objects::isNull))) {
+            throw new IOException("the watch stream has a null instead of an object");
+        }
+        return line;
     }
 
     @Override
