@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class CodeStyleTest {
     private static final Pattern GENERIC_CLASS_NAME = Pattern.compile(".*(Utils?|Manager|Helper|Impl)\\.java");
 
-    private static final Pattern SEEDED = Pattern.compile("Campaign\\.of\\(");
+    private static final Pattern SEEDED = Pattern.compile("(Campaign|Fuzzer)\\.of\\(");
 
     private static final Pattern UNQUOTED_ARGUMENT =
             Pattern.compile("(?<!Written by )raftkvctl( [\\w-]+)+[ =]\"\\s*\\+\\s*(?!command\\()[a-z]\\w*");
@@ -44,6 +44,7 @@ final class CodeStyleTest {
     @Test
     void shouldTagEverySeededTest() throws IOException {
         assertThat(sources()
+                        .filter(file -> !file.endsWith("Fuzzer.java"))
                         .filter(file -> lines(file).stream().anyMatch(SEEDED.asPredicate()))
                         .filter(file -> !lines(file).contains("@Tag(\"seeded\")")))
                 .isEmpty();

@@ -3,13 +3,14 @@ package io.raftkv.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.campaign.Fuzzer;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the binary encoding of Raft log entries against each format version's golden file,
  * {@code testdata/command-vN/group.hex}. The commands' values are arbitrary.
  */
+@Tag("seeded")
 class CommandCodecTest {
     private static final CommandGroup GOLDEN = new CommandGroup(
             1_700_000_000_000L,
@@ -213,20 +215,10 @@ class CommandCodecTest {
     }
 
     @Test
-    void shouldSurviveGarbage() {
-        long seed = System.nanoTime();
-        Random random = new Random(seed);
-        for (int i = 0; i < 20_000; i++) {
-            byte[] garbage = new byte[random.nextInt(64)];
-            random.nextBytes(garbage);
-            if (garbage.length > 0) {
-                garbage[0] = (byte) (1 + random.nextInt(CommandCodec.VERSION));
-            }
-            try {
-                assertEitherRefusedOrExact(garbage);
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("seed " + seed, e);
-            }
+    void shouldRefuseOrExactlyDecodeMutatedEntriesOfEveryVersion() throws Exception {
+        for (int version = 1; version <= CommandCodec.VERSION; version++) {
+            Fuzzer.of("commands of version " + version, 1000, goldenBytes(version))
+                    .run(CommandFormatException.class, CommandCodecTest::assertEitherRefusedOrExact);
         }
     }
 

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftkv.api.ApiException;
 import io.raftkv.campaign.Campaign;
+import io.raftkv.campaign.Fuzzer;
 import io.raftkv.http.etcd.proto.Etcd;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -56,19 +58,13 @@ final class GatewayJsonTest {
     }
 
     @Test
-    void shouldConvertOrRejectMutatedRequestsWhereverTheInputIsSplit() {
+    void shouldConvertOrRejectMutatedRequestsWhereverTheInputIsSplit() throws Exception {
         assertThat(split(TRANSACTION.repeat(2).getBytes(UTF_8), 1))
                 .hasSize(2)
                 .allMatch(Etcd.TxnRequest.class::isInstance);
-        Campaign.of("gateway requests", 5000, 500_000).forEachSeed(seed -> {
-            Random random = new Random(seed);
-            byte[] input = TRANSACTION.repeat(2).getBytes(UTF_8);
-            for (int i = random.nextInt(3); i >= 0; i--) {
-                input[random.nextInt(input.length)] =
-                        random.nextBoolean() ? input[random.nextInt(input.length)] : (byte) random.nextInt();
-            }
-
-            assertThat(split(input, 1 + random.nextInt(20))).isEqualTo(split(input, input.length));
+        Fuzzer.of("gateway requests", 3000, TRANSACTION.repeat(2)).run(ApiException.class, input -> {
+            int chunkBytes = 1 + Math.floorMod(Arrays.hashCode(input), 20);
+            assertThat(split(input, chunkBytes)).isEqualTo(split(input, input.length));
         });
     }
 

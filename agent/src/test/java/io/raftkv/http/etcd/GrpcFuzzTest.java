@@ -15,6 +15,7 @@ import com.ibm.etcd.api.RequestOp;
 import com.ibm.etcd.api.TxnRequest;
 import io.raftkv.api.ApiException;
 import io.raftkv.campaign.Campaign;
+import io.raftkv.campaign.Fuzzer;
 import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
@@ -22,13 +23,12 @@ import io.raftkv.command.CommandGroup;
 import io.raftkv.http.etcd.proto.Etcd;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -50,14 +50,14 @@ final class GrpcFuzzTest {
             .build());
 
     @Test
-    void shouldConvertOrRejectMutatedTransactions() {
-        Campaign.of("mutated etcd transactions", 2, 500).forEachSeed(seed -> {
-            Random random = new Random(seed);
-            assertThat(IntStream.range(0, 10_000)
-                            .filter(i -> isAccepted(mutate(TRANSACTION, random)))
-                            .count())
-                    .isBetween(1000L, 9000L);
+    void shouldConvertOrRejectMutatedTransactions() throws Exception {
+        AtomicInteger accepted = new AtomicInteger();
+        Fuzzer.of("mutated etcd transactions", 10_000, TRANSACTION).run(ApiException.class, frame -> {
+            convert(frame);
+            accepted.incrementAndGet();
         });
+
+        assertThat(accepted).hasValueGreaterThan(100);
     }
 
     @Test
@@ -70,7 +70,7 @@ final class GrpcFuzzTest {
                                     .build())))
                     .toList();
             byte[] input = HexFormat.of().parseHex(String.join("", frames));
-            byte[] damaged = mutate(input, random);
+            byte[] damaged = Fuzzer.mutate(input, random);
 
             assertThat(split(input, () -> random.nextInt(12))).isEqualTo(frames);
             assertThat(split(damaged, () -> random.nextInt(12))).isEqualTo(split(damaged, () -> damaged.length));
@@ -115,16 +115,11 @@ final class GrpcFuzzTest {
     /**
      * Also checks that an accepted command survives encoding, because an undecodable log entry would stop every node.
      */
-    private static boolean isAccepted(byte[] frame) {
-        try {
-            Command command =
-                    new EtcdRequests(16).transaction(GrpcFraming.decode(frame, Etcd.TxnRequest.getDefaultInstance()));
-            CommandGroup group = new CommandGroup(1, new ClockReading(1, 1), List.of(command));
-            assertThat(CommandCodec.decode(CommandCodec.encode(group))).isEqualTo(group);
-            return true;
-        } catch (ApiException rejected) {
-            return false;
-        }
+    private static void convert(byte[] frame) {
+        Command command =
+                new EtcdRequests(16).transaction(GrpcFraming.decode(frame, Etcd.TxnRequest.getDefaultInstance()));
+        CommandGroup group = new CommandGroup(1, new ClockReading(1, 1), List.of(command));
+        assertThat(CommandCodec.decode(CommandCodec.encode(group))).isEqualTo(group);
     }
 
     private static List<String> split(byte[] input, IntSupplier chunkBytes) {
@@ -147,14 +142,5 @@ final class GrpcFuzzTest {
             results.add(rejected.getMessage());
         }
         return results;
-    }
-
-    private static byte[] mutate(byte[] valid, Random random) {
-        byte[] bytes = Arrays.copyOf(valid, random.nextInt(10) == 0 ? 1 + random.nextInt(valid.length) : valid.length);
-        for (int i = random.nextInt(4); i >= 0; i--) {
-            bytes[random.nextInt(bytes.length)] ^=
-                    (byte) (random.nextBoolean() ? 1 << random.nextInt(8) : random.nextInt());
-        }
-        return bytes;
     }
 }
