@@ -143,8 +143,16 @@ public final class LeaderClient implements AutoCloseable {
 
     private void sendSingle(PendingForward forward) {
         submit(forward.request(), List.of(forward), new BufferingResponseListener(RESPONSE_BYTES_MAX) {
+            private boolean charged;
+
+            /** Jetty calls this method again for each part of the content. */
             @Override
             public void onContentSource(Response response, Content.Source content) {
+                if (charged) {
+                    super.onContentSource(response, content);
+                    return;
+                }
+                charged = true;
                 forward.whenBufferable(response, () -> super.onContentSource(response, content));
             }
 

@@ -36,9 +36,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class RouteBudgetIT {
     private static final int CONNECTIONS = 64;
 
-    /** Once this many requests have ended, all have been queued, and the remaining RPCs are canceled to save time. */
-    private static final int AWAITED_RPCS = 16;
-
     private static final long EXPIRY = Instant.now().getEpochSecond() + 7200;
     private static final String HEAVY = Tokens.until("admin", EXPIRY);
     private static final String[] OTHER = {"Authorization", "Bearer " + Tokens.ofWriter("other", "", EXPIRY)};
