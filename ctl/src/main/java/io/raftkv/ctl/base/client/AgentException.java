@@ -94,7 +94,7 @@ public final class AgentException extends CtlException {
             case LEASE_LOST -> "another operation acquired the lease; check what it changed before you continue";
             case OUTCOME_UNKNOWN -> "the change may have been applied; check before you retry";
             case UNKNOWN_PATH ->
-                "compare the versions: raftkvctl version; agents before 1.6.0 need the raftkvctl of 1.6.0";
+                "compare the versions: raftkvctl version; agents before 1.6.0 need this program in version 1.6.0";
             case BAD_REQUEST,
                     KEY_NOT_FOUND,
                     NODE_NOT_FOUND,

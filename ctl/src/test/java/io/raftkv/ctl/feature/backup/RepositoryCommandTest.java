@@ -1,5 +1,8 @@
 package io.raftkv.ctl.feature.backup;
 
+import java.util.zip.GZIPOutputStream;
+import java.io.OutputStream;
+import java.io.ByteArrayOutputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -391,9 +394,15 @@ final class RepositoryCommandTest {
     @Test
     void shouldLeaveNothingWhenTheSourceIsDamaged() throws Exception {
         init();
-        corruptByte(home.resolve("node2-data/snapshots/snapshot-60/000012.sst"), 3);
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        try (OutputStream gzip = new GZIPOutputStream(archive)) {
+            gzip.write("complete, but not a tar file".repeat(100).getBytes(StandardCharsets.UTF_8));
+        }
+        cluster.node(2).backup(archive.toByteArray(), archive.size());
 
-        assertThat(run("backup", "create", "--repo", "main").code()).isEqualTo(ExitCode.DAMAGED);
+        CtlRun create = run("backup", "create", "--repo", "main");
+
+        assertThat(create.code()).as(create.err()).isEqualTo(ExitCode.DAMAGED);
         assertThat(names(repo.resolve("incoming"))).isEmpty();
         assertThat(run("backup", "list", "-o", "name").outLines()).isEmpty();
         assertThat(run("backup", "status").out()).contains("exit 11");
