@@ -1,5 +1,6 @@
 package io.raftkv.ctl.testing;
 
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.api.cluster.JoinRequest;
@@ -215,7 +216,7 @@ public final class SimulatedCluster implements Cluster {
                 voters(),
                 spare(),
                 members().stream().map(node -> node.status(leader)).toList(),
-                List.of()));
+                List.of(), ContextDrift.NONE, null));
         return seen[0];
     }
 

@@ -49,32 +49,7 @@ public record ClusterStatus(
         findings = List.copyOf(findings);
     }
 
-    /** Creates the status of a cluster whose context is up to date. */
-    public ClusterStatus(
-            String name,
-            String clusterId,
-            Long epoch,
-            ClusterVerdict verdict,
-            String leader,
-            Long term,
-            int voters,
-            int tolerates,
-            List<NodeStatus> nodes,
-            List<ClusterFinding> findings) {
-        this(
-                name,
-                clusterId,
-                epoch,
-                verdict,
-                leader,
-                term,
-                voters,
-                tolerates,
-                nodes,
-                findings,
-                ContextDrift.NONE,
-                null);
-    }
+
 
     /** Returns a node's disk reserve. A node that does not report it is assumed to have the leader's. */
     public long diskReserveBytes(String id) {

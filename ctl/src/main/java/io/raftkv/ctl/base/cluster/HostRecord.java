@@ -31,17 +31,7 @@ public record HostRecord(
     private static final Pattern DIRECTORY = Pattern.compile("(?:/(?!\\.\\.?(?:/|$))[\\p{L}\\w.@+:-]{1,255}){1,32}");
     private static final int PORT_MAX = 65_535;
 
-    /** Creates a record without an HTTP address. */
-    public HostRecord(
-            String address,
-            String host,
-            Integer port,
-            String service,
-            String dataDir,
-            String removedBy,
-            Long lostInEpoch) {
-        this(address, host, port, service, dataDir, removedBy, lostInEpoch, null);
-    }
+
 
     /** Returns the record for an inventory entry, or empty if the entry has no SSH destination. */
     public static Optional<HostRecord> of(NodeEntry entry, String address) {
@@ -54,7 +44,7 @@ public record HostRecord(
                         entry.serviceName(),
                         entry.dataDirectory().toString(),
                         null,
-                        null));
+                        null, null));
     }
 
     /**

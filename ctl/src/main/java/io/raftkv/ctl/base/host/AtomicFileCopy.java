@@ -1,5 +1,8 @@
 package io.raftkv.ctl.base.host;
 
+import java.util.HexFormat;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
 import io.raftkv.util.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,7 +19,6 @@ public final class AtomicFileCopy {
     /** EX_IOERR from sysexits.h. */
     static final int INCOMPLETE_STATUS = 74;
 
-    private static final int BUFFER_BYTES = 64 << 10;
 
     private AtomicFileCopy() {}
 
@@ -41,13 +43,8 @@ public final class AtomicFileCopy {
     }
 
     private static String sha256(CopySource source) throws IOException {
-        try (InputStream in = source.open()) {
-            Sha256 digest = new Sha256();
-            byte[] buffer = new byte[BUFFER_BYTES];
-            for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
-                digest.update(buffer, length);
-            }
-            return digest.hex();
-        }
+        MessageDigest digest = Sha256.newDigest();
+        send(source, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+        return HexFormat.of().formatHex(digest.digest());
     }
 }

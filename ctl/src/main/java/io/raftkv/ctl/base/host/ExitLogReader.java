@@ -20,7 +20,7 @@ public final class ExitLogReader {
     private static final int TAIL_LINES = 50;
     private static final int MESSAGE_LENGTH_MAX = 300;
 
-    /** Matches the line that precedes an agent's exit message , in both log formats. */
+    /** Matches the line that precedes an agent's exit message, in both log formats. */
     private static final Pattern CAUSE =
             Pattern.compile("agent exiting cause=(\\w+)(?: data_of=(\\S+))? file=(.*?)(?:\"})?$");
 

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.base.host;
 
+import io.raftkv.ctl.base.output.UncheckedIo;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.disk.TextFileReader;
 import java.io.ByteArrayInputStream;
@@ -36,13 +37,8 @@ public record RemoteFile(Host host, String path) {
         }
     }
 
-    /** Decodes the content, detecting its encoding. */
     public String decode(byte[] saved) {
-        try {
-            return TextFileReader.decode(path, saved);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+ return UncheckedIo.get(() -> TextFileReader.decode(path, saved));
     }
 
     public String text() {
@@ -75,15 +71,9 @@ public record RemoteFile(Host host, String path) {
 
     /** Replaces the file atomically. */
     public void write(byte[] bytes, RemoteFilePermissions permissions) {
-        try {
-            host.copy(
-                    () -> new ByteArrayInputStream(bytes),
+        UncheckedIo.run(() -> host.copy(() -> new ByteArrayInputStream(bytes),
                     "the configuration",
-                    new HostFileSpec(path, permissions.mode(), Optional.of(permissions.owner())),
-                    COPY_TIMEOUT);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+                    new HostFileSpec(path, permissions.mode(), Optional.of(permissions.owner())),COPY_TIMEOUT));
     }
 
     public void write(String text, RemoteFilePermissions permissions) {

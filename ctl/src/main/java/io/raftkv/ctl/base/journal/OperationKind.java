@@ -147,7 +147,7 @@ public abstract class OperationKind<P> {
     public Optional<Remedy> remedyWithout(Operation operation, List<String> lost) {
         return lost.isEmpty()
                 ? Optional.empty()
-                : Optional.of(ABANDON.on(operation.id()).then(Remedy.DOCTOR));
+                : Optional.of(Remedy.abandonAndDiagnose(operation.id()));
     }
 
     /** Returns whether nodes are down because of the operation. */

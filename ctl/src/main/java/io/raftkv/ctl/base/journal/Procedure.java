@@ -1,5 +1,6 @@
 package io.raftkv.ctl.base.journal;
 
+import io.raftkv.ctl.base.output.UncheckedIo;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.Json;
@@ -53,11 +54,7 @@ public record Procedure(
 
     /** Deserializes journaled parameters to the given type. */
     public static <T> T readParameters(JsonNode journaled, Class<T> type) {
-        try {
-            return Json.mapper().treeToValue(journaled, type);
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
+        return UncheckedIo.get(() -> Json.mapper().treeToValue(journaled, type));
     }
 
     public List<String> stepNames() {

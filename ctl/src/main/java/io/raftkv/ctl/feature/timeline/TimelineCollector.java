@@ -85,7 +85,7 @@ final class TimelineCollector {
         return Stream.concat(gaps.stream(), toleratedGaps.stream()).toList();
     }
 
-    /** Returns whether every source that still exists  has responded. */
+    /** Returns whether every source that still exists has responded. */
     boolean isComplete() {
         return gaps.isEmpty();
     }

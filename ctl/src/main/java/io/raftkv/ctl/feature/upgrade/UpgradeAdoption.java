@@ -51,11 +51,11 @@ record UpgradeAdoption(Context context, Cluster cluster, Optional<AgentPackage> 
     public UpgradeParameters parameters(Operation recorded) {
         UpgradeParameters upgrade = recorded.parameters(UpgradeParameters.class);
         RecordCheck check = new RecordCheck(recorded, context);
-        RollingUpdatePlan rolling = upgrade.rolling().adopt(check, cluster.status());
+        RollingUpdatePlan rolling = upgrade.nodes().adopt(check, cluster.status());
         check.require(nodes.isEmpty() || Set.copyOf(nodes).equals(Set.copyOf(rolling.ids())), "the nodes");
         List<BinaryReplacement> replacements = Parallel.map(rolling.ids(), id -> replacement(upgrade.of(id), check));
         return new UpgradeParameters(
-                rolling.toJson(),
+                rolling,
                 replacements,
                 upgrade.oneWay() == null
                         ? null

@@ -48,7 +48,7 @@ public final class UpgradeOperation extends OperationKind<UpgradeParameters> {
 
     Procedure procedure(RollingUpdatePlan rolling, UpgradePreflightResult checked) {
         UpgradeParameters parameters = new UpgradeParameters(
-                rolling.toJson(),
+                rolling,
                 checked.exchanges(),
                 checked.oneWay().orElse(null),
                 checked.rollback() ? Boolean.TRUE : null);
@@ -61,7 +61,7 @@ public final class UpgradeOperation extends OperationKind<UpgradeParameters> {
      * @param exceptions the exceptions to host policies to show in the confirmation prompt
      */
     private Procedure procedure(UpgradeParameters parameters, List<String> exceptions) {
-        RollingUpdatePlan rolling = parameters.rolling();
+        RollingUpdatePlan rolling = parameters.nodes();
         NodeUpdate edit = new InstallBinary(parameters);
         List<String> consequences = new ArrayList<>(rolling.consequences(edit));
         consequences.addAll(exceptions);
@@ -98,12 +98,12 @@ public final class UpgradeOperation extends OperationKind<UpgradeParameters> {
 
     @Override
     public List<String> recordingNodes(UpgradeParameters parameters) {
-        return parameters.rolling().recordingNodes();
+        return parameters.nodes().recordingNodes();
     }
 
     @Override
     public LeasePolicy lease(UpgradeParameters parameters) {
-        return parameters.rolling().lease();
+        return parameters.nodes().lease();
     }
 
     @Override
@@ -114,7 +114,7 @@ public final class UpgradeOperation extends OperationKind<UpgradeParameters> {
     @Override
     public CommandReport report(Operation done) {
         UpgradeParameters parameters = parameters(done);
-        RollingUpdatePlan rolling = parameters.rolling();
+        RollingUpdatePlan rolling = parameters.nodes();
         BinaryReplacement first = parameters.exchanges().get(0);
         long millis = Math.max(0, done.lastMillis() - done.begun().atMillis());
         return CommandReport.of(

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param rollback true if {@code upgrade rollback} started the operation, and absent otherwise
  */
-record UpgradeParameters(JsonNode nodes, List<BinaryReplacement> exchanges, String oneWay, Boolean rollback) {
+record UpgradeParameters(RollingUpdatePlan nodes, List<BinaryReplacement> exchanges, String oneWay, Boolean rollback) {
     UpgradeParameters {
         exchanges = List.copyOf(exchanges);
     }
@@ -20,9 +20,7 @@ record UpgradeParameters(JsonNode nodes, List<BinaryReplacement> exchanges, Stri
                 || exchanges.stream().anyMatch(each -> AgentVersions.isOlder(each.version(), each.running()));
     }
 
-    RollingUpdatePlan rolling() {
-        return RollingUpdatePlan.of(nodes);
-    }
+
 
     BinaryReplacement of(String node) {
         return exchanges.stream()

@@ -155,10 +155,7 @@ public record RollingUpdatePlan(
         return ids;
     }
 
-    /** Parses the parameters stored in an operation journal. */
-    public static RollingUpdatePlan of(JsonNode json) {
-        return Procedure.readParameters(json, RollingUpdatePlan.class);
-    }
+
 
     /** Returns another administrator's plan for this user's context. An outage is accepted only if it is unavoidable. */
     public RollingUpdatePlan adopt(RecordCheck check, ClusterStatus status) {
@@ -175,9 +172,7 @@ public record RollingUpdatePlan(
         return outageAccepted ? ids() : List.of();
     }
 
-    public JsonNode toJson() {
-        return Json.mapper().valueToTree(this);
-    }
+
 
     /** Returns the node IDs in update order. */
     public List<String> ids() {

@@ -258,7 +258,7 @@ final class SharedClusterContextTest {
     void shouldEscapeControlCharactersInRecords() {
         succeed("alice", "remove node4 --yes");
         cluster.records().caller("anonymous", Role.ADMIN);
-        cluster.records().put("host/node4", new HostRecord(null, null, null, null, null, "eve\033[1m", null));
+        cluster.records().put("host/node4", new HostRecord(null, null, null, null, null, "eve\033[1m", null, null));
 
         assertThat(succeed("bob", "health") + succeed("bob", "node list"))
                 .contains("by eve")
@@ -279,7 +279,7 @@ final class SharedClusterContextTest {
     })
     void shouldSkipInvalidRecord(String host, int port, String service, String directory) {
         Context before = context("bob");
-        cluster.records().put("host/node2", new HostRecord("node2:7000", host, port, service, directory, null, null));
+        cluster.records().put("host/node2", new HostRecord("node2:7000", host, port, service, directory, null, null, null));
 
         assertThat(run("bob", "context sync --yes").code()).isEqualTo(ExitCode.PARTIAL);
         assertThat(context("bob")).isEqualTo(before);
@@ -291,7 +291,7 @@ final class SharedClusterContextTest {
     @Test
     void shouldIgnoreRecordThatWasRestoredFromOtherHosts() {
         cluster.records()
-                .put("host/node2", new HostRecord("other:7000", "host9", null, "raftkv", "/srv/kv", null, null));
+                .put("host/node2", new HostRecord("other:7000", "host9", null, "raftkv", "/srv/kv", null, null, null));
 
         assertThat(succeed("bob", "context sync --yes")).doesNotContain("host9");
     }
@@ -310,7 +310,7 @@ final class SharedClusterContextTest {
 
         cluster.node(1).epoch(2);
         IntStream.rangeClosed(2, 4).forEach(n -> cluster.node(n).stop());
-        cluster.records().put("host/node2", new HostRecord(null, null, null, null, null, "alice", 2L));
+        cluster.records().put("host/node2", new HostRecord(null, null, null, null, null, "alice", 2L, null));
 
         assertThat(run("bob", "doctor --no-hosts -o name").outLines()).containsExactly("NO_REDUNDANCY");
     }

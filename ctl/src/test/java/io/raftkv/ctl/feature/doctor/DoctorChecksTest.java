@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.doctor;
 
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.HealthProblem;
@@ -308,7 +309,7 @@ final class DoctorChecksTest {
 
     private static ClusterStatus cluster(List<NodeStatus> nodes) {
         return new ClusterStatus(
-                "lab", null, null, ClusterVerdict.DEGRADED, "node1", 1L, nodes.size(), 0, nodes, List.of());
+                "lab", null, null, ClusterVerdict.DEGRADED, "node1", 1L, nodes.size(), 0, nodes, List.of(), ContextDrift.NONE, null);
     }
 
     /** While systemd is restarting a service, only the earlier failures reveal a crash loop. */
@@ -640,7 +641,7 @@ final class DoctorChecksTest {
                 2,
                 -1,
                 List.of(status("node1", true), status("node2", false)),
-                List.of());
+                List.of(), ContextDrift.NONE, null);
         ClusterFinding running = new ClusterFinding(
                 FindingSeverity.WARNING,
                 FindingCode.OPERATION_RUNNING,

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.report;
 
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
@@ -139,7 +140,7 @@ final class ClusterReportFixture {
                         3,
                         1,
                         NODES.stream().map(ClusterReportFixture::status).toList(),
-                        findings),
+                        findings, ContextDrift.NONE, null),
                 histories,
                 ClusterEventLog.EMPTY,
                 ClusterMetricsHistory.of(HistoryResolution.HOUR, histories.found()),

@@ -45,7 +45,7 @@ final class UpgradeAdoptionTest {
         RollingUpdatePlan plan = SimulatedUpdate.plan();
         team.interrupt(
                 new UpgradeParameters(
-                        plan.toJson(),
+                        plan,
                         plan.ids().stream()
                                 .map(id -> new BinaryReplacement(id, "1", "2", "1.1.0", "1.2.0", "2"))
                                 .toList(),

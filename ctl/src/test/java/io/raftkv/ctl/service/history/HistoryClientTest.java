@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.history;
 
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -72,7 +73,7 @@ final class HistoryClientTest {
         try (Invocation invocation = new Invocation(null, new GlobalOptions(), environment, null)) {
             NodeHistory history = invocation
                     .history(
-                            new ClusterStatus("test", null, null, null, null, null, 1, 0, List.of(node), List.of()),
+                            new ClusterStatus("test", null, null, null, null, null, 1, 0, List.of(node), List.of(), ContextDrift.NONE, null),
                             false)
                     .fetch(node, new NodeHistoryQuery(HistoryResolution.MINUTE, now.minusSeconds(600), now));
 

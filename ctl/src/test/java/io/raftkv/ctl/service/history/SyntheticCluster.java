@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.history;
 
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -19,7 +20,7 @@ public final class SyntheticCluster {
             3,
             1,
             Stream.of("node1", "node2", "node3").map(SyntheticCluster::node).toList(),
-            List.of());
+            List.of(), ContextDrift.NONE, null);
 
     private SyntheticCluster() {}
 

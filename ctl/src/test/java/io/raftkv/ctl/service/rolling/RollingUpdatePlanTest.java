@@ -1,5 +1,7 @@
 package io.raftkv.ctl.service.rolling;
 
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.api.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -82,7 +84,7 @@ final class RollingUpdatePlanTest {
                 cluster.status().voters() < 3,
                 RollingUpdatePlan.order(cluster.status(), ids));
         cluster.acceptOutage(plan.outageAccepted());
-        return RollingUpdatePlan.of(plan.toJson());
+        return Procedure.readParameters(Json.mapper().valueToTree(plan), RollingUpdatePlan.class);
     }
 
     private interface Steps {

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.restore.cluster;
 
+import io.raftkv.ctl.base.output.UncheckedIo;
 import static io.raftkv.ctl.base.remedy.ActionKind.CREATE_CLUSTER;
 import static io.raftkv.util.ShellCommand.command;
 
@@ -196,14 +197,7 @@ public final class RebuildOperation extends OperationKind<RebuildParameters> {
     }
 
     private RecoveryKit open(KitReference reference) {
-        try {
-            if (openedKit == null) {
-                openedKit = reference.open(invocation);
-            }
-            return openedKit;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        if (openedKit == null) { openedKit = UncheckedIo.get(() -> reference.open(invocation)); } return openedKit;
     }
 
     private RevokeAdminsStep revokeStep(RebuildParameters parameters, String id) {

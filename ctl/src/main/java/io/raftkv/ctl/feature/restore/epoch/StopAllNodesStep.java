@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.restore.epoch;
 
+import io.raftkv.ctl.base.output.UncheckedIo;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.cluster.Parallel;
@@ -87,13 +88,7 @@ public record StopAllNodesStep(
         if (ran.contains(node.id()) && node.service().isFreshInstallation()) {
             node.service().setStartGuard(guard); // the host was reinstalled during the operation
         }
-        try {
-            if (!node.liftStartGuardIfDataIsBack()) {
-                return Optional.of(node.id());
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        if (!UncheckedIo.get(node::liftStartGuardIfDataIsBack)) { return Optional.of(node.id()); }
         if (ran.contains(node.id())) {
             NodeStarter.start(node, nodes.cluster().timeouts().start());
         }

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.repository.sftp;
 
+import io.raftkv.ctl.base.client.PercentEncoder;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.RepositoryAddress;
 import io.raftkv.ctl.base.host.HostConnector;
@@ -125,11 +126,9 @@ public record SftpLocation(RepositoryAddress address, SshLogin login, String dir
         });
         return new RepositoryAddress(address.key()
                 + settings.entrySet().stream()
-                        .map(each -> each.getKey() + "=" + encode(each.getValue()))
+                        .map(each -> each.getKey() + "=" + PercentEncoder.encodeQuery(each.getValue()))
                         .collect(Collectors.joining("&", settings.isEmpty() ? "" : "?", "")));
     }
 
-    private static String encode(String value) {
-        return value.replace("%", "%25").replace("&", "%26").replace(" ", "%20");
-    }
+
 }

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.restore.run;
 
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReplacedStateTest {
     private static final UUID CLUSTER = UUID.fromString("7f3a0000-0000-4000-8000-000000000001");
     private static final ClusterStatus UNREACHABLE_CLUSTER =
-            new ClusterStatus("prod", null, null, ClusterVerdict.UNREACHABLE, "", null, 0, 0, List.of(), List.of());
+            new ClusterStatus("prod", null, null, ClusterVerdict.UNREACHABLE, "", null, 0, 0, List.of(), List.of(), ContextDrift.NONE, null);
 
     @TempDir
     private Path home;

@@ -10,7 +10,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class ConfirmationPromptTest {
+final class ConfirmationTest {
     private static final String CLUSTER = "7f3a0000-0000-4000-8000-00000000000b";
 
     @TempDir
