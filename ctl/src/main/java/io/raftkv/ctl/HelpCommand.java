@@ -53,8 +53,7 @@ final class HelpCommand extends CtlCommand {
         for (String word : words) {
             CommandLine subcommand = command.getSubcommands().get(word);
             if (subcommand == null) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         "there is no help topic '" + String.join(" ", words) + "'",
                         command.getCommandSpec().qualifiedName() + " --help");
             }

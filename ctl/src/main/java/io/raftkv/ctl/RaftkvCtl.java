@@ -119,8 +119,7 @@ public final class RaftkvCtl {
     private int execute(List<String> arguments) {
         Optional<String> unreadable = InvalidUtf8Detector.checkArguments(arguments);
         if (unreadable.isPresent()) {
-            return reportFailure(new CtlException(
-                    ExitCode.USAGE,
+            return reportFailure(CtlException.usage(
                     unreadable.get(),
                     "use a UTF-8 terminal, or pass a binary key with --key-base64 and a binary value with --file"));
         }

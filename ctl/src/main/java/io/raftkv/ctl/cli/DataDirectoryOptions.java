@@ -1,6 +1,5 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.output.CtlException;
@@ -22,8 +21,7 @@ public final class DataDirectoryOptions {
 
     public DataDirectoryLocation resolve(Invocation invocation) {
         if ((directory == null) == (id == null)) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     directory == null ? "no data directory was given" : "both a data directory and a node were given",
                     "specify a DATA_DIR on this machine, or --node ID for a node in the inventory");
         }

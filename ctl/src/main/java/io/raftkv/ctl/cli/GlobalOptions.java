@@ -188,8 +188,7 @@ public final class GlobalOptions implements Cloneable {
         return Arrays.stream(OutputFormat.values())
                 .filter(each -> each.toString().equals(name.toLowerCase(Locale.ROOT)))
                 .findFirst()
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.USAGE,
+                .orElseThrow(() -> CtlException.usage(
                         "RAFTKVCTL_OUTPUT has an unknown format: '" + name + "'",
                         "use table, wide, json, yaml, name or markdown"));
     }
@@ -202,7 +201,7 @@ public final class GlobalOptions implements Cloneable {
         }
         Duration time = OptionValueParser.duration("--timeout", text);
         if (time.isZero()) {
-            throw new CtlException(ExitCode.USAGE, "--timeout must be greater than zero");
+            throw CtlException.usage("--timeout must be greater than zero");
         }
         return Optional.of(time);
     }
@@ -319,7 +318,7 @@ public final class GlobalOptions implements Cloneable {
     private static List<String> urls(String origin, String text) {
         List<String> urls = Context.parseEndpoints(text);
         if (urls.isEmpty()) {
-            throw new CtlException(ExitCode.USAGE, origin + " contains no endpoint", "http://HOST:8080");
+            throw CtlException.usage(origin + " contains no endpoint", "http://HOST:8080");
         }
         return urls;
     }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.ClusterTag;
 import io.raftkv.ctl.base.cluster.ClusterProbe;
@@ -302,8 +301,7 @@ public final class Invocation implements Closeable {
      */
     public OperationKind<?> kindOf(Operation operation) {
         return findKind(operation)
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.REFUSED,
+                .orElseThrow(() -> CtlException.refused(
                         "operation " + operation.id() + " has the kind "
                                 + operation.begun().kind() + ", which this version does not support",
                         "use the version that started it: " + operation.begun().program()));

@@ -2,7 +2,6 @@ package io.raftkv.ctl.cli;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.Optional;
 
@@ -18,8 +17,7 @@ public final class KeyPrefixResolver {
      */
     public static Optional<String> choose(Invocation invocation, String argument, String option) {
         if (argument != null && option != null && !option.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.USAGE, "specify the prefix either as an argument or with --prefix, not both");
+            throw CtlException.usage("specify the prefix either as an argument or with --prefix, not both");
         }
         Optional<String> prefix = Optional.ofNullable(argument != null ? argument : option);
         prefix.ifPresent(text -> warnIfPattern(invocation, text));

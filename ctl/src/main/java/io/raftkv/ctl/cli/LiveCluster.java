@@ -1,6 +1,5 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.NodeView;
 import io.raftkv.api.cluster.NodesResponse;
@@ -182,8 +181,7 @@ record LiveCluster(Invocation invocation) implements ConnectedCluster {
         }
 
         private NodeEntry entry() {
-            return entry.orElseThrow(() -> new CtlException(
-                    ExitCode.REFUSED,
+            return entry.orElseThrow(() -> CtlException.refused(
                     id + " is not in the inventory of context "
                             + invocation.context().name() + ", so its host cannot be reached",
                     ContextDrift.remedy(invocation.context().name())));

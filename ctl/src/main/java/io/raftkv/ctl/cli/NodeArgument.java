@@ -1,6 +1,5 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -30,8 +29,7 @@ public final class NodeArgument {
         return context.node(id).orElseThrow(() -> {
             List<String> known = context.nodes().stream().map(NodeEntry::id).toList();
             String remedy = "if " + id + " is a member: " + ContextDrift.remedy(context.name());
-            return new CtlException(
-                    ExitCode.NOT_FOUND,
+            return CtlException.notFound(
                     "there is no node '" + id + "' in the inventory of context " + context.name(),
                     known.isEmpty() ? remedy : "known nodes: " + String.join(", ", known) + "; " + remedy);
         });
@@ -44,8 +42,7 @@ public final class NodeArgument {
      */
     public static List<NodeEntry> all(Context context) {
         if (context.nodes().isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "context " + context.name() + " has no inventory, so its nodes' hosts are unknown",
                     ContextDrift.remedy(context.name()));
         }

@@ -108,8 +108,7 @@ public record OperationAdvice(Invocation invocation) {
                     ExitCode.LOCKED, description + " is running; nothing was changed", "raftkvctl op list");
         }
         boolean reversible = other.local() && !operation.aborting() && !isSuperseded(operation);
-        return new CtlException(
-                ExitCode.REFUSED,
+        return CtlException.refused(
                 description + " was interrupted and is not finished; nothing was changed",
                 withoutHosts(other, unreachableHosts(other))
                         .orElseGet(() -> nextStep(other)

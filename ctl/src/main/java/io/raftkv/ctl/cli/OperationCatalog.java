@@ -53,8 +53,7 @@ public record OperationCatalog(Invocation invocation) {
     public KnownOperation require(String id) {
         try {
             return find(id, invocation.context().nodes())
-                    .orElseThrow(() -> new CtlException(
-                            ExitCode.NOT_FOUND,
+                    .orElseThrow(() -> CtlException.notFound(
                             "there is no operation '" + id + "' on this machine, or in the readable records of context "
                                     + invocation.context().name(),
                             "raftkvctl op list"));

@@ -2,7 +2,6 @@ package io.raftkv.ctl.cli;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.ClusterTag;
 import io.raftkv.ctl.base.cluster.ClusterOperationRecords;
@@ -89,8 +88,7 @@ final class OperationPublisher implements AutoCloseable {
         Operation current = open.operation();
         current.requireOpen();
         if (current.aborting() && !aborting) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "another administrator has begun to roll back operation " + current.id(),
                     command("raftkvctl op abort %s", current.id()));
         }
@@ -129,8 +127,7 @@ final class OperationPublisher implements AutoCloseable {
     /** An agent that has applied this process's lease has also applied every write of the earlier holders. */
     private void requireCurrent(AgentClient agent) {
         if (agent.lease().lease() < lease.number().orElseThrow()) {
-            throw new CtlException(
-                    ExitCode.TIMEOUT,
+            throw CtlException.timeout(
                     "no up-to-date node reported whether another administrator has continued this operation",
                     "raftkvctl doctor");
         }

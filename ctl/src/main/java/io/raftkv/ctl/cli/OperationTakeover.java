@@ -78,8 +78,7 @@ public record OperationTakeover(Invocation invocation) {
                                 .count()
                         >= ClusterOperationRecords.RECORDS_MAX / 2;
         if (restored || pruned) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "operation " + operation.id() + " is out of date, because "
                             + (restored
                                     ? "the cluster has been restored or recovered"
@@ -235,8 +234,7 @@ public record OperationTakeover(Invocation invocation) {
         return invocation
                 .findKind(recorded)
                 .flatMap(OperationKind::adoption)
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.REFUSED,
+                .orElseThrow(() -> CtlException.refused(
                         "operation " + recorded.id() + " (" + recorded.begun().title()
                                 + ") can be resumed or rolled back only by "
                                 + recorded.begun().operator().describe(),
@@ -286,8 +284,7 @@ public record OperationTakeover(Invocation invocation) {
         try {
             Optional<Remedy> missing = adoption.missingInput(recorded);
             if (missing.isPresent()) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         "operation " + recorded.id() + " (" + recorded.begun().title()
                                 + ") was started on another machine, so you have to name its inputs yourself; nothing was changed",
                         (recorded.aborting() ? OperationAdvice.abandon(recorded) : missing.get()).steps());
@@ -327,10 +324,8 @@ public record OperationTakeover(Invocation invocation) {
             current.requireOpen();
             Operation ended = current.with(new OperationRunner(invocation).abandonment());
             if (!publisher.publish(ended)) {
-                throw new CtlException(
-                        ExitCode.FAILURE,
-                        "the record of operation " + recorded.id() + " may not have been updated",
-                        "raftkvctl doctor");
+                throw CtlException.failure(
+                        "the record of operation " + recorded.id() + " may not have been updated", "raftkvctl doctor");
             }
             return ended;
         }

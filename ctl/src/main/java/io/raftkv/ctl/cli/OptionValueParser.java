@@ -1,6 +1,5 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import java.time.Duration;
@@ -28,7 +27,7 @@ public final class OptionValueParser {
         try {
             return parser.get();
         } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, (option == null ? "" : option + ": ") + e.getMessage(), null, e);
+            throw CtlException.usage((option == null ? "" : option + ": ") + e.getMessage(), e);
         }
     }
 }

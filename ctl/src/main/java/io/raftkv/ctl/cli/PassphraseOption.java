@@ -54,16 +54,14 @@ public final class PassphraseOption {
     public char[] readNew(Invocation invocation) {
         String text = text(invocation);
         if (text.strip().startsWith("#") && text.strip().lines().count() > 1) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "the passphrase file starts with a comment ('#'), but its first line must be the passphrase",
                     "use a file that contains only the passphrase. Keep this file for any kit that was created with"
                             + " it, because the comment is that kit's passphrase");
         }
         char[] passphrase = firstLine(text);
         if (passphrase.length < CHARACTERS_MIN) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "the passphrase must have at least " + CHARACTERS_MIN + " characters",
                     "use six random words, or a password manager's generator");
         }
@@ -71,7 +69,7 @@ public final class PassphraseOption {
                 && !Arrays.equals(
                         passphrase,
                         prompt(invocation, "Repeat the passphrase: ").toCharArray())) {
-            throw new CtlException(ExitCode.USAGE, "the passphrases do not match");
+            throw CtlException.usage("the passphrases do not match");
         }
         return passphrase;
     }

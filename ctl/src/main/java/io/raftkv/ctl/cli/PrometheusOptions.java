@@ -1,6 +1,5 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.PrometheusClient;
 import io.raftkv.ctl.base.context.PrometheusEndpoint;
 import io.raftkv.ctl.base.output.CtlException;
@@ -57,7 +56,7 @@ public final class PrometheusOptions {
             Path file = server.loginFile().get();
             login = Optional.of(TextFileReader.read(file).strip());
             if (!login.get().matches("[^:\\n]+:.*")) {
-                throw new CtlException(ExitCode.USAGE, file + " must contain one line: USER:PASSWORD");
+                throw CtlException.usage(file + " must contain one line: USER:PASSWORD");
             }
         }
         return new PrometheusClient(server.url(), login, invocation.context().tls(), invocation.timeout());

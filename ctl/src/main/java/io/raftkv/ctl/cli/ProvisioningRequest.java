@@ -1,6 +1,5 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.output.CtlException;
@@ -29,12 +28,10 @@ public record ProvisioningRequest(
 
         for (String host : tlsNames) {
             if (!secured) {
-                throw new CtlException(
-                        ExitCode.USAGE, "--tls-name requires a secured cluster", "omit --access unsecured");
+                throw CtlException.usage("--tls-name requires a secured cluster", "omit --access unsecured");
             }
             if (!CertificateNames.isHost(host)) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         "--tls-name: '" + host + "' is not a valid host name or IP address",
                         "use ASCII, without a scheme or port: --tls-name kv.example.com");
             }

@@ -2,7 +2,6 @@ package io.raftkv.ctl.cli;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.config.ValueParsers;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.context.RepositoryAddress;
@@ -76,8 +75,7 @@ public final class RepositoryOption {
         if (known.size() == 1) {
             return known.get(0);
         }
-        throw new CtlException(
-                ExitCode.USAGE,
+        throw CtlException.usage(
                 known.isEmpty()
                         ? "no repository was given"
                         : "there are several named repositories, and none was selected",
@@ -109,8 +107,7 @@ public final class RepositoryOption {
         }
         RepositoryAddress address = address(given);
         if (!given.contains("/") && !Files.isDirectory(Path.of(given))) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "there is no repository '" + given + "'",
                     known.isEmpty()
                             ? command("raftkvctl repo init DIR --name %s", given)
@@ -131,20 +128,17 @@ public final class RepositoryOption {
     public static RepositoryAddress address(String typed) {
         String given = TildeExpander.text(ValueParsers.unquote(typed));
         if (FOREIGN_SYNTAX.matcher(given).matches() && !Files.exists(Path.of(given))) {
-            throw new CtlException(
-                    ExitCode.USAGE, "'" + given + "' is not a valid repository address", suggestAddress(given));
+            throw CtlException.usage("'" + given + "' is not a valid repository address", suggestAddress(given));
         }
         Matcher remote = SCP_SYNTAX.matcher(given);
         if (remote.matches() && !Files.exists(Path.of(given))) {
             String path = remote.group(2);
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "'" + given + "' is an scp-style path; a remote repository requires a URL",
                     SftpLocation.SCHEME + "://" + remote.group(1) + (path.startsWith("/") ? path : "/~/" + path));
         }
         if (NOT_A_PATH.matcher(given).matches() && !Files.exists(Path.of(given))) {
-            throw new CtlException(
-                    ExitCode.USAGE, "'" + given + "' is not a valid repository address", suggestAddress(given));
+            throw CtlException.usage("'" + given + "' is not a valid repository address", suggestAddress(given));
         }
         return OptionValueParser.parse(() -> new RepositoryAddress(given).absolute());
     }
@@ -227,8 +221,7 @@ public final class RepositoryOption {
                 S3ClassLoader.open(
                         address, invocation.environment(), displayAddress(invocation, address), cache(invocation));
             default ->
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         address.scheme().orElseThrow() + ":// is not supported for repositories",
                         "specify a directory, or a URL such as s3://BUCKET/PREFIX or sftp://USER@HOST/PATH");
         };

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.backup.WritableDirectoryCheck;
 import java.nio.file.Files;
@@ -22,7 +21,7 @@ public final class WorkDirectoryOption {
         String variable = invocation.environment().getOrDefault("TMPDIR", "");
         Path path = directory != null ? directory : variable.isBlank() ? DEFAULT_DIRECTORY : Path.of(variable);
         if (!Files.isDirectory(path)) {
-            throw new CtlException(ExitCode.NOT_FOUND, "there is no directory " + path, "--work-dir DIR");
+            throw CtlException.notFound("there is no directory " + path, "--work-dir DIR");
         }
         WritableDirectoryCheck.requireWritable(path);
         return path.toAbsolutePath().normalize();

@@ -1,12 +1,12 @@
 package io.raftkv.ctl.testing;
 
-import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -216,7 +216,9 @@ public final class SimulatedCluster implements Cluster {
                 voters(),
                 spare(),
                 members().stream().map(node -> node.status(leader)).toList(),
-                List.of(), ContextDrift.NONE, null));
+                List.of(),
+                ContextDrift.NONE,
+                null));
         return seen[0];
     }
 

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.base.client;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.Optional;
 
@@ -50,8 +49,7 @@ final class ClusterTagGuard {
             seenAt = endpoint;
         }
         if (!seen.equals(tag.get())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the endpoints belong to different clusters or epochs: " + seenAt + " reports " + seen + ", "
                             + endpoint + " reports " + tag.get() + " (cluster ID/epoch)",
                     "choose one of them with --endpoints");

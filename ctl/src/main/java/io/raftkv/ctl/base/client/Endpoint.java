@@ -1,6 +1,5 @@
 package io.raftkv.ctl.base.client;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,10 +30,8 @@ public record Endpoint(boolean secure, String host, int port) {
                 return new Endpoint("s".equalsIgnoreCase(parts.group(1)), parts.group(2), port);
             }
         }
-        throw new CtlException(
-                ExitCode.USAGE,
-                "'" + text + "' is not an endpoint",
-                "use http://HOST:PORT, https://HOST:PORT or HOST:PORT");
+        throw CtlException.usage(
+                "'" + text + "' is not an endpoint", "use http://HOST:PORT, https://HOST:PORT or HOST:PORT");
     }
 
     /** Returns {@code host:port} for the {@code Host} header. */

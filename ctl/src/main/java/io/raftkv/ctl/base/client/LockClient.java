@@ -1,7 +1,6 @@
 package io.raftkv.ctl.base.client;
 
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.kv.SessionApi;
 import io.raftkv.api.kv.SessionResponse;
 import io.raftkv.ctl.base.output.CtlException;
@@ -122,8 +121,7 @@ public final class LockClient {
     private static long revision(HttpReply reply) {
         String tag = reply.header("etag").orElse("").replaceFirst("^(?:W/)?\"(.*)\"$", "$1");
         if (!tag.matches("[0-9]{1,18}")) {
-            throw new CtlException(
-                    ExitCode.FAILURE, "the response has no revision", "check whether a proxy removes the ETag header");
+            throw CtlException.failure("the response has no revision", "check whether a proxy removes the ETag header");
         }
         return Long.parseLong(tag);
     }

@@ -51,7 +51,7 @@ public final class PrometheusClient implements Closeable {
         Matcher parts = URL.matcher(url.strip().replaceFirst("^:?(\\d{1,5})$", "localhost:$1"));
         if (!parts.matches()) {
             // Do not echo the URL, which may contain a password.
-            throw new CtlException(ExitCode.USAGE, "invalid Prometheus URL", EXAMPLE);
+            throw CtlException.usage("invalid Prometheus URL", EXAMPLE);
         }
         String scheme = parts.group(1) == null ? "http" : parts.group(1);
         String port = parts.group(4) != null
@@ -127,7 +127,7 @@ public final class PrometheusClient implements Closeable {
             response = MissingNode.getInstance();
         }
         if (!"success".equals(response.path("status").asText())) {
-            throw new CtlException(ExitCode.FAILURE, url() + " did not return a Prometheus API response", EXAMPLE);
+            throw CtlException.failure(url() + " did not return a Prometheus API response", EXAMPLE);
         }
         return response.path("data");
     }
@@ -155,10 +155,8 @@ public final class PrometheusClient implements Closeable {
                     "--login-file FILE, where FILE contains USER:PASSWORD");
         }
         if (!reply.isSuccess()) {
-            throw new CtlException(
-                    ExitCode.FAILURE,
-                    "Prometheus at " + url() + " responded with HTTP status " + reply.status(),
-                    remedy);
+            throw CtlException.failure(
+                    "Prometheus at " + url() + " responded with HTTP status " + reply.status(), remedy);
         }
         return reply.body();
     }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.base.cluster;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.WaitStep;
 import io.raftkv.ctl.base.output.CtlException;
@@ -58,8 +57,7 @@ public record AwaitVotersStep(String name, Cluster cluster, List<String> ids) im
                                     .sum()));
                 },
                 listener::note,
-                description -> new CtlException(
-                        ExitCode.TIMEOUT,
+                description -> CtlException.timeout(
                         "some nodes are not voters yet or have not caught up: " + description,
                         "the nodes continue to catch up in the background; to wait for them:"
                                 + " raftkvctl wait --for=caught-up"));

@@ -49,8 +49,6 @@ public record ClusterStatus(
         findings = List.copyOf(findings);
     }
 
-
-
     /** Returns a node's disk reserve. A node that does not report it is assumed to have the leader's. */
     public long diskReserveBytes(String id) {
         return node(id).map(NodeStatus::diskReserveBytes)
@@ -121,8 +119,7 @@ public record ClusterStatus(
      * @throws CtlException if there is none; the error lists the known nodes
      */
     public NodeStatus require(String id) {
-        return node(id).orElseThrow(() -> new CtlException(
-                ExitCode.NOT_FOUND,
+        return node(id).orElseThrow(() -> CtlException.notFound(
                 "there is no node '" + id + "'",
                 "known nodes: "
                         + String.join(", ", nodes.stream().map(NodeStatus::id).toList())));
@@ -170,15 +167,13 @@ public record ClusterStatus(
         Optional<String> address = node(id).filter(node -> !node.isMember()).map(NodeStatus::http);
         for (NodeStatus member : members()) {
             if (address.isPresent() && address.get().equals(member.http())) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         id + " is not a member, and its address now belongs to " + member.id(),
                         ContextDrift.remedy(name));
             }
         }
         if (drift.hasMoved(id)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     id + " is not reachable at its address in context " + name
                             + ", so the node may have moved to another host",
                     ContextDrift.remedy(name));

@@ -31,8 +31,6 @@ public record HostRecord(
     private static final Pattern DIRECTORY = Pattern.compile("(?:/(?!\\.\\.?(?:/|$))[\\p{L}\\w.@+:-]{1,255}){1,32}");
     private static final int PORT_MAX = 65_535;
 
-
-
     /** Returns the record for an inventory entry, or empty if the entry has no SSH destination. */
     public static Optional<HostRecord> of(NodeEntry entry, String address) {
         return entry.ssh()
@@ -44,7 +42,8 @@ public record HostRecord(
                         entry.serviceName(),
                         entry.dataDirectory().toString(),
                         null,
-                        null, null));
+                        null,
+                        null));
     }
 
     /**

@@ -2,7 +2,6 @@ package io.raftkv.ctl.base.cluster;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentStartingException;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.output.CtlException;
@@ -34,8 +33,7 @@ public record JoinWatcher(String node, Timeouts timeouts, Runnable healthCheck) 
             if (reason.isPresent() && admission == null) {
                 admission = Deadline.in(timeouts.agreement());
             } else if (reason.isPresent() && admission.isExpired()) {
-                throw new CtlException(
-                        ExitCode.TIMEOUT,
+                throw CtlException.timeout(
                         node + " was not admitted within " + HumanDuration.format(timeouts.agreement())
                                 + "; it is still " + reason.get(),
                         command(

@@ -4,7 +4,6 @@ import static io.raftkv.util.ShellCommand.command;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.client.ClusterTag;
@@ -94,8 +93,7 @@ public record NodeStatus(
      */
     public void requireResponsiveDisk(String alternative) {
         if (reports(HealthProblem.DISK_STALLED)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     id + " has a stalled disk, which would block this command",
                     "check the disk on its host with dmesg and iostat -x 1 10; if it does not recover, " + alternative);
         }

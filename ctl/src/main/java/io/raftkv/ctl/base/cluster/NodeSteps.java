@@ -2,7 +2,6 @@ package io.raftkv.ctl.base.cluster;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.ExitReason;
 import io.raftkv.ctl.base.host.ExitLogReader;
 import io.raftkv.ctl.base.journal.UndoResult;
@@ -22,8 +21,7 @@ public final class NodeSteps {
     public static void requireRunning(ManagedNode node, ClusterStatus status) {
         if (!status.isUp(node.id()) && node.service().status().isDown()) {
             Optional<ExitReason> reason = ExitLogReader.find(node.service());
-            throw new CtlException(
-                    ExitCode.FAILURE,
+            throw CtlException.failure(
                     node.id() + " was started, but has stopped again"
                             + reason.map(why -> ": " + why.message()).orElse(""),
                     reason.flatMap(ExitReason::remedy)

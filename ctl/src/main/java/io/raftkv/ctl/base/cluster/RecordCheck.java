@@ -2,7 +2,6 @@ package io.raftkv.ctl.base.cluster;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Adoption;
@@ -25,8 +24,7 @@ public record RecordCheck(Operation recorded, Context context) {
     /** Returns this user's inventory entry for a node in the record. */
     public NodeEntry entry(String id) {
         return context.node(word(id))
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.REFUSED,
+                .orElseThrow(() -> CtlException.refused(
                         "operation " + recorded.id() + " involves " + id + ", which is not in the inventory of context "
                                 + context.name() + "; nothing was changed",
                         ContextDrift.remedy(context.name())

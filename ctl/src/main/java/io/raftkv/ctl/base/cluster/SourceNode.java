@@ -55,8 +55,7 @@ public record SourceNode(NodeStatus node, String why) {
                     "raftkvctl status shows which nodes are down; to use one node's data anyway, specify"
                             + " --node ID (for a backup, also --stale)");
         }
-        return new CtlException(
-                ExitCode.REFUSED,
+        return CtlException.refused(
                 "no suitable source node: " + reasons(status),
                 status.nodes().stream()
                         .map(NodeStatus::refusal)
@@ -146,8 +145,7 @@ public record SourceNode(NodeStatus node, String why) {
     public static SourceNode named(ClusterStatus status, String id) {
         NodeStatus node = status.require(id);
         if (!node.isUp()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     id + (node.hasTimedOut() ? " " : " is down: ") + String.join("; ", node.reasons()));
         }
         return new SourceNode(node, "as requested, " + node.role());

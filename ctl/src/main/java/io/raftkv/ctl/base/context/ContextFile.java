@@ -36,7 +36,7 @@ public record ContextFile(
         try {
             return ContextYamlCodec.parse(path, TextFileReader.read(path));
         } catch (TextEncodingException e) {
-            throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
+            throw CtlException.usage(e.getMessage(), e);
         } catch (IOException e) {
             throw new CtlException(
                     ExitCode.USAGE,

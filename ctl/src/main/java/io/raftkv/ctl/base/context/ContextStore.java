@@ -2,7 +2,6 @@ package io.raftkv.ctl.base.context;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.disk.UserPath;
 import java.nio.file.Files;
@@ -70,8 +69,7 @@ public final class ContextStore {
     /** Returns all contexts, deduplicated by name, with the user's first. */
     public List<Context> contexts() {
         if (missing) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "there is no file " + writable.path(),
                     "check --config and RAFTKVCTL_CONFIG, or create it: raftkvctl context add NAME --endpoints URL");
         }
@@ -128,8 +126,7 @@ public final class ContextStore {
                 return context;
             }
         }
-        throw new CtlException(
-                ExitCode.NOT_FOUND,
+        throw CtlException.notFound(
                 "there is no context '" + name + "'",
                 all.isEmpty()
                         ? command("raftkvctl context add %s --endpoints http://HOST:8080", name)

@@ -67,8 +67,7 @@ final class ContextYamlCodec {
                     "merge the duplicate entries under a single key",
                     e);
         } catch (YAMLException | IllegalArgumentException e) {
-            throw new CtlException(
-                    ExitCode.USAGE, path + ": " + e.getMessage() + ConfigProblem.invisibleCharacterHint(text), null, e);
+            throw CtlException.usage(path + ": " + e.getMessage() + ConfigProblem.invisibleCharacterHint(text), e);
         }
     }
 

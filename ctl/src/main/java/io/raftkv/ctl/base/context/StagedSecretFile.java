@@ -28,7 +28,7 @@ public final class StagedSecretFile implements AutoCloseable {
      */
     public static StagedSecretFile prepare(Path target, String secret) throws IOException {
         if (Files.isDirectory(target)) {
-            throw new CtlException(ExitCode.USAGE, target + " is not a file", "specify a file for the secret");
+            throw CtlException.usage(target + " is not a file", "specify a file for the secret");
         }
         OutputFile file = null;
         try {

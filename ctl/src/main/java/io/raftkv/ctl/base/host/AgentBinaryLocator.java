@@ -1,6 +1,5 @@
 package io.raftkv.ctl.base.host;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -29,8 +28,7 @@ public final class AgentBinaryLocator {
         if (given != null && !given.isBlank()) {
             Path program = Path.of(given).toAbsolutePath();
             if (!Files.isExecutable(program)) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         VARIABLE + " is set to " + program + ", which cannot be executed",
                         "set it to the path of raftkv-agent, or unset it");
             }
@@ -42,8 +40,7 @@ public final class AgentBinaryLocator {
         return candidates.stream()
                 .filter(Files::isExecutable)
                 .findFirst()
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.REFUSED,
+                .orElseThrow(() -> CtlException.refused(
                         NAME + " was not found next to this program or on PATH",
                         "install it, or set " + VARIABLE
                                 + " to its path; on a host that is not a node, also disable its service"));

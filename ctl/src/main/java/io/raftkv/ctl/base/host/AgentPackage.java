@@ -1,6 +1,5 @@
 package io.raftkv.ctl.base.host;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.disk.UserPath;
 import java.io.IOException;
@@ -68,8 +67,7 @@ public record AgentPackage(Path path, AgentPackage.Kind kind) {
     }
 
     private static CtlException unknown(Path given) {
-        return new CtlException(
-                ExitCode.USAGE,
+        return CtlException.usage(
                 given + " is not a raftkv-agent package",
                 "specify a .deb or .rpm package, the single-file binary kvstore, or a distribution"
                         + " directory (agent/target/dist)");

@@ -1,13 +1,13 @@
 package io.raftkv.ctl.base.host;
 
-import java.util.HexFormat;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 import io.raftkv.util.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -18,7 +18,6 @@ import java.util.List;
 public final class AtomicFileCopy {
     /** EX_IOERR from sysexits.h. */
     static final int INCOMPLETE_STATUS = 74;
-
 
     private AtomicFileCopy() {}
 

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.base.host;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.Check;
 import io.raftkv.util.InvalidUtf8Detector;
@@ -28,8 +27,7 @@ public record HostCommand(List<String> arguments, boolean asRoot, CommandInput i
         Check.argument(
                 arguments.stream().noneMatch(argument -> argument.indexOf('\0') >= 0), "an argument holds a NUL");
         arguments.stream().filter(InvalidUtf8Detector::isIn).findFirst().ifPresent(name -> {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the name '" + name + "' is not valid UTF-8, so it cannot be passed to another program",
                     "rename the file or directory");
         });

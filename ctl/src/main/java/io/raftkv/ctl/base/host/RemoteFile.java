@@ -1,11 +1,9 @@
 package io.raftkv.ctl.base.host;
 
-import io.raftkv.ctl.base.output.UncheckedIo;
 import io.raftkv.config.ConfigFile;
+import io.raftkv.ctl.base.output.UncheckedIo;
 import io.raftkv.disk.TextFileReader;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +36,7 @@ public record RemoteFile(Host host, String path) {
     }
 
     public String decode(byte[] saved) {
- return UncheckedIo.get(() -> TextFileReader.decode(path, saved));
+        return UncheckedIo.get(() -> TextFileReader.decode(path, saved));
     }
 
     public String text() {
@@ -71,9 +69,11 @@ public record RemoteFile(Host host, String path) {
 
     /** Replaces the file atomically. */
     public void write(byte[] bytes, RemoteFilePermissions permissions) {
-        UncheckedIo.run(() -> host.copy(() -> new ByteArrayInputStream(bytes),
-                    "the configuration",
-                    new HostFileSpec(path, permissions.mode(), Optional.of(permissions.owner())),COPY_TIMEOUT));
+        UncheckedIo.run(() -> host.copy(
+                () -> new ByteArrayInputStream(bytes),
+                "the configuration",
+                new HostFileSpec(path, permissions.mode(), Optional.of(permissions.owner())),
+                COPY_TIMEOUT));
     }
 
     public void write(String text, RemoteFilePermissions permissions) {

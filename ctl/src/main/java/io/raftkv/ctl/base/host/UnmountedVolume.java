@@ -2,7 +2,6 @@ package io.raftkv.ctl.base.host;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -41,7 +40,6 @@ public record UnmountedVolume(String node, Path declaration, String mountPoint) 
     }
 
     public CtlException refusal() {
-        return new CtlException(
-                ExitCode.REFUSED, node + ": " + describe(), "on its host: " + mountCommand() + "\n" + remedyIfLost());
+        return CtlException.refused(node + ": " + describe(), "on its host: " + mountCommand() + "\n" + remedyIfLost());
     }
 }

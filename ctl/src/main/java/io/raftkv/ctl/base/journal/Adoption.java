@@ -3,7 +3,6 @@ package io.raftkv.ctl.base.journal;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPEAT;
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.TerminalEscaper;
 import io.raftkv.ctl.base.remedy.Remedy;
@@ -56,8 +55,7 @@ public interface Adoption {
     }
 
     static CtlException mismatch(Operation recorded, String what) {
-        return new CtlException(
-                ExitCode.REFUSED,
+        return CtlException.refused(
                 "operation " + recorded.id() + " (" + recorded.begun().title()
                         + ") is not finished, and its record does not match this command or this context: "
                         + TerminalEscaper.escapeLine(what) + "; nothing was changed",

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.base.journal;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.journal.JournalRecord.AbortBegun;
 import io.raftkv.ctl.base.journal.JournalRecord.Begun;
@@ -183,10 +182,8 @@ public record Operation(Begun begun, List<StepState> steps, boolean aborting, Op
     /** @throws CtlException if the operation has ended */
     public void requireOpen() {
         ended.ifPresent(end -> {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    "operation " + id() + " has ended: " + end.as()
-                            + (end.elsewhere() && end.remark() != null ? ", " + end.remark() : ""));
+            throw CtlException.refused("operation " + id() + " has ended: " + end.as()
+                    + (end.elsewhere() && end.remark() != null ? ", " + end.remark() : ""));
         });
     }
 

@@ -46,8 +46,7 @@ public final class OperationExecutor {
         this.clock = clock;
         List<String> originalSteps = journal.operation().begun().steps();
         if (!originalSteps.equals(procedure.stepNames())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "operation " + journal.operation().id()
                             + " was started with different steps than this version would use: "
                             + originalSteps + ", now " + procedure.stepNames() + "; it was started by "
@@ -68,8 +67,7 @@ public final class OperationExecutor {
     public ExecutionOutcome execute() throws IOException {
         journal.operation().requireOpen();
         if (journal.operation().aborting()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "operation " + journal.operation().id() + " is being rolled back",
                     command("raftkvctl op abort %s", journal.operation().id()));
         }

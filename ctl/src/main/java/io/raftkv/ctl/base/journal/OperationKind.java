@@ -1,7 +1,5 @@
 package io.raftkv.ctl.base.journal;
 
-import static io.raftkv.ctl.base.remedy.ActionKind.ABANDON;
-
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
@@ -145,9 +143,7 @@ public abstract class OperationKind<P> {
      * @return empty if the operation can continue without these nodes
      */
     public Optional<Remedy> remedyWithout(Operation operation, List<String> lost) {
-        return lost.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Remedy.abandonAndDiagnose(operation.id()));
+        return lost.isEmpty() ? Optional.empty() : Optional.of(Remedy.abandonAndDiagnose(operation.id()));
     }
 
     /** Returns whether nodes are down because of the operation. */

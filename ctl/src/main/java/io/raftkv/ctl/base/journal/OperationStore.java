@@ -143,8 +143,7 @@ public final class OperationStore {
                     description + " is running, in process " + other.pid().get(),
                     "raftkvctl op list");
         }
-        throw new CtlException(
-                ExitCode.REFUSED,
+        throw CtlException.refused(
                 description + " was interrupted and is not finished; nothing was changed",
                 command("raftkvctl op resume %s, or raftkvctl op abort %s", other.id(), other.id())
                         + "; if both fail: raftkvctl runbook show interrupted");
@@ -190,8 +189,7 @@ public final class OperationStore {
     }
 
     private CtlException notFound(String id) {
-        return new CtlException(
-                ExitCode.NOT_FOUND, "there is no operation '" + id + "' in " + directory, "raftkvctl op list");
+        return CtlException.notFound("there is no operation '" + id + "' in " + directory, "raftkvctl op list");
     }
 
     /** Returns all operations, newest first. */

@@ -1,11 +1,9 @@
 package io.raftkv.ctl.base.journal;
 
-import io.raftkv.ctl.base.output.UncheckedIo;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.Json;
+import io.raftkv.ctl.base.output.UncheckedIo;
 import io.raftkv.util.Check;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 

@@ -37,6 +37,40 @@ public class CtlException extends RuntimeException {
         this.remedy = remedy;
     }
 
+    /** Returns the error for a wrong command line or input. */
+    public static CtlException usage(String message) {
+        return new CtlException(ExitCode.USAGE, message);
+    }
+
+    public static CtlException usage(String message, String remedy) {
+        return new CtlException(ExitCode.USAGE, message, remedy);
+    }
+
+    public static CtlException usage(String message, Throwable cause) {
+        return new CtlException(ExitCode.USAGE, message, null, cause);
+    }
+
+    /** Returns the error for a request that is valid, but unsafe or impossible in the current state. */
+    public static CtlException refused(String message) {
+        return new CtlException(ExitCode.REFUSED, message);
+    }
+
+    public static CtlException refused(String message, String remedy) {
+        return new CtlException(ExitCode.REFUSED, message, remedy);
+    }
+
+    public static CtlException notFound(String message, String remedy) {
+        return new CtlException(ExitCode.NOT_FOUND, message, remedy);
+    }
+
+    public static CtlException failure(String message, String remedy) {
+        return new CtlException(ExitCode.FAILURE, message, remedy);
+    }
+
+    public static CtlException timeout(String message, String remedy) {
+        return new CtlException(ExitCode.TIMEOUT, message, remedy);
+    }
+
     public ExitCode exitCode() {
         return exitCode;
     }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.base.output;
 
-import io.raftkv.api.ExitCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -36,13 +35,11 @@ public record TimeRange(Instant since, Instant until) {
                 ? new TimeRange(since == null ? now.minus(defaultLength) : start(since, now, zone), now)
                 : parseBounded(since, until, defaultLength, now, zone);
         if (requested.since.isAfter(now)) {
-            throw new CtlException(ExitCode.USAGE, "--since is in the future: " + format(requested.since, zone));
+            throw CtlException.usage("--since is in the future: " + format(requested.since, zone));
         }
         if (!requested.until.isAfter(requested.since)) {
-            throw new CtlException(
-                    ExitCode.USAGE,
-                    "--until (" + format(requested.until, zone) + ") must be later than --since ("
-                            + format(requested.since, zone) + ")");
+            throw CtlException.usage("--until (" + format(requested.until, zone) + ") must be later than --since ("
+                    + format(requested.since, zone) + ")");
         }
         return requested.until.isAfter(now) ? new TimeRange(requested.since, now) : requested;
     }
@@ -93,8 +90,7 @@ public record TimeRange(Instant since, Instant until) {
             end = last.firstAfter(start.toInstant());
         }
         if (!last.time().isAfter(first.time()) && Duration.between(start, end).compareTo(MAX_OVERNIGHT_LENGTH) > 0) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "--until (" + last.time() + ") must be later than --since (" + first.time() + ")",
                     "if the period spans two days, specify the first day: --since \"yesterday " + first.time() + "\"");
         }
@@ -113,7 +109,7 @@ public record TimeRange(Instant since, Instant until) {
         try {
             return parser.get();
         } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, option + ": " + e.getMessage(), null, e);
+            throw CtlException.usage(option + ": " + e.getMessage(), e);
         }
     }
 

@@ -66,8 +66,7 @@ class AccessDisableCommand extends SetupCommand {
         if (cluster.members().stream()
                 .anyMatch(member ->
                         member.agent().config().value(EtcdSettings.CLIENT_CA).isPresent())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the etcd port requires client certificates, which need TLS",
                     "raftkvctl config apply --unset etcd.client_ca  # locks out Kubernetes and other certificate clients");
         }

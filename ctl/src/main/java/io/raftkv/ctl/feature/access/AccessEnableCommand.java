@@ -96,10 +96,8 @@ class AccessEnableCommand extends SetupCommand {
     private Duration parseQuietPeriod() {
         Duration quietPeriod = OptionValueParser.duration("--quiet-for", quietFor);
         if (quietPeriod.compareTo(InsecureClients.RETENTION) > 0) {
-            throw new CtlException(
-                    ExitCode.USAGE,
-                    "--quiet-for: nodes keep track of clients for only "
-                            + HumanDuration.format(InsecureClients.RETENTION));
+            throw CtlException.usage("--quiet-for: nodes keep track of clients for only "
+                    + HumanDuration.format(InsecureClients.RETENTION));
         }
         return quietPeriod;
     }

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.access;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.ReportedSetting;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.config.ConfigEdit;
@@ -126,8 +125,7 @@ record AccessMigrationPhase(boolean closing, boolean withTls, SecurityStage stag
 
     private static void requireInFile(MemberSecurity member, ReportedSetting setting) {
         if (!List.of("default", "file").contains(setting.source())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     member.id() + " reads " + setting.key() + " from " + setting.origin()
                             + ", which overrides its configuration file",
                     command(

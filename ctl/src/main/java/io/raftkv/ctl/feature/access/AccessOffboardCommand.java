@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.access;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.ChangeCommand;
@@ -44,16 +43,14 @@ final class AccessOffboardCommand extends ChangeCommand {
         ClusterSecurity cluster = ClusterSecurity.fetchForChange(original);
         Invocation invocation = cluster.invocation();
         if (cluster.securityModes().stream().anyMatch(mode -> mode.tokens() != SecurityStage.CLOSED)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     invocation.context().name() + " accepts requests without a token, so nobody can be locked out",
                     "raftkvctl access enable");
         }
         Offboarding offboarding = new Offboarding(cluster, options, passphrase);
         WritableDirectoryCheck.requireWritable(options.kit().toAbsolutePath().getParent());
         if (offboarding.isFirstRun() && Files.exists(options.kit())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     options.kit() + " already exists, and no offboarding of " + options.person()
                             + " is in progress on this machine",
                     "to start an offboarding, choose a new file and a passphrase that the person does not know");

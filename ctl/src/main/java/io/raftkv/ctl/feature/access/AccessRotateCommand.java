@@ -115,16 +115,14 @@ final class AccessRotateCommand extends ChangeCommand {
 
     private static void requireSecretInFile(Invocation invocation, MemberSecurity member) {
         if (!member.hasJwtSecret()) {
-            throw new CtlException(
-                    ExitCode.REFUSED, member.id() + " has no JWT secret", "to create one: raftkvctl access enable");
+            throw CtlException.refused(member.id() + " has no JWT secret", "to create one: raftkvctl access enable");
         }
         String origin = member.setting(CredentialInstallPlan.JWT_SECRET_KEY)
                 .orElseThrow()
                 .origin();
         ServiceEnvFile file = new SecretRotationOperation(invocation).fileOf(member.id());
         if (!origin.equals(SECRET) || file.value(SECRET).isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     member.id() + " reads its JWT secret from " + origin + " instead of "
                             + file.file().path(),
                     "rotate it manually: raftkvctl runbook show secret");
@@ -152,8 +150,7 @@ final class AccessRotateCommand extends ChangeCommand {
                                 ? text.contains(SecretRotationOperation.OLD_SECRET_MARKER)
                                 : SecretRotationPhase.ACCEPT.isAppliedIn(text, highest));
         if (!managedRotation) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "a manual rotation is in progress, so it is not known which of the two secrets is new",
                     "finish that rotation first: raftkvctl runbook show secret");
         }

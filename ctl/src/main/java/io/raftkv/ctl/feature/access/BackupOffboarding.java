@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.access;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
@@ -70,8 +69,7 @@ final class BackupOffboarding {
             }
         }
         if (selected.isEmpty() || !known.containsAll(selected)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "offboarding ends with a new backup, which requires a repository that is named in the context file",
                     "raftkvctl kit import FILE; or: raftkvctl repo init DIR --name NAME --encrypt --key-file FILE");
         }

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.access;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -56,8 +55,7 @@ record ClusterSecurity(Invocation invocation, ClusterStatus status, List<MemberS
         ClusterSecurity cluster = fetch(invocation);
         if (!cluster.silent.isEmpty()) {
             String node = cluster.silent.get(0);
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     node + " is unreachable, and would be cut off if the other nodes were changed without it",
                     command("raftkvctl doctor; if the node is permanently lost: raftkvctl remove %s", node));
         }
@@ -73,8 +71,7 @@ record ClusterSecurity(Invocation invocation, ClusterStatus status, List<MemberS
         if (!context.name().equals(Context.LOCAL.name())
                 || invocation.storedContext(context.name()).isPresent()) {
             if (!invocation.selectedContext().stored().endpoints().equals(context.endpoints())) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         "this command updates the endpoints of context " + context.name()
                                 + ", so they cannot be overridden",
                         "omit --endpoints and unset RAFTKVCTL_ENDPOINTS");

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.access;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.Context;
@@ -58,15 +57,13 @@ record CredentialInstallPlan(List<String> certified, List<String> moreNames, Str
         String foreignCaMessage = first.id() + " has a certificate in " + certificates.nodeFile(first)
                 + " that was not issued by this context's CA";
         if (foreign.contains(false)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     foreignCaMessage + ", and "
                             + entries.get(foreign.indexOf(false)).id() + " has no certificate from the same CA",
                     "install node.pem and ca.pem from that CA on every host, or move them away on every host");
         }
         if (peerName.isEmpty() && nodes.stream().anyMatch(node -> node.raft() == SecurityStage.OPEN)) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     foreignCaMessage + ". Anyone with a certificate from the same CA could impersonate a member",
                     "add --peer-name NAME, with a name that appears only in the members' certificates,"
                             + " such as '*.db.corp'");

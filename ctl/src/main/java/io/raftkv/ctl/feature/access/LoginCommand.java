@@ -65,7 +65,7 @@ public final class LoginCommand extends CtlCommand {
             text = "";
         }
         if (text.isBlank()) {
-            throw new CtlException(ExitCode.USAGE, "no token was given", "--token-file FILE, or --host NODE");
+            throw CtlException.usage("no token was given", "--token-file FILE, or --host NODE");
         }
         return BearerTokenParser.parse(text, "your input");
     }

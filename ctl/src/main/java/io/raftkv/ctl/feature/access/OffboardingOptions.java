@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.access;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
@@ -79,14 +78,14 @@ final class OffboardingOptions {
         for (String name :
                 Stream.of(names, rotated, revoked).flatMap(List::stream).toList()) {
             if (!TokenApi.NAME.matcher(TokenCommand.requireNotSecret(name)).matches()) {
-                throw new CtlException(ExitCode.USAGE, "'" + name + "' is not a valid name", "raftkvctl token list");
+                throw CtlException.usage("'" + name + "' is not a valid name", "raftkvctl token list");
             }
         }
         if (!Collections.disjoint(rotated, revoked)) {
-            throw new CtlException(ExitCode.USAGE, "a token cannot be both rotated and revoked");
+            throw CtlException.usage("a token cannot be both rotated and revoked");
         }
         if (overlap().compareTo(OVERLAP_MAX) > 0) {
-            throw new CtlException(ExitCode.USAGE, "--overlap must not exceed " + HumanDuration.format(OVERLAP_MAX));
+            throw CtlException.usage("--overlap must not exceed " + HumanDuration.format(OVERLAP_MAX));
         }
     }
 
@@ -97,8 +96,7 @@ final class OffboardingOptions {
             if (state.names().add(name)
                     && !state.allTokens()
                     && origins.names().stream().noneMatch(known -> OffboardingState.matches(name, known))) {
-                throw new CtlException(
-                        ExitCode.NOT_FOUND,
+                throw CtlException.notFound(
                         "no token belongs to '" + name + "' or was issued under that name",
                         "check the name: raftkvctl token list; if the person used only shared credentials, add"
                                 + " --all-tokens");
@@ -112,7 +110,7 @@ final class OffboardingOptions {
     private static void decide(OffboardingState state, TokenOrigins origins, String name, TokenAction action) {
         origins.find(name).ifPresent(token -> state.decide(token, action));
         if (!state.decisions().containsKey(name)) {
-            throw new CtlException(ExitCode.NOT_FOUND, "there is no token '" + name + "'", "raftkvctl token list");
+            throw CtlException.notFound("there is no token '" + name + "'", "raftkvctl token list");
         }
     }
 

@@ -4,7 +4,6 @@ import static io.raftkv.ctl.base.host.ServiceEnvFile.SECOND_SECRET;
 import static io.raftkv.ctl.base.host.ServiceEnvFile.SECRET;
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.host.ServiceEnvFile;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationOutcome;
@@ -174,8 +173,7 @@ public final class SecretRotationOperation extends RollingOperation<SecretRotati
 
         private String generateSecret() {
             if (parameters.turn() != SecretRotationPhase.ACCEPT) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         "the new secret is no longer on any host: raftkv.env was modified outside this operation",
                         "roll back this operation, then repeat the command that started it");
             }

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.access;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -93,7 +92,7 @@ public final class SecurityStageOperation extends RollingOperation<SecurityStage
                         .flatMap(queried -> outdated(cluster, queried))
                         .findFirst(),
                 words -> {},
-                words -> new CtlException(ExitCode.TIMEOUT, words, "raftkvctl doctor; then run this command again"));
+                words -> CtlException.timeout(words, "raftkvctl doctor; then run this command again"));
     }
 
     private static Stream<UnmetCondition> outdated(ClusterSecurity cluster, MemberSecurity queried) {
@@ -186,8 +185,7 @@ public final class SecurityStageOperation extends RollingOperation<SecurityStage
             NodeEntry entry = invocation.node(node);
             if (!SecurityMode.of(invocation.client().at(entry.http()).config())
                     .equals(parameters.moves().get(node).to())) {
-                throw new CtlException(
-                        ExitCode.FAILURE,
+                throw CtlException.failure(
                         node + " is not using the new settings in its configuration file: an environment"
                                 + " variable or option of its service overrides them",
                         "raftkvctl config diff");

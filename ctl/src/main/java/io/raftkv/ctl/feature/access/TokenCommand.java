@@ -65,10 +65,8 @@ public final class TokenCommand extends GroupCommand {
     /** Rejects a secret that was passed as a token name, because names are sent to the cluster and recorded. */
     static String requireNotSecret(String name) {
         if (TokenSecretFormat.hasValidChecksum(name) || name.matches("eyJ[^.]*\\.[^.]+\\..*")) {
-            throw new CtlException(
-                    ExitCode.USAGE,
-                    "this is a token's secret; specify the token's name instead",
-                    "raftkvctl token list");
+            throw CtlException.usage(
+                    "this is a token's secret; specify the token's name instead", "raftkvctl token list");
         }
         return name;
     }
@@ -199,8 +197,7 @@ public final class TokenCommand extends GroupCommand {
             requireNotSecret(name);
             List<Grant> grants = grants();
             if (reinstate && ifNotExists) { // a script would reinstate the certificate after every revocation
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         "--reinstate cannot be used with --if-not-exists",
                         "run the command once without --if-not-exists");
             }
@@ -216,7 +213,7 @@ public final class TokenCommand extends GroupCommand {
             }
             Long expiryMillis = secret.lifetime.expiryMillis();
             if (secret.file() != null && Files.exists(secret.file())) {
-                throw new CtlException(ExitCode.REFUSED, secret.file() + " already exists", "specify another file");
+                throw CtlException.refused(secret.file() + " already exists", "specify another file");
             }
             String permissions = GrantFormat.describe(grants) + ", " + TokenExpiryOption.describeValidity(expiryMillis);
             String summary = "token " + name + ": " + permissions;
@@ -240,23 +237,22 @@ public final class TokenCommand extends GroupCommand {
         private Change keep(Invocation invocation, StoredToken token, List<Grant> grants) throws IOException {
             String exists = "the token " + name + " already exists";
             if (!Set.copyOf(token.grants()).equals(Set.copyOf(grants)) || token.usesCertificate() != certificate) {
-                throw new CtlException(ExitCode.REFUSED, exists + " with other settings", "raftkvctl token list");
+                throw CtlException.refused(exists + " with other settings", "raftkvctl token list");
             }
             Path file = secret.file();
             String rotate =
                     command("raftkvctl token rotate %s", name) + (file == null ? "" : command(" --out %s", file));
             if (token.hasExpired(System.currentTimeMillis())) {
-                throw new CtlException(ExitCode.REFUSED, exists + ", but has expired", rotate);
+                throw CtlException.refused(exists + ", but has expired", rotate);
             }
             if (isGiven("--expires") && !secret.lifetime.matches(token)) {
-                throw new CtlException(ExitCode.REFUSED, exists + " with another TTL", rotate + " --expires TIME");
+                throw CtlException.refused(exists + " with another TTL", rotate + " --expires TIME");
             }
             String hash = token.secrets().get(0).sha256();
             if (file != null
                     && !(Files.isRegularFile(file)
                             && hash.equals(TokenSecretFormat.hash(GlobalOptions.readToken(file))))) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         exists + ", but its secret is not in " + file,
                         "copy the secret that its clients use into that file\n"
                                 + "if the secret is lost, replace it, and update the clients within seven days: "
@@ -270,8 +266,7 @@ public final class TokenCommand extends GroupCommand {
         /** The token has no expiry, because only a rotation could extend it. */
         private Change createForCertificate(Invocation invocation, List<Grant> grants) throws IOException {
             if (secret.destination != null || (isGiven("--expires") && secret.lifetime.expiryMillis() != null)) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         "with --certificate, there is no secret, and the certificate's own expiry applies",
                         "omit --out and --expires");
             }
@@ -301,10 +296,8 @@ public final class TokenCommand extends GroupCommand {
             writable.forEach(prefix -> grants.add(prefixGrant(Role.WRITE, prefix)));
             readable.forEach(prefix -> grants.add(prefixGrant(Role.READ, prefix)));
             if (grants.isEmpty()) {
-                throw new CtlException(
-                        ExitCode.USAGE,
-                        "specify the token's permissions",
-                        "--role ROLE, --read PREFIX or --write PREFIX");
+                throw CtlException.usage(
+                        "specify the token's permissions", "--role ROLE, --read PREFIX or --write PREFIX");
             }
             return grants;
         }
@@ -314,10 +307,8 @@ public final class TokenCommand extends GroupCommand {
                     .filter(role -> role != Role.PUBLIC
                             && role.label().equals(text.strip().toLowerCase(Locale.ROOT)))
                     .findFirst()
-                    .orElseThrow(() -> new CtlException(
-                            ExitCode.USAGE,
-                            "there is no role '" + text + "'",
-                            "monitor, read, write, backup or admin"));
+                    .orElseThrow(() -> CtlException.usage(
+                            "there is no role '" + text + "'", "monitor, read, write, backup or admin"));
         }
 
         /**
@@ -327,14 +318,11 @@ public final class TokenCommand extends GroupCommand {
         private static Grant prefixGrant(Role role, String prefix) {
             String option = "--" + role.label();
             if (prefix.isBlank() || prefix.equals("*")) {
-                throw new CtlException(
-                        ExitCode.USAGE,
-                        option + " needs a key prefix",
-                        command("for all keys: --role %s", role.label()));
+                throw CtlException.usage(
+                        option + " needs a key prefix", command("for all keys: --role %s", role.label()));
             }
             if (prefix.endsWith("*") || !prefix.strip().equals(prefix)) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         option + " matches the prefix literally, including asterisks and spaces",
                         command("%s %s", option, prefix.strip().replaceFirst("\\*+$", "")));
             }
@@ -377,10 +365,10 @@ public final class TokenCommand extends GroupCommand {
             Duration overlap = OptionValueParser.duration("--overlap", overlapText);
             StoredToken token = new TokenOrigins(invocation.client().tokens(true))
                     .find(name)
-                    .orElseThrow(() -> new CtlException(
-                            ExitCode.NOT_FOUND, "there is no token '" + name + "'", "raftkvctl token list"));
+                    .orElseThrow(
+                            () -> CtlException.notFound("there is no token '" + name + "'", "raftkvctl token list"));
             if (token.usesCertificate()) {
-                throw new CtlException(ExitCode.REFUSED, TokenApi.certificateRotationRefusal(name));
+                throw CtlException.refused(TokenApi.certificateRotationRefusal(name));
             }
             Long expiryMillis = isGiven("--expires") ? requestedMillis : TokenExpiryOption.renewedExpiryMillis(token);
             String before = "the previous secret expires "

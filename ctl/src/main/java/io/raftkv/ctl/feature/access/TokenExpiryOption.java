@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.access;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.StoredToken;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
@@ -46,10 +45,8 @@ final class TokenExpiryOption {
         } catch (IllegalArgumentException ignored) {
             // Reported below, because the parser's message does not mention years or "never".
         }
-        throw new CtlException(
-                ExitCode.USAGE,
-                "--expires: '" + text + "' is not a valid duration",
-                "use a value such as 12h, 90d, 2y or never");
+        throw CtlException.usage(
+                "--expires: '" + text + "' is not a valid duration", "use a value such as 12h, 90d, 2y or never");
     }
 
     /** Returns whether the token's current secret was issued with this TTL. */

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.access;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.RotateTokenRequest;
 import io.raftkv.api.access.StoredToken;
 import io.raftkv.api.access.TokenChangeResponse;
@@ -182,23 +181,20 @@ record TokenOffboarding(
         LoginService login = invocation.login();
         String name = login.personalTokenName();
         if (state.belongsToPerson(name)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "you are " + name + ", and cannot offboard yourself",
                     "run this command from another administrator's account");
         }
         if (invocation.globalOptions().tokenFile(invocation.environment()).isPresent()
                 || !invocation.environment().getOrDefault("RAFTKVCTL_TOKEN", "").isBlank()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the token that you specified would become invalid during the offboarding",
                     "omit --token-file, and unset RAFTKVCTL_TOKEN_FILE and RAFTKVCTL_TOKEN\nthen: raftkvctl login"
                             + command(" --host %s", node));
         }
         return new OffboardingTask("log in again as " + name + ", because your own token is affected", () -> {
             if (!login.viaHost(invocation.node(node)).kind().equals("token")) {
-                throw new CtlException(
-                        ExitCode.REFUSED, "the cluster could not store your new token", "raftkvctl status");
+                throw CtlException.refused("the cluster could not store your new token", "raftkvctl status");
             }
             invocation.reloadContext();
             state.issued().add(ownHash().orElseThrow());
@@ -223,10 +219,8 @@ record TokenOffboarding(
     private void apply(Function<AgentClient, TokenChangeResponse> change) {
         List<String> behind = TokenCommand.apply(invocation, change).behind();
         if (!behind.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.FAILURE,
-                    "the token change is not confirmed by " + String.join(", ", behind),
-                    "raftkvctl status");
+            throw CtlException.failure(
+                    "the token change is not confirmed by " + String.join(", ", behind), "raftkvctl status");
         }
     }
 }

@@ -97,7 +97,7 @@ public final class AuditCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             if (limit < 1 || limit > LIMIT_MAX) {
-                throw new CtlException(ExitCode.USAGE, "--limit must be between 1 and " + LIMIT_MAX);
+                throw CtlException.usage("--limit must be between 1 and " + LIMIT_MAX);
             }
             TimeRange timeRange = timeRange();
             List<AuditRow> local = where != null && where.cluster || nodes != null

@@ -99,8 +99,7 @@ public final class BenchCommand extends GroupCommand {
         protected Change prepare(Invocation invocation) throws IOException {
             BenchSettings settings = new BenchSettings(measurementDuration().toMillis() / 1e3, valueBytes(), clients);
             if (clients.stream().anyMatch(number -> number < 1 || number > CLIENTS_MAX)) {
-                throw new CtlException(
-                        ExitCode.USAGE, "--clients: expected numbers from 1 to " + CLIENTS_MAX + ", such as 1,64");
+                throw CtlException.usage("--clients: expected numbers from 1 to " + CLIENTS_MAX + ", such as 1,64");
             }
             return measure(invocation, settings, result -> {
                 invocation.print(result.report());
@@ -111,8 +110,7 @@ public final class BenchCommand extends GroupCommand {
         private Duration measurementDuration() {
             Duration given = OptionValueParser.parse("--duration", () -> HumanDuration.parse(duration));
             if (given.compareTo(DURATION_MIN) < 0) {
-                throw new CtlException(
-                        ExitCode.USAGE, "--duration must be at least " + HumanDuration.format(DURATION_MIN));
+                throw CtlException.usage("--duration must be at least " + HumanDuration.format(DURATION_MIN));
             }
             return given;
         }
@@ -120,8 +118,7 @@ public final class BenchCommand extends GroupCommand {
         private int valueBytes() {
             long given = OptionValueParser.parse("--value-size", () -> HumanSize.parse(valueSize));
             if (given > VALUE_BYTES_MAX) {
-                throw new CtlException(
-                        ExitCode.USAGE, "--value-size must be at most " + HumanSize.format(VALUE_BYTES_MAX));
+                throw CtlException.usage("--value-size must be at most " + HumanSize.format(VALUE_BYTES_MAX));
             }
             return (int) given;
         }
@@ -171,8 +168,7 @@ public final class BenchCommand extends GroupCommand {
         private ExitCode compare(Invocation invocation, BenchResult earlier, BenchResult later) {
             List<Difference> differences = differences(earlier, later);
             if (differences.isEmpty()) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         "the results cannot be compared, because they use different client counts",
                         command("raftkvctl bench compare %s", before));
             }

@@ -54,7 +54,7 @@ record BenchResult(
         try {
             JsonNode document = Json.mapper().readTree(TextFileReader.read(file));
             if (!KIND.equals(document.path("kind").asText())) {
-                throw new CtlException(ExitCode.USAGE, file + " is not a benchmark result", remedy);
+                throw CtlException.usage(file + " is not a benchmark result", remedy);
             }
             return Json.mapper().treeToValue(document, BenchResult.class);
         } catch (JsonProcessingException e) {

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.config;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.config.EffectiveSetting;
@@ -115,8 +114,7 @@ final class ConfigApplyCommand extends SetupCommand {
     private static void requireUp(ClusterStatus status, List<String> ids) {
         for (NodeStatus node : status.nodes()) {
             if (ids.contains(node.id()) && !node.isUp()) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         node.id() + " is down, so its configuration file cannot be located",
                         "raftkvctl doctor shows how to bring the node back or replace it");
             }
@@ -131,14 +129,13 @@ final class ConfigApplyCommand extends SetupCommand {
         for (String pair : set) {
             int equals = pair.indexOf('=');
             if (equals < 1) {
-                throw new CtlException(ExitCode.USAGE, "--set " + pair + ": KEY=VALUE is expected");
+                throw CtlException.usage("--set " + pair + ": KEY=VALUE is expected");
             }
             edits.add(new ConfigEdit(pair.substring(0, equals).strip(), pair.substring(equals + 1)));
         }
         unset.forEach(key -> edits.add(new ConfigEdit(key.strip(), null)));
         if (edits.isEmpty() && file == null) {
-            throw new CtlException(
-                    ExitCode.USAGE, "no changes were specified", "--set KEY=VALUE, --unset KEY, or a FILE");
+            throw CtlException.usage("no changes were specified", "--set KEY=VALUE, --unset KEY, or a FILE");
         }
         edits.forEach(edit -> validateEdit(edit, ids));
         boolean enablesAuth = edits.stream()
@@ -147,8 +144,7 @@ final class ConfigApplyCommand extends SetupCommand {
                         && List.of("true", "yes", "on")
                                 .contains(edit.value().strip().toLowerCase(Locale.ROOT)));
         if (enablesAuth && !invocation.hasToken()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "with auth.enabled, every request needs a token, and this context has none: you"
                             + " and your clients would be locked out",
                     "use raftkvctl access enable instead; add --plain for authentication without TLS");
@@ -158,24 +154,20 @@ final class ConfigApplyCommand extends SetupCommand {
 
     private static void validateEdit(ConfigEdit edit, List<String> ids) {
         if (MIGRATION_SETTINGS.contains(edit.key())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     edit.key() + " cannot be changed on its own: nodes or clients could no longer communicate",
                     "raftkvctl access enable, or raftkvctl access disable");
         }
         if (ConfigFile.isSecret(edit.key())) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     edit.key() + " is a secret and must not be passed on the command line",
                     "it is set in /etc/raftkv/raftkv.env on each host, and changed with: raftkvctl access rotate");
         }
         boolean perNode = ConfigFile.read("", new byte[0]).settings().stream()
                 .anyMatch(setting -> setting.key().equals(edit.key()) && setting.perNode());
         if (perNode && ids.size() > 1) {
-            throw new CtlException(
-                    ExitCode.USAGE,
-                    edit.key() + " is node-specific: " + ids.size() + " nodes cannot share one value",
-                    "--node ID");
+            throw CtlException.usage(
+                    edit.key() + " is node-specific: " + ids.size() + " nodes cannot share one value", "--node ID");
         }
     }
 
@@ -202,8 +194,7 @@ final class ConfigApplyCommand extends SetupCommand {
                     .flatMap(config -> config.settings().stream())
                     .anyMatch(each -> each.key().equals(setting.key()) && !Objects.equals(each.value(), wanted));
             if (differs && ConfigFile.isSecret(setting.key())) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         setting.key() + " in " + file
                                 + " differs from the nodes' secret, which this command cannot change",
                         "remove it from the file; to change the secret: raftkvctl access rotate");

@@ -42,8 +42,7 @@ public final class ConfigCommand extends GroupCommand {
     static ConfigFile readValid(Path file) throws IOException {
         ConfigFile read = ConfigFile.read(file.toString(), TextFileReader.bytes(file));
         if (!read.problems().isEmpty()) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "an agent would not start with this file: "
                             + read.problems().get(0),
                     command("raftkvctl config validate %s", file));

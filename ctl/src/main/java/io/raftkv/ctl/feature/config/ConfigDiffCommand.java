@@ -100,7 +100,7 @@ public final class ConfigDiffCommand extends CtlCommand {
             throw new CtlException(ExitCode.NOT_FOUND, "there is no file " + file);
         } catch (IOException e) {
             // Exit code 1 is reserved for differences.
-            throw new CtlException(ExitCode.USAGE, file + " cannot be read: " + ErrorMessages.reason(e));
+            throw CtlException.usage(file + " cannot be read: " + ErrorMessages.reason(e));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.consul;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.ConsulSettings;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -36,8 +35,7 @@ final class ConsulEnableCommand extends SetupCommand {
     @Override
     protected Change prepare(Invocation invocation) throws IOException {
         if (datacenter != null && !ConsulSettings.isValidDatacenter(datacenter)) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "--datacenter must have 1 to 64 lowercase letters, digits, - or _, not '" + datacenter + "'");
         }
         Optional<String> current =

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.consul;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.kv.SessionResponse;
 import io.raftkv.ctl.base.client.SessionAdminClient;
 import io.raftkv.ctl.base.cluster.Parallel;
@@ -108,15 +107,12 @@ final class ConsulSessionsCommand extends ChangeCommand {
         if (end.matches(CONSUL_ID)) {
             return sessions.nativeId(end);
         }
-        throw new CtlException(
-                ExitCode.USAGE,
-                "--end requires a session's UUID or native ID, not '" + end + "'",
-                "raftkvctl consul sessions");
+        throw CtlException.usage(
+                "--end requires a session's UUID or native ID, not '" + end + "'", "raftkvctl consul sessions");
     }
 
     private CtlException notFound() {
-        return new CtlException(
-                ExitCode.NOT_FOUND,
+        return CtlException.notFound(
                 "session " + end + " has already ended, or belongs to another token or cluster",
                 "raftkvctl consul sessions");
     }

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.context;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.base.output.CtlException;
@@ -24,7 +23,7 @@ final class ContextArgument {
     Optional<String> name(Invocation invocation) {
         Optional<String> option = invocation.globalOptions().contextName();
         if (name != null && !option.orElse(name).equals(name)) {
-            throw new CtlException(ExitCode.USAGE, "two contexts were specified: " + name + " and " + option.get());
+            throw CtlException.usage("two contexts were specified: " + name + " and " + option.get());
         }
         return Optional.ofNullable(name).or(() -> option);
     }
@@ -33,8 +32,7 @@ final class ContextArgument {
     Context stored(Invocation invocation) {
         ContextStore store = invocation.contextStore();
         if (store.contexts().isEmpty()) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "there is no context yet",
                     command(
                             "raftkvctl context sync %s --host HOST",

@@ -119,10 +119,8 @@ public final class ContextCommand extends GroupCommand {
             Context existing = file.context(name).orElse(null);
             boolean kept = ifNotExists && existing != null && includes(existing, context(invocation.globalOptions()));
             if (existing != null && !kept && !replace) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
-                        "there is already a context '" + name + "' in " + file.path(),
-                        "add --replace to replace it");
+                throw CtlException.refused(
+                        "there is already a context '" + name + "' in " + file.path(), "add --replace to replace it");
             }
             Context context = context(invocation.globalOptions());
             boolean done = kept || context.equals(existing);
@@ -155,11 +153,11 @@ public final class ContextCommand extends GroupCommand {
                 inventory.forEach(node -> urls.add(node.http()));
             }
             if (urls.isEmpty()) {
-                throw new CtlException(ExitCode.USAGE, "a context needs --endpoints or --node");
+                throw CtlException.usage("a context needs --endpoints or --node");
             }
             urls.forEach(Endpoint::parse);
             if (prometheus == null && loginFile != null) {
-                throw new CtlException(ExitCode.USAGE, "--login-file needs --prometheus");
+                throw CtlException.usage("--login-file needs --prometheus");
             }
             Optional<Path> login = Optional.ofNullable(loginFile).map(Path::toAbsolutePath);
             return OptionValueParser.parse(() -> new Context(

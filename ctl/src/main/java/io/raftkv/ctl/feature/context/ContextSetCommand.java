@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.context;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.InventoryEditor;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
@@ -87,10 +86,8 @@ final class ContextSetCommand extends LocalSetupCommand {
     protected Change prepare(Invocation invocation) throws IOException {
         for (String setting : unset) {
             if (!SETTINGS.contains(setting)) {
-                throw new CtlException(
-                        ExitCode.USAGE,
-                        "--unset: there is no setting '" + setting + "'",
-                        "use one of " + String.join(", ", SETTINGS));
+                throw CtlException.usage(
+                        "--unset: there is no setting '" + setting + "'", "use one of " + String.join(", ", SETTINGS));
             }
         }
         Context before = argument.stored(invocation);

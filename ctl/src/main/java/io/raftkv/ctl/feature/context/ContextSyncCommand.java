@@ -78,8 +78,7 @@ final class ContextSyncCommand extends SetupCommand {
                 .filter(node -> node.cluster() != null && !node.cluster().startsWith(status.clusterId() + "/"))
                 .findFirst()
                 .ifPresent(node -> {
-                    throw new CtlException(
-                            ExitCode.REFUSED,
+                    throw CtlException.refused(
                             node.id() + " and " + status.leader() + " belong to different clusters",
                             "remove the other cluster's node: "
                                     + command("raftkvctl context set %s --remove-node ID", status.name()));
@@ -88,13 +87,11 @@ final class ContextSyncCommand extends SetupCommand {
 
     private Change create(Invocation invocation) throws IOException {
         String name = argument.name(invocation)
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.USAGE,
+                .orElseThrow(() -> CtlException.usage(
                         "--host needs a name for the new context",
                         command("raftkvctl context sync NAME --host %s", host)));
         if (invocation.contextStore().writable().context(name).isPresent()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "there is already a context '" + name + "'",
                     "to update it: " + command("raftkvctl context sync %s", name)
                             + "; to log in again: raftkvctl login --host NODE");
@@ -104,8 +101,7 @@ final class ContextSyncCommand extends SetupCommand {
         NodeEntry node = initial.nodes().get(0);
         ClusterInventory cluster = seed.inventory(initial);
         if (cluster.status().member(node.id()).isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     node.id() + " is not a member",
                     "specify the host of " + cluster.status().leader());
         }

@@ -128,7 +128,8 @@ final class ContextSyncPlanner {
                         .orElse(NodeEntry.DATA_DIRECTORY)
                         .toString(),
                 null,
-                null, null);
+                null,
+                null);
     }
 
     private NodeEntry entry(NodeStatus member, HostRecord host, String http) {

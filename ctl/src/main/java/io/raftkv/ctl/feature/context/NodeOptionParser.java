@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.context;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
@@ -36,7 +35,7 @@ final class NodeOptionParser {
             fields.values().removeIf(String::isEmpty);
         });
         if (!fields.containsKey("id") || !fields.containsKey("http")) {
-            throw new CtlException(ExitCode.USAGE, "--node needs id and http", EXAMPLE);
+            throw CtlException.usage("--node needs id and http", EXAMPLE);
         }
         return OptionValueParser.parse(
                 "--node",
@@ -55,7 +54,7 @@ final class NodeOptionParser {
             int equals = part.indexOf('=');
             String key = equals < 0 ? "" : part.substring(0, equals).strip();
             if (!KEYS.contains(key)) {
-                throw new CtlException(ExitCode.USAGE, "--node: cannot parse '" + part + "'", EXAMPLE);
+                throw CtlException.usage("--node: cannot parse '" + part + "'", EXAMPLE);
             }
             fields.put(key, part.substring(equals + 1).strip());
         }

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.context;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.ctl.base.client.AgentClient;
@@ -48,8 +47,7 @@ final class SeedHost {
         this.settings = configuration
                 .bytesIfExists()
                 .flatMap(exists -> service.software().settings(configuration.path()))
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.REFUSED,
+                .orElseThrow(() -> CtlException.refused(
                         destination + ": no agent reports its settings from " + configuration.path(),
                         "specify a member's host, or add the nodes yourself: raftkvctl runbook show hosts"));
     }

@@ -56,8 +56,7 @@ public final class CompactCommand extends ChangeCommand {
     protected Change prepare(Invocation invocation) throws IOException {
         ClusterStatus status = invocation.clusterProbe().collect();
         if (!status.hasLeader()) {
-            throw new CtlException(
-                    ExitCode.REFUSED, "compaction needs a leader, and no leader is reachable", "raftkvctl doctor");
+            throw CtlException.refused("compaction needs a leader, and no leader is reachable", "raftkvctl doctor");
         }
         List<NodeStatus> nodes = only != null
                 ? List.of(status.require(only))
@@ -156,7 +155,7 @@ public final class CompactCommand extends ChangeCommand {
 
     private static CompactResponse compact(Invocation invocation, NodeStatus node) {
         if (!node.isUp()) {
-            throw new CtlException(ExitCode.REFUSED, node.id() + " " + node.describeOutage(), "raftkvctl doctor");
+            throw CtlException.refused(node.id() + " " + node.describeOutage(), "raftkvctl doctor");
         }
         node.requireResponsiveDisk();
         CompactResponse result;

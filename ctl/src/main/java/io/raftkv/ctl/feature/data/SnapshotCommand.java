@@ -228,8 +228,7 @@ public final class SnapshotCommand extends GroupCommand {
             }
             return new SnapshotStore(new LocalDisk(), directory)
                     .newest()
-                    .orElseThrow(() -> new CtlException(
-                            ExitCode.NOT_FOUND,
+                    .orElseThrow(() -> CtlException.notFound(
                             directory + " has no usable snapshot",
                             command("raftkvctl snapshot list --data-dir %s", directory)))
                     .directory();
@@ -276,10 +275,8 @@ public final class SnapshotCommand extends GroupCommand {
                             .toList();
             Map<String, Path> localDirectories = localDirectories(invocation);
             if (localDirectories.isEmpty() && remote.isEmpty()) {
-                throw new CtlException(
-                        ExitCode.NOT_FOUND,
-                        "the context has no local data directory and no SSH host",
-                        "--data-dir DIR");
+                throw CtlException.notFound(
+                        "the context has no local data directory and no SSH host", "--data-dir DIR");
             }
             for (Map.Entry<String, Path> local : localDirectories.entrySet()) {
                 for (SnapshotCandidate found : new SnapshotStore(new LocalDisk(), local.getValue()).candidates()) {

@@ -234,7 +234,7 @@ public final class DoctorCommand extends CtlCommand {
                         .multipliedBy(PROBE_PERCENT)
                         .dividedBy(100)));
         if (node != null && status.nodes().stream().map(NodeStatus::id).noneMatch(node::equals)) {
-            throw new CtlException(ExitCode.NOT_FOUND, "there is no node '" + node + "'", "raftkvctl node list");
+            throw CtlException.notFound("there is no node '" + node + "'", "raftkvctl node list");
         }
         // Without a leader, every request would be retried until its timeout.
         invocation.client().failFast(!status.hasLeader());

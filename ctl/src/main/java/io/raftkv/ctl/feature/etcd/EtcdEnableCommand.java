@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.etcd;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.kv.RevisionSettings;
 import io.raftkv.ctl.base.client.RevisionsClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -65,10 +64,10 @@ final class EtcdEnableCommand extends SetupCommand {
     @Override
     protected Change prepare(Invocation invocation) throws IOException {
         if (port != null && (port < 1 || port > PORT_MAX)) {
-            throw new CtlException(ExitCode.USAGE, "--port must be between 1 and " + PORT_MAX);
+            throw CtlException.usage("--port must be between 1 and " + PORT_MAX);
         }
         if (revisionAbove != null && revisionAbove < 0) {
-            throw new CtlException(ExitCode.USAGE, "--revision-above must not be negative");
+            throw CtlException.usage("--revision-above must not be negative");
         }
         Optional<String> authorities = clientCa == null ? Optional.empty() : Optional.of(readClientCa());
         ClusterStatus status = invocation.clusterProbe().collect();
@@ -115,8 +114,7 @@ final class EtcdEnableCommand extends SetupCommand {
         List<X509Certificate> certificates = PemFiles.certificates(clientCa);
         if (certificates.stream()
                 .anyMatch(each -> each.getBasicConstraints() < 0 && !PemFiles.isSignedByAny(each, List.of(each)))) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     clientCa + " contains a certificate that is not a CA",
                     "specify the CA that signed the client's certificate");
         }

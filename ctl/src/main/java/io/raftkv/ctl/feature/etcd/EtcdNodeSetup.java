@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.etcd;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.api.node.ReportedSetting;
 import io.raftkv.ctl.base.host.RemoteFile;
@@ -49,16 +48,14 @@ record EtcdNodeSetup(
     /** @throws CtlException if the node would reject or ignore the settings */
     void requireApplicable() {
         if (clientCa.isPresent() && !(has("tls.enabled", "true") && has("tls.plain", "refused"))) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "client certificates need TLS, but " + id() + " accepts plaintext",
                     "secure the cluster first: raftkvctl access enable");
         }
         List<String> edited = edits().stream().map(ConfigEdit::key).toList();
         for (ReportedSetting setting : config.settings()) {
             if (edited.contains(setting.key()) && OVERRIDING_SOURCES.contains(setting.source())) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         id() + ": " + setting.key() + " is set by " + setting.origin()
                                 + ", which overrides the configuration file",
                         command("remove that setting, then: raftkvctl node restart %s", id()));

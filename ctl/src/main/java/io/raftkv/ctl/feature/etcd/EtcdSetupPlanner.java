@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.etcd;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ContextDrift;
@@ -31,8 +30,7 @@ final class EtcdSetupPlanner {
         for (String id : RollingUpdatePlan.selectNodes(invocation.output(), status, List.of())) {
             NodeStatus node = status.require(id);
             if (!node.isUp()) {
-                throw new CtlException(
-                        ExitCode.REFUSED, id + " is down, so its etcd port cannot be configured", "raftkvctl doctor");
+                throw CtlException.refused(id + " is down, so its etcd port cannot be configured", "raftkvctl doctor");
             }
             status.requireCurrentHost(id);
             configs.put(id, invocation.agentOf(status, node).config());
@@ -75,8 +73,7 @@ final class EtcdSetupPlanner {
     }
 
     private CtlException needsSsh(String problem, String manualStep) {
-        return new CtlException(
-                ExitCode.REFUSED,
+        return CtlException.refused(
                 problem + " without SSH",
                 manualStep + ", restart the nodes one at a time, and repeat this command. To use SSH: "
                         + ContextDrift.remedy(invocation.context().name())
@@ -89,10 +86,8 @@ final class EtcdSetupPlanner {
                 .distinct()
                 .toList();
         if (installed.size() > 1 || installed.contains("")) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    "the members' client CA files differ or are missing",
-                    "raftkvctl etcd enable --client-ca FILE");
+            throw CtlException.refused(
+                    "the members' client CA files differ or are missing", "raftkvctl etcd enable --client-ca FILE");
         }
         return installed.stream().findFirst();
     }
@@ -105,8 +100,7 @@ final class EtcdSetupPlanner {
                 .filter(invocation.hosts()::isPlayground)
                 .isPresent();
         if (playground && port.isPresent() && configs.size() > 1) {
-            throw new CtlException(
-                    ExitCode.USAGE, "a playground's nodes cannot share one port", "omit --port to use free ports");
+            throw CtlException.usage("a playground's nodes cannot share one port", "omit --port to use free ports");
         }
         Optional<String> current = configs.get(id).value(EtcdSettings.ADDR);
         String base =

@@ -65,8 +65,7 @@ final class KitCreateCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         NodeArgument.all(invocation.context());
         if (!replace && Files.exists(file)) {
-            throw new CtlException(
-                    ExitCode.REFUSED, file + " already exists", "choose another file name, or add --replace");
+            throw CtlException.refused(file + " already exists", "choose another file name, or add --replace");
         }
         List<NamedRepository> included = repositories(invocation);
         if (included.isEmpty() && !acceptIncomplete) {
@@ -88,7 +87,7 @@ final class KitCreateCommand extends CtlCommand {
         List<NamedRepository> known = invocation.contextStore().repositories();
         if (repositories.isEmpty()) {
             if (isGiven("--key-file")) {
-                throw new CtlException(ExitCode.USAGE, "--key-file requires --repo");
+                throw CtlException.usage("--key-file requires --repo");
             }
             return known;
         }

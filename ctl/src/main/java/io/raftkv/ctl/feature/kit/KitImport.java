@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.kit;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.ContextDrift;
@@ -149,8 +148,7 @@ final class KitImport {
                 .map(id -> id.equals(kit.clusterId()))
                 .orElseGet(() -> !Collections.disjoint(addresses(existing), addresses(fromKit)));
         if (!same) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "context " + name + " belongs to a different cluster than the kit; nothing was changed",
                     command("choose another name with --name, or first run raftkvctl context remove %s", name));
         }
@@ -172,8 +170,7 @@ final class KitImport {
         Optional<X509Certificate> replaced = new LocalCaRotator(caDirectory)
                 .known().stream().findFirst().filter(local -> !local.equals(imported.get()));
         if (replaced.isPresent() && !supersedes(imported.get(), replaced.get())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the kit's CA is older than the CA in " + caDirectory + "; nothing was changed",
                     "use a newer kit, or import this kit under another name with --name");
         }

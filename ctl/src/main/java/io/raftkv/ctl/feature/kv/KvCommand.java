@@ -179,8 +179,7 @@ public final class KvCommand extends GroupCommand {
 
         private ExitCode getSeveral(Invocation invocation) {
             if (file != null || invocation.output().format() == OutputFormat.TABLE) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         "the values of several keys cannot be written as raw bytes",
                         "use -o json, -o yaml or -o wide, without --to");
             }
@@ -275,7 +274,7 @@ public final class KvCommand extends GroupCommand {
         private byte[] content(Invocation invocation) throws IOException {
             if (file != null) {
                 if (value != null) {
-                    throw new CtlException(ExitCode.USAGE, "specify a value or --file, not both");
+                    throw CtlException.usage("specify a value or --file, not both");
                 }
                 return UserPath.isStandardInput(file)
                         ? TextFileReader.bytes(
@@ -286,16 +285,13 @@ public final class KvCommand extends GroupCommand {
                 return value.getBytes(StandardCharsets.UTF_8);
             }
             if (value == null && invocation.output().console().inTerminal()) {
-                throw new CtlException(
-                        ExitCode.USAGE,
-                        "no value was given",
-                        "raftkvctl kv put KEY VALUE, --file FILE, or - for stdin");
+                throw CtlException.usage(
+                        "no value was given", "raftkvctl kv put KEY VALUE, --file FILE, or - for stdin");
             }
             byte[] content =
                     TextFileReader.bytes("stdin", invocation.output().console().in(), KeyWrite.VALUE_BYTES_MAX);
             if (content.length == 0) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         "standard input is empty, so there is no value to write",
                         "to write an empty value: raftkvctl kv put KEY ''; to write a value that begins"
                                 + " with -: raftkvctl kv put KEY -- VALUE");
@@ -377,7 +373,7 @@ public final class KvCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             if (limit < 0) {
-                throw new CtlException(ExitCode.USAGE, "--limit must not be negative: " + limit);
+                throw CtlException.usage("--limit must not be negative: " + limit);
             }
             boolean withValues = values || invocation.output().format() == OutputFormat.WIDE;
             int page = KeyPager.firstPageSize(withValues || search.needsValues());

@@ -1,7 +1,6 @@
 package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.WriteCondition;
@@ -65,7 +64,7 @@ final class KvDeleteCommand extends ChangeCommand {
                     KeyPrefixResolver.choose(invocation, key, prefixOption).orElseThrow());
         }
         if (key == null) {
-            throw new CtlException(ExitCode.USAGE, "no key was given", "specify a KEY or --prefix PREFIX");
+            throw CtlException.usage("no key was given", "specify a KEY or --prefix PREFIX");
         }
         Plan plan =
                 new Plan("Delete " + key + " in " + invocation.context().name(), List.of("delete the key"), List.of());
@@ -99,18 +98,16 @@ final class KvDeleteCommand extends ChangeCommand {
 
     private Change deletePrefix(Invocation invocation, String prefix) {
         if (revision != null || base64) {
-            throw new CtlException(ExitCode.USAGE, "--if-revision and --key-base64 cannot be combined with --prefix");
+            throw CtlException.usage("--if-revision and --key-base64 cannot be combined with --prefix");
         }
         if (prefix.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.USAGE,
-                    "the prefix is empty, which would delete every key",
-                    "check for an unset shell variable");
+            throw CtlException.usage(
+                    "the prefix is empty, which would delete every key", "check for an unset shell variable");
         }
         PrefixDeleter deletion = new PrefixDeleter(invocation.client(), invocation.output(), prefix);
         long count = deletion.count();
         if (count == 0 && prefix.endsWith("*")) {
-            throw new CtlException(ExitCode.USAGE, "nothing was deleted, because * is not a wildcard", "remove the *");
+            throw CtlException.usage("nothing was deleted, because * is not a wildcard", "remove the *");
         }
         if (count == 0) {
             return Change.none(invocation, report(prefix, 0));

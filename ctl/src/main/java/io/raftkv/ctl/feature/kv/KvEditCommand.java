@@ -52,10 +52,10 @@ final class KvEditCommand extends ChangeCommand {
                 .filter(command -> !command.isBlank())
                 .findFirst()
                 .or(() -> Optional.of("vi").filter(any -> invocation.canPrompt()))
-                .orElseThrow(() -> new CtlException(ExitCode.USAGE, "EDITOR is not set, and vi needs a terminal"));
+                .orElseThrow(() -> CtlException.usage("EDITOR is not set, and vi needs a terminal"));
         StoredEntry original = invocation.client().read(key.bytes(), false);
         if (original.life() instanceof KeyTtl.OfSession || original.life() instanceof KeyTtl.Held) {
-            throw new CtlException(ExitCode.REFUSED, "a session holds " + key.text() + ", so it cannot be edited");
+            throw CtlException.refused("a session holds " + key.text() + ", so it cannot be edited");
         }
         EditedFile file = EditedFile.create(key.text(), original.value());
         hold(reportIfKept(invocation, file));
@@ -72,8 +72,7 @@ final class KvEditCommand extends ChangeCommand {
             return Change.readOnly(invocation, report(false, original.revision(), "unchanged"));
         }
         if (value.length == 0) {
-            throw new CtlException(
-                    ExitCode.REFUSED, "nothing was written: the file is empty", "raftkvctl kv put KEY ''");
+            throw CtlException.refused("nothing was written: the file is empty", "raftkvctl kv put KEY ''");
         }
         String title = "Edit " + key.text() + " in " + invocation.context().name();
         Plan plan = new Plan(title, List.of("write " + value.length + " bytes"), List.of());

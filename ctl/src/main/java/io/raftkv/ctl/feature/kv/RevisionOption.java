@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.kv;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -16,7 +15,7 @@ final class RevisionOption {
 
     Optional<Long> value() {
         if (revision != null && revision < 1) {
-            throw new CtlException(ExitCode.USAGE, "--revision must be at least 1");
+            throw CtlException.usage("--revision must be at least 1");
         }
         return Optional.ofNullable(revision);
     }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.lock;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ExecutableSearch;
 import java.io.File;
@@ -38,8 +37,7 @@ record DetachedShell(Path setsid, Path sh, String path) {
     }
 
     private static CtlException missingDependency(String dependency, String remedy) {
-        return new CtlException(
-                ExitCode.FAILURE, dependency + " is required to stop the command before the lock expires", remedy);
+        return CtlException.failure(dependency + " is required to stop the command before the lock expires", remedy);
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.lock;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.client.LockClient;
@@ -87,9 +86,7 @@ final class HedgedLockClient {
                 deadline.pause(ROUND_DELAY);
             }
         }
-        throw best == null
-                ? new CtlException(ExitCode.TIMEOUT, "no agent responded in time", "raftkvctl status")
-                : best;
+        throw best == null ? CtlException.timeout("no agent responded in time", "raftkvctl status") : best;
     }
 
     private <T> Attempt<T> attempt(int node, Function<LockClient, T> call) {

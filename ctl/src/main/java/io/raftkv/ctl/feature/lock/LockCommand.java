@@ -134,10 +134,8 @@ public final class LockCommand extends LeafCommand {
 
     private List<String> program() {
         return ExternalCommand.afterDelimiter(spec, words)
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.USAGE,
-                        "lock requires one name, followed by -- and a command",
-                        "raftkvctl lock NAME -- COMMAND"));
+                .orElseThrow(() -> CtlException.usage(
+                        "lock requires one name, followed by -- and a command", "raftkvctl lock NAME -- COMMAND"));
     }
 
     private LockTimeouts timing() {
@@ -171,7 +169,7 @@ public final class LockCommand extends LeafCommand {
 
     private static void require(boolean condition, String message) {
         if (!condition) {
-            throw new CtlException(ExitCode.USAGE, message);
+            throw CtlException.usage(message);
         }
     }
 

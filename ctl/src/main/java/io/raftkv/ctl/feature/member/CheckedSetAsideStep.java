@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.member;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.SetAsideStep;
 import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.ProgressListener;
@@ -49,8 +48,7 @@ record CheckedSetAsideStep(SetAsideStep step) implements Step {
                         .map(StartGuard::operation)
                         .filter(operation::equals)
                         .isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     step.node().id() + " has no start guard of operation " + operation + ", so "
                             + step.location().aside().orElseThrow() + " may be older data, and was not put back",
                     command("raftkvctl op abort --as-it-stands %s\nthen: raftkvctl doctor", operation));

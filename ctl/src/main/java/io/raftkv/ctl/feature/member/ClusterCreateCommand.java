@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.member;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -98,8 +97,7 @@ final class ClusterCreateCommand extends SetupCommand {
         if (existing.filter(each ->
                         !each.nodes().equals(nodes) && !each.nodes().equals(provisioner.inventory(hosts, !secured)))
                 .isPresent()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "context '" + name + "' already exists with different nodes",
                     command("choose another --name, or raftkvctl context remove %s", name));
         }
@@ -129,10 +127,8 @@ final class ClusterCreateCommand extends SetupCommand {
                 String host = Endpoint.parse(node.http()).host();
                 if (status.members().stream().noneMatch(member -> matches(member, host))) {
                     String wanted = (access == null ? "" : access + " ") + "member on " + host;
-                    throw new CtlException(
-                            ExitCode.REFUSED,
-                            name + " already exists, but has no working " + wanted,
-                            "raftkvctl status");
+                    throw CtlException.refused(
+                            name + " already exists, but has no working " + wanted, "raftkvctl status");
                 }
             }
             return true;

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.member;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.ManagedNode;
@@ -42,16 +41,14 @@ final class ClusterDestroyCommand extends ChangeCommand {
         List<NodeEntry> members = NodeArgument.members(invocation);
         ClusterStatus status = invocation.clusterProbe().collect();
         if (!status.drift().missing().isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "these members are not in the inventory and would keep running: "
                             + String.join(", ", status.drift().missing()),
                     ContextDrift.remedy(context.name()));
         }
         for (NodeEntry node : members) {
             if (invocation.hosts().isPlayground(node)) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         context.name() + " is a playground",
                         command("raftkvctl playground stop --name %s", context.name()));
             }

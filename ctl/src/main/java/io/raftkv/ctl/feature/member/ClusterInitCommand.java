@@ -92,8 +92,7 @@ final class ClusterInitCommand extends ChangeCommand {
 
     private static void requireExpectedCluster(Context context, InitStatus first) {
         context.clusterId().filter(id -> !id.equals(first.clusterId())).ifPresent(id -> {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "context " + context.name() + " belongs to cluster " + id + ", but " + first.nodeId()
                             + " has no data of that cluster; nothing was changed",
                     "restore a backup (" + RUNBOOK + "), or add a new context for a new cluster");
@@ -144,8 +143,7 @@ final class ClusterInitCommand extends ChangeCommand {
                                 }
                             },
                             progress::note,
-                            detail -> new CtlException(
-                                    ExitCode.TIMEOUT,
+                            detail -> CtlException.timeout(
                                     "timed out waiting for " + goal + ": " + detail,
                                     "raftkvctl status; also check the nodes' logs for warnings about raft.initial_members"));
         }
@@ -160,12 +158,11 @@ final class ClusterInitCommand extends ChangeCommand {
                 throw problem;
             }
         } else if (response.errorCode() == ErrorCode.UNKNOWN_PATH) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "a node is already a member of a cluster; nothing was changed",
                     "raftkvctl status; if other nodes have lost their data: " + RUNBOOK);
         } else if (response.errorCode() == ErrorCode.CONFLICT) {
-            throw new CtlException(ExitCode.REFUSED, response.getMessage());
+            throw CtlException.refused(response.getMessage());
         } else if (response.errorCode() == ErrorCode.UNAUTHENTICATED) {
             throw new CtlException(
                     response.exitCode(),

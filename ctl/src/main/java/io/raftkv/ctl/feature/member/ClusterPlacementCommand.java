@@ -130,7 +130,7 @@ final class ClusterPlacementCommand extends SetupCommand {
         for (String assignment : zones) {
             String[] parts = assignment.split("=", 2);
             if (parts.length < 2) {
-                throw new CtlException(ExitCode.USAGE, "--zone " + assignment + " names no node", "--zone ID=ZONE");
+                throw CtlException.usage("--zone " + assignment + " names no node", "--zone ID=ZONE");
             }
             NodeStatus member = MemberChangePlanner.member(status, parts[0]);
             String zone = ZoneName.requireValid(parts[1]);
@@ -152,8 +152,7 @@ final class ClusterPlacementCommand extends SetupCommand {
             if (status.member(id)
                     .filter(node -> node.isVoter() || node.isChanging())
                     .isPresent()) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         id + " is a voter or is being promoted, and only a nonvoter can be a spare",
                         "add a node: raftkvctl join NEW_ID HOST --install --spare");
             }
@@ -181,7 +180,7 @@ final class ClusterPlacementCommand extends SetupCommand {
         if (swapAfter != null) {
             Duration delay = OptionValueParser.duration("--swap-after", swapAfter);
             if (delay.compareTo(PlacementRecords.SWAP_AFTER_MIN) < 0) {
-                throw new CtlException(ExitCode.USAGE, "--swap-after must be at least 1s");
+                throw CtlException.usage("--swap-after must be at least 1s");
             }
             addStep(
                     delay.toMillis() == placement.swapAfterMs(),
@@ -190,8 +189,7 @@ final class ClusterPlacementCommand extends SetupCommand {
         }
         if (ZoneName.requireValid(leaderZone) != null) {
             if (!leaderZone.isEmpty() && !zonesAfter.containsValue(leaderZone)) {
-                throw new CtlException(
-                        ExitCode.NOT_FOUND, "no member is in zone " + leaderZone, "add --zone ID=" + leaderZone);
+                throw CtlException.notFound("no member is in zone " + leaderZone, "add --zone ID=" + leaderZone);
             }
             addStep(
                     leaderZone.equals(current) && !records.isLeaderChosen(status.term()),

@@ -1,7 +1,6 @@
 package io.raftkv.ctl.feature.member;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.ManagedNode;
@@ -148,8 +147,7 @@ public record HostClusterProvisioner(Invocation invocation) implements ClusterPr
                 return ids;
             }
         }
-        throw new CtlException(
-                ExitCode.USAGE, "a host is listed twice: " + String.join(" ", names), "list each host once");
+        throw CtlException.usage("a host is listed twice: " + String.join(" ", names), "list each host once");
     }
 
     /** Checks the hosts and copies the package to them. The first node is the bootstrap node. */
@@ -190,8 +188,7 @@ public record HostClusterProvisioner(Invocation invocation) implements ClusterPr
         if (MemberChangePlanner.hasData(node)
                 && !hasOnlyJoinMarker(node)
                 && !(purpose == StartGuard.Purpose.RECOVERY && hasUnusedRecoveryData(node))) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     entry.id() + ": " + entry.dataDirectory() + " already contains data",
                     "if the data is not needed, rename the directory on the host, then run this command again");
         }

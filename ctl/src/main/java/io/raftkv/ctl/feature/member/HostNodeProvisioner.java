@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.member;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.config.EffectiveSetting;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -93,8 +92,7 @@ final class HostNodeProvisioner implements NodeProvisioner {
                 RemoteFilePermissions.CONFIG_FILE,
                 invocation.hosts().service(entry).software());
         if (!problems.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     entry.id() + " would not start with "
                             + (installation.source() == null
                                     ? "this configuration"

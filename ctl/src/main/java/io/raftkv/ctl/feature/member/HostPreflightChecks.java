@@ -60,8 +60,7 @@ record HostPreflightChecks(Host host) {
     void requireIdle(HostService service) {
         try {
             if (!service.status().isDown()) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         host.node() + ": an agent is already running on the host",
                         "if that agent is a member of this cluster, use its node ID; if it is not"
                                 + " needed, stop it: systemctl disable --now raftkv");
@@ -84,8 +83,7 @@ record HostPreflightChecks(Host host) {
     }
 
     private CtlException connectivityError(String address, PortState portState) {
-        return new CtlException(
-                ExitCode.REFUSED,
+        return CtlException.refused(
                 "from " + host.node() + " to " + address + ": " + portState.description,
                 portState == PortState.OPEN
                         ? "stop the process that uses the port, or choose another port"
@@ -109,8 +107,7 @@ record HostPreflightChecks(Host host) {
     void requireClockInSync(Host member) {
         long difference = host.clock().millis() - member.clock().millis();
         if (Math.abs(difference) > MAX_CLOCK_SKEW.toMillis()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     host.node() + ": its clock is " + HumanDuration.formatMillis(Math.abs(difference))
                             + (difference > 0 ? " ahead of" : " behind") + " the clock on " + member.node(),
                     "enable NTP: timedatectl set-ntp true");
@@ -149,8 +146,7 @@ record HostPreflightChecks(Host host) {
             boolean exists =
                     host.run(host.privileged("test", "-s", each.getValue())).isSuccess();
             if (!exists) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         host.node() + ": there is no " + each.getValue() + ", which " + member.node() + " uses as "
                                 + each.getKey(),
                         "copy the node's certificate, its key and the CA certificate to the host first");
@@ -165,16 +161,14 @@ record HostPreflightChecks(Host host) {
                     CertificateChain.of(certificates(host, file)).certificates();
             CertificateNames names = CertificateNames.of(chain.get(0));
             if (section.equals("tls.") && !names.matches(name)) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         host.node() + ": the certificate in " + file + " is for " + names + ", not for " + name,
                         "install a certificate that has " + name + " as a subject alternative name");
             }
             String caFile = files.get(section + "ca");
             List<X509Certificate> trusted = caFile == null ? chain : certificates(member, caFile);
             if (caFile != null && chain.stream().noneMatch(each -> PemFiles.isSignedByAny(each, trusted))) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         host.node() + ": the certificate in " + file + " is not signed by any CA that " + member.node()
                                 + " trusts, in " + caFile,
                         "install a certificate signed by the cluster's CA");

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.member;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
 import io.raftkv.ctl.base.client.Endpoint;
@@ -160,12 +159,10 @@ public class JoinCommand extends SetupCommand {
     private void validateOptions() {
         ZoneName.requireValid(zone);
         if (!install && (machine.isGiven() || requireEmpty)) {
-            throw new CtlException(
-                    ExitCode.USAGE, "--package, --ssh and --require-empty require --install", "add --install");
+            throw CtlException.usage("--package, --ssh and --require-empty require --install", "add --install");
         }
         if (install && noWait) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "--no-wait cannot be used with --install, which waits until the node has caught up",
                     "omit --no-wait; if you press Ctrl-C, continue later with raftkvctl op resume");
         }
@@ -191,8 +188,7 @@ public class JoinCommand extends SetupCommand {
         }
         if (joiningNode.hasOldData()) {
             if (requireEmpty) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         id + " is not a member, but its host has data",
                         "to set the data aside and add the node, run raftkvctl join without --require-empty");
             }
@@ -245,8 +241,7 @@ public class JoinCommand extends SetupCommand {
                             timeout,
                             () -> unmetCondition(invocation),
                             progress::note,
-                            description -> new CtlException(
-                                    ExitCode.TIMEOUT,
+                            description -> CtlException.timeout(
                                     id + " joined, but did not catch up within " + HumanDuration.format(timeout),
                                     "the node continues to catch up; to wait for it: raftkvctl wait"
                                             + " --for=caught-up"));
@@ -261,8 +256,7 @@ public class JoinCommand extends SetupCommand {
         return cluster.requireStatus(
                 timeout,
                 this::isRunning,
-                () -> new CtlException(
-                        ExitCode.TIMEOUT,
+                () -> CtlException.timeout(
                         id + " was added but did not respond within " + HumanDuration.format(timeout),
                         command(
                                 "if the node's raft.join_addr names this cluster, start it and it joins automatically."

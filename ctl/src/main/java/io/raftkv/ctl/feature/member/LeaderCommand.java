@@ -105,10 +105,10 @@ public final class LeaderCommand extends GroupCommand {
         private void checkTarget(ClusterStatus status) {
             NodeStatus node = status.require(to);
             if (!node.isUp()) {
-                throw new CtlException(ExitCode.REFUSED, to + " " + node.describeOutage());
+                throw CtlException.refused(to + " " + node.describeOutage());
             }
             if (!node.isVoter()) {
-                throw new CtlException(ExitCode.REFUSED, to + " is not a voter", command("raftkvctl promote %s", to));
+                throw CtlException.refused(to + " is not a voter", command("raftkvctl promote %s", to));
             }
         }
 

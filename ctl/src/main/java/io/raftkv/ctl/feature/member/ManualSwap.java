@@ -38,8 +38,7 @@ record ManualSwap(Invocation invocation, String spare, String voter) {
     private Plan plan(ClusterStatus status) {
         NodeStatus leaving = MemberChangePlanner.member(status, voter);
         if (!leaving.isVoter() || !status.isSpare(spare)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     leaving.isVoter() ? spare + " is not a spare" : voter + " is not a voter",
                     leaving.isVoter() && !status.voterIds().contains(spare)
                             ? command("raftkvctl cluster placement --spare %s", spare)
@@ -71,8 +70,7 @@ record ManualSwap(Invocation invocation, String spare, String voter) {
                 cluster.timeouts().agreement(),
                 now -> now.hasLeader()
                         && now.placementOrDefault().unfinishedSwap().isEmpty(),
-                () -> new CtlException(
-                        ExitCode.TIMEOUT, "the swap is not finished; the leader continues it", "raftkvctl status"));
+                () -> CtlException.timeout("the swap is not finished; the leader continues it", "raftkvctl status"));
         if (!isDone(ended)) {
             throw new CtlException(ExitCode.UNHEALTHY, "the leader canceled the swap", "raftkvctl timeline");
         }

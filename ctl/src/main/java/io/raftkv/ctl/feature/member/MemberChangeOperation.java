@@ -215,8 +215,7 @@ public sealed class MemberChangeOperation extends OperationKind<MemberChangePara
                     ? operation.steps().stream().skip(i + 1L).anyMatch(StepState::mayHaveActed)
                             || (acted && UncheckedIo.get(removal::isRemoved))
                     : acted && steps.get(i) instanceof DeleteCredentialsStep) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         "cannot roll back after '" + steps.get(i).description() + "'; nothing was changed",
                         command(
                                 "raftkvctl op resume %s; to stop here and keep everything as it is:"

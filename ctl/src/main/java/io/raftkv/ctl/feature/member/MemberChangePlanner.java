@@ -68,10 +68,8 @@ record MemberChangePlanner(Invocation invocation, ClusterStatus status) {
     /** @throws CtlException if there is no such member; the error lists the existing members */
     static NodeStatus member(ClusterStatus status, String id) {
         return status.member(id)
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.NOT_FOUND,
-                        "there is no member '" + id + "'",
-                        "members are " + String.join(", ", status.memberIds())));
+                .orElseThrow(() -> CtlException.notFound(
+                        "there is no member '" + id + "'", "members are " + String.join(", ", status.memberIds())));
     }
 
     /**
@@ -85,8 +83,7 @@ record MemberChangePlanner(Invocation invocation, ClusterStatus status) {
         String id = node.id();
         Quorum remaining = new Quorum(status.voters() - 1);
         if (remaining.voters() == 0) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     id + " is the last voter and cannot be removed",
                     "add another voter first: raftkvctl runbook show join");
         }
@@ -97,8 +94,7 @@ record MemberChangePlanner(Invocation invocation, ClusterStatus status) {
                     .map(NodeStatus::id)
                     .filter(each -> !each.equals(id))
                     .toList();
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "without " + id + " the cluster would lose quorum: " + remaining.majority() + " of the "
                             + remaining.voters() + " remaining voters must be reachable from the leader, and only "
                             + reachable + (reachable == 1 ? " is" : " are"),
@@ -307,18 +303,17 @@ record MemberChangePlanner(Invocation invocation, ClusterStatus status) {
         String id = member.id();
         String message = id + " is already a member, at " + member.address();
         if (!address.equals(member.address())) {
-            throw new CtlException(ExitCode.REFUSED, message, "choose another ID");
+            throw CtlException.refused(message, "choose another ID");
         }
         if (member.isVoter() && !member.replicates()) {
-            throw new CtlException(ExitCode.REFUSED, message + ", but is not working", "raftkvctl doctor");
+            throw CtlException.refused(message + ", but is not working", "raftkvctl doctor");
         }
         // A mistyped ID must not shrink the cluster. A surplus voter can leave without reducing fault tolerance.
         boolean unfinished = member.isVoter()
                 ? !nonvoter && (replaced.isEmpty() || status.voters() % 2 == 0)
                 : nonvoter == staysNonvoter(member);
         if (!unfinished) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     message,
                     replaced.map(old -> command(
                                             "if it has already taken over from %s: raftkvctl remove %s; otherwise, ",
@@ -333,8 +328,7 @@ record MemberChangePlanner(Invocation invocation, ClusterStatus status) {
         ManagedNode node = invocation.cluster().node(complete);
         if (!node.hasMemberData()
                 && !node.files().view().exists(node.dataDirectory().resolve(HostNodeProvisioner.JOINING))) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     message + ", but has no data in " + node.dataDirectory(),
                     member.isUp()
                             ? ContextDrift.remedy(status.name())
@@ -408,8 +402,7 @@ record MemberChangePlanner(Invocation invocation, ClusterStatus status) {
                         .thenComparing(node -> node.id().equals(status.leader())))
                 .toList();
         if (candidates.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the inventory of context " + context.name()
                             + " has no running member to copy the configuration from",
                     ContextDrift.remedy(context.name()));
@@ -417,15 +410,13 @@ record MemberChangePlanner(Invocation invocation, ClusterStatus status) {
         NodeStatus node = candidates.get(0);
         NodeEntry entry = context.node(node.id()).orElseThrow();
         if (invocation.hosts().isPlayground(entry)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     context.name() + " is a playground: all of its nodes are on this machine",
                     "raftkvctl playground start --nodes 5 --name larger");
         }
         String file = Optional.ofNullable(
                         invocation.client().at(node.http()).config().file())
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.REFUSED,
+                .orElseThrow(() -> CtlException.refused(
                         node.id() + " was started without a configuration file, so its configuration cannot be"
                                 + " copied to a new node",
                         "install and configure the new host manually, then: raftkvctl join ID HOST"));
@@ -535,8 +526,7 @@ record MemberChangePlanner(Invocation invocation, ClusterStatus status) {
         }
         String version = report.program().version();
         if (status.members().stream().noneMatch(member -> version.equals(member.version()))) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the package contains raftkv-agent " + version + ", but "
                             + template.entry().id() + " runs " + cluster,
                     "omit --package to copy the agent from " + template.entry().id()
@@ -632,8 +622,7 @@ record MemberChangePlanner(Invocation invocation, ClusterStatus status) {
         String id = node.id();
         Quorum quorum = new Quorum(status.voters());
         if (node.isAnsweringVoter() && !quorum.isReachedBy(status.others(id, NodeStatus::isAnsweringVoter))) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the cluster would lose quorum while " + id + " is stopped: it needs " + quorum.majority()
                             + " of its " + quorum.voters() + " voters",
                     command(

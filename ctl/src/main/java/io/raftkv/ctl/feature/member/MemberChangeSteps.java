@@ -542,8 +542,7 @@ record MemberChangeSteps(
                     timeouts.progress(),
                     () -> unmetCondition(listener, catchUpRate, watch),
                     description -> {},
-                    description -> new CtlException(
-                            ExitCode.TIMEOUT,
+                    description -> CtlException.timeout(
                             node.id() + " has joined, but its replication lag has not decreased for "
                                     + HumanDuration.format(timeouts.progress())
                                     + cluster.status()
@@ -644,10 +643,8 @@ record MemberChangeSteps(
                             .filter(ids -> !ids.isEmpty())
                             .map(UnmetCondition::new),
                     ids -> listener.note("not yet applied on " + ids),
-                    ids -> new CtlException(
-                            ExitCode.TIMEOUT,
-                            "the member list is still out of date on " + ids,
-                            "raftkvctl status; then resume"));
+                    ids -> CtlException.timeout(
+                            "the member list is still out of date on " + ids, "raftkvctl status; then resume"));
         }
     }
 

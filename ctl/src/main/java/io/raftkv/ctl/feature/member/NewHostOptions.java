@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.member;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -70,7 +69,7 @@ final class NewHostOptions {
         int colon = host.lastIndexOf(':');
         boolean hasPort = colon >= 0 && host.indexOf(']') < colon;
         if (host.isBlank() || (hasPort && !host.substring(colon + 1).matches("\\d{1,5}"))) {
-            throw new CtlException(ExitCode.USAGE, "'" + host + "' is not a Raft address", "HOST or HOST:PORT");
+            throw CtlException.usage("'" + host + "' is not a Raft address", "HOST or HOST:PORT");
         }
         return hasPort ? host : host + ":" + RAFT_PORT;
     }

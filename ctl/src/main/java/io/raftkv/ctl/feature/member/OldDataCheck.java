@@ -47,8 +47,7 @@ record OldDataCheck(Invocation invocation, String id) {
                         .filter(known -> Endpoint.parse(known).host().equalsIgnoreCase(host))
                         .findFirst();
         if (target.isPresent() && hasOldData(target.get(), status, removal.isPresent())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     id + " is no longer a member, and cannot rejoin with its old data directory; nothing was changed",
                     remedy());
         }

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.member;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -71,14 +70,11 @@ record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangeP
                         ? command("raftkvctl replace %s NEW_ID HOST", id)
                         : "raftkvctl join NEW_ID HOST --install");
         if (members.reports(id, HealthProblem.DISK_STALLED)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    id + " cannot be rebuilt on its host, because its disk is stalled",
-                    "repair the disk" + newHost);
+            throw CtlException.refused(
+                    id + " cannot be rebuilt on its host, because its disk is stalled", "repair the disk" + newHost);
         }
         if (status.node(id).filter(NodeStatus::isBelowDiskReserve).isPresent()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     id + " cannot be rebuilt on its host, because its disk is full and a rebuild keeps the old data",
                     "free disk space" + newHost);
         }

@@ -104,14 +104,11 @@ public class RemoveCommand extends SetupCommand {
 
     private void validateOptions() {
         if (deleteData && !wipe) {
-            throw new CtlException(
-                    ExitCode.USAGE,
-                    "--delete-data requires --wipe",
-                    command("raftkvctl remove %s --wipe --delete-data", id));
+            throw CtlException.usage(
+                    "--delete-data requires --wipe", command("raftkvctl remove %s --wipe --delete-data", id));
         }
         if (wipe && acceptDataLoss != null) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "--wipe cannot be used with --accept-data-loss, because the data of " + id
                             + " may be the only copy",
                     command("remove the node first; once the cluster is healthy: raftkvctl remove %s --wipe", id));

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.member;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -119,22 +118,19 @@ public final class ReplaceCommand extends ChangeCommand {
     private void validateOptions() {
         ZoneName.requireValid(zone);
         if (newId != null && host == null) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "no host was specified for " + newId,
                     command(
                             "raftkvctl replace %s %s HOST, or raftkvctl replace %s to rebuild the node on the same host",
                             id, newId, id));
         }
         if (newId == null && (machine.isGiven() || http != null || wipe || zone != null)) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "--http, --package, --ssh, --wipe and --zone require a new host",
                     command("raftkvctl replace %s NEW_ID HOST", id));
         }
         if (id.equals(newId)) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "the new node needs a different ID, because both nodes are members during the replacement",
                     command("to rebuild %s on the same host: raftkvctl replace %s", id, id));
         }
@@ -167,8 +163,7 @@ public final class ReplaceCommand extends ChangeCommand {
     private MemberChangeParameters planReturn(Context context, MemberChangePlanner planner) throws IOException {
         ClusterStatus status = planner.status();
         RemovedHost removed = planner.removedHost(id)
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.NOT_FOUND,
+                .orElseThrow(() -> CtlException.notFound(
                         "there is no node '" + id + "' in the inventory of context " + context.name()
                                 + ", and no former host of that node was found",
                         command(

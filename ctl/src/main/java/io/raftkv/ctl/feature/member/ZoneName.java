@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.member;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.Collection;
 
@@ -11,8 +10,7 @@ final class ZoneName {
     /** Returns the name, which may be empty or {@code null}. */
     static String requireValid(String name) {
         if (name != null && !name.matches("([A-Za-z0-9][\\w.-]{0,62})?")) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "'" + name + "' is not a zone name",
                     "use up to 63 letters, digits, dots, hyphens and underscores, as in eu-west-1a");
         }
@@ -23,8 +21,7 @@ final class ZoneName {
     static void requireSameSpelling(String name, Collection<String> others) {
         for (String other : others) {
             if (other.equalsIgnoreCase(name) && !other.equals(name)) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         "the zones " + name + " and " + other + " differ only by case",
                         "use one spelling for one zone");
             }

@@ -73,8 +73,7 @@ public final class MonitorCommand extends GroupCommand {
             for (Map.Entry<String, String> file : files.entrySet()) {
                 Path path = directory.resolve(file.getKey());
                 if (!overwrite && Files.exists(path) && !hasContent(path, file.getValue())) {
-                    throw new CtlException(
-                            ExitCode.REFUSED,
+                    throw CtlException.refused(
                             path + " already exists with different contents; nothing was written",
                             "choose another directory, or use --overwrite");
                 }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.node;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.Locale;
 import java.util.Optional;
@@ -29,10 +28,8 @@ enum LogFilterLevel {
             case "debug", "trace" -> DEBUG;
             case "lib", "all" -> LIB;
             default ->
-                throw new CtlException(
-                        ExitCode.USAGE,
-                        "--level: '" + name + "' is not a level",
-                        "use error, warn, info, debug or lib");
+                throw CtlException.usage(
+                        "--level: '" + name + "' is not a level", "use error, warn, info, debug or lib");
         };
     }
 

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.node;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.DrainResponse;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -53,8 +52,7 @@ final class NodeDrainCommand extends SetupCommand {
         ClusterStatus clusterStatus = cluster.status();
         NodeStatus node = clusterStatus.require(id);
         if (!node.isUp()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     id + " " + node.describeOutage() + ", so it cannot be drained",
                     node.hasTimedOut() ? "raftkvctl status" : command("raftkvctl node start %s", id));
         }

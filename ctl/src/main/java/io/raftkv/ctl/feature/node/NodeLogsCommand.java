@@ -130,10 +130,10 @@ final class NodeLogsCommand extends CtlCommand {
 
     private LogQuery query() {
         if (lines != null && lines < 0) {
-            throw new CtlException(ExitCode.USAGE, "--lines must not be negative");
+            throw CtlException.usage("--lines must not be negative");
         }
         if (until != null && follow) {
-            throw new CtlException(ExitCode.USAGE, "--follow cannot be used with --until");
+            throw CtlException.usage("--follow cannot be used with --until");
         }
         int linesMax = lines != null ? lines : since == null ? 100 : LogQuery.ALL;
         Instant now = Instant.now();

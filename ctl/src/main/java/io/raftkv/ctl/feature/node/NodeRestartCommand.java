@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.node;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ConnectedCluster;
 import io.raftkv.ctl.base.output.CtlException;
@@ -38,7 +37,7 @@ final class NodeRestartCommand extends ChangeCommand {
     @Override
     protected Change prepare(Invocation invocation) throws IOException {
         if (all == (id != null)) {
-            throw new CtlException(ExitCode.USAGE, "specify a node ID or --all");
+            throw CtlException.usage("specify a node ID or --all");
         }
         ClusterStatus status = invocation.clusterProbe().collect();
         List<String> ids = RollingUpdatePlan.selectNodes(invocation.output(), status, all ? List.of() : List.of(id));

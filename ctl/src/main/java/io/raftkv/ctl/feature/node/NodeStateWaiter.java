@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.node;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -61,8 +60,7 @@ final class NodeStateWaiter {
                         progress.note(status.verdict().toString());
                         return condition.test(status);
                     },
-                    () -> new CtlException(
-                            ExitCode.TIMEOUT, timeoutMessage + " within " + HumanDuration.format(timeout), remedy));
+                    () -> CtlException.timeout(timeoutMessage + " within " + HumanDuration.format(timeout), remedy));
         }
     }
 

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.node;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -47,11 +46,10 @@ final class NodeUndrainCommand extends SetupCommand {
         ClusterStatus clusterStatus = cluster.status();
         NodeStatus node = clusterStatus.require(id);
         if (node.hasTimedOut()) {
-            throw new CtlException(ExitCode.REFUSED, id + " " + node.describeOutage(), "raftkvctl status");
+            throw CtlException.refused(id + " " + node.describeOutage(), "raftkvctl status");
         }
         if (!node.isUp()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     id + " is down. It will serve clients once it is started, because a restart clears" + " the drain",
                     command("raftkvctl node start %s", id));
         }
@@ -82,8 +80,7 @@ final class NodeUndrainCommand extends SetupCommand {
                             timeout,
                             () -> cluster.node(id).isReady() ? Optional.empty() : Optional.of(new UnmetCondition("")),
                             reason -> progress.tick(),
-                            reason -> new CtlException(
-                                    ExitCode.TIMEOUT,
+                            reason -> CtlException.timeout(
                                     id + " is no longer drained, but was not ready within "
                                             + HumanDuration.format(timeout),
                                     command("raftkvctl node describe %s", id)));

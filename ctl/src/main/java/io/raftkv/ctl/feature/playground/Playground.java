@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.playground;
 
 import io.raftkv.ctl.base.host.LiveProcessState;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,13 +34,13 @@ final class Playground {
      * Creates a playground's files without starting any node.
      *
      * @param directory a nonexistent or empty directory
-     * @throws PlaygroundException if the directory is not empty
+     * @throws CtlException if the directory is not empty
      */
     static Playground create(Path directory, String name, Path agent, int nodes) throws IOException {
         Path absolute = directory.toAbsolutePath().normalize();
         Files.createDirectories(absolute);
         if (!isEmpty(absolute)) {
-            throw new PlaygroundException(absolute + " is not empty: choose another directory with --dir");
+            throw CtlException.refused(absolute + " is not empty: choose another directory with --dir");
         }
         PlaygroundSpec plan = PlaygroundSpec.of(name, agent, nodes);
         plan.write(planFile(absolute));
@@ -82,10 +83,10 @@ final class Playground {
         return plan.nodes();
     }
 
-    /** @throws PlaygroundException if there is no such node; the message lists the existing nodes */
+    /** @throws CtlException if there is no such node; the message lists the existing nodes */
     PlaygroundNode node(String id) {
         return plan.node(id)
-                .orElseThrow(() -> new PlaygroundException("this playground has no " + id + ", only "
+                .orElseThrow(() -> CtlException.refused("this playground has no " + id + ", only "
                         + String.join(
                                 ", ",
                                 plan.nodes().stream().map(PlaygroundNode::id).toList())));
@@ -122,7 +123,7 @@ final class Playground {
     /** Starts the node's process unless it is already running. Like systemd, it first completes a pending stop. */
     synchronized void start(PlaygroundNode node) throws IOException {
         if (closing) {
-            throw new PlaygroundException("interrupted: " + node.id() + " was not started");
+            throw CtlException.refused("interrupted: " + node.id() + " was not started");
         }
         if (filesOf(node).isStopping()) {
             stop(List.of(node));

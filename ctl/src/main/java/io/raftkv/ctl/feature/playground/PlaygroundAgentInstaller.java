@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.host.ShellScript;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.UncheckedIo;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +43,7 @@ record PlaygroundAgentInstaller(Playground playground, PlaygroundNode node) impl
             case TREE -> agentPackage.path().resolve("bin/raftkv-agent").toString();
             case FILE -> agentPackage.path().toString();
             case DEB, RPM ->
-                throw new PlaygroundException(
+                throw CtlException.refused(
                         "a playground cannot install packages: specify a distribution directory, such"
                                 + " as /usr/lib/raftkv-agent");
         };

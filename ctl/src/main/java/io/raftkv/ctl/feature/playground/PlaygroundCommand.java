@@ -140,8 +140,7 @@ public final class PlaygroundCommand extends GroupCommand {
             Playground playground = location.require(invocation.environment());
             for (PlaygroundNode node : playground.select(ids)) {
                 if (playground.stateOf(node) == PlaygroundNodeState.DOWN) {
-                    throw new CtlException(
-                            ExitCode.REFUSED,
+                    throw CtlException.refused(
                             node.id() + " is not running",
                             command("raftkvctl playground start %s --name %s", node.id(), playground.name()));
                 }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.playground;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextFile;
@@ -76,8 +75,7 @@ final class PlaygroundContextUpdater {
                 && (taken.get().nodes().isEmpty()
                         || !taken.get().nodes().stream().allMatch(PlaygroundContextUpdater::isPlaygroundNode));
         if (foreign) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "there is already a context '" + name + "', and it does not belong to a playground",
                     "choose another name for the playground: --name");
         }

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.playground;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.Role;
 import io.raftkv.api.access.CreateTokenRequest;
 import io.raftkv.api.access.Grant;
@@ -87,8 +86,7 @@ record PlaygroundEtcdAccess(List<String> endpoints, String caFile, String certif
                     .flatMap(node -> playground.filesOf(node).etcdUrl().stream())
                     .toList();
             if (endpoints.isEmpty()) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         "playground '" + playground.name() + "' is running, but was created without --etcd",
                         command("raftkvctl etcd enable --context %s", playground.name()));
             }

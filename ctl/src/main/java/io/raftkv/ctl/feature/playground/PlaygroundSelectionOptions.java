@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.playground;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.StateDirectoryLocator;
 import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
@@ -34,7 +33,7 @@ final class PlaygroundSelectionOptions {
 
     String name() {
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]*")) {
-            throw new CtlException(ExitCode.USAGE, "'" + name + "' is not a valid name for a playground");
+            throw CtlException.usage("'" + name + "' is not a valid name for a playground");
         }
         return name;
     }
@@ -53,8 +52,7 @@ final class PlaygroundSelectionOptions {
     /** @throws CtlException if the playground does not exist */
     Playground require(Map<String, String> environment) throws IOException {
         return find(environment)
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.NOT_FOUND,
+                .orElseThrow(() -> CtlException.notFound(
                         "there is no playground '" + name() + "' in " + directory(environment),
                         command("raftkvctl playground start --name %s", name())));
     }
@@ -68,8 +66,7 @@ final class PlaygroundSelectionOptions {
         Files.createDirectories(link.getParent());
         unregister(environment);
         if (Files.exists(link)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "there is already a playground '" + name() + "' in " + link.toRealPath(),
                     "choose another name with --name");
         }

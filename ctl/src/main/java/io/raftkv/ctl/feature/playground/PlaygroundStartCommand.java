@@ -87,7 +87,7 @@ final class PlaygroundStartCommand extends CtlCommand {
     private Playground startNew(Invocation invocation) throws IOException {
         int count = nodes == null ? NODES_DEFAULT : nodes;
         if (count < 1 || count > NODES_MAX) {
-            throw new CtlException(ExitCode.USAGE, "--nodes must be between 1 and " + NODES_MAX + ", not " + count);
+            throw CtlException.usage("--nodes must be between 1 and " + NODES_MAX + ", not " + count);
         }
         Map<String, String> environment = invocation.environment();
         PlaygroundContextUpdater.requireNameAvailable(location.name(), invocation.contextStore());
@@ -157,8 +157,7 @@ final class PlaygroundStartCommand extends CtlCommand {
     }
 
     private static CtlException conflict(Playground playground, String difference) {
-        return new CtlException(
-                ExitCode.REFUSED,
+        return CtlException.refused(
                 "playground '" + playground.name() + "' already exists and " + difference,
                 command("raftkvctl playground stop --name %s", playground.name()) + ", or choose another --name");
     }

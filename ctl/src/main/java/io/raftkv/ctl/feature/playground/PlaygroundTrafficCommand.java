@@ -87,7 +87,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
                     key -> acknowledged(key, invocation));
             if (result.acknowledged() == 0) {
                 kill.cancel();
-                throw new CtlException(ExitCode.FAILURE, "no write was acknowledged", "raftkvctl health");
+                throw CtlException.failure("no write was acknowledged", "raftkvctl health");
             }
             if (killLeader) {
                 reportFailover(kill.await(), result, invocation);
@@ -102,8 +102,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
             LeaderKiller.KillResult kill, TrafficGenerator.Result result, Invocation invocation) {
         long after = result.acknowledged() - kill.writesBefore();
         if (after == 0) {
-            throw new CtlException(
-                    ExitCode.FAILURE,
+            throw CtlException.failure(
                     "no write was acknowledged after " + kill.nodeId() + ", the leader, was killed",
                     "try a longer --duration");
         }

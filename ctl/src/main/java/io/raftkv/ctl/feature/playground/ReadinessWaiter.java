@@ -61,8 +61,7 @@ final class ReadinessWaiter {
             }
             Optional<String> fenceReason = fenceReason(node);
             if (fenceReason.isPresent()) {
-                throw new CtlException(
-                        ExitCode.FAILURE,
+                throw CtlException.failure(
                         node.id() + " is running but is fenced: " + fenceReason.get(),
                         RejoinAdvice.of(node.id()).text());
             }

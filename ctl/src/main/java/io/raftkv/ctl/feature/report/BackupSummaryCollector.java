@@ -79,7 +79,7 @@ record BackupSummaryCollector(Invocation invocation, Optional<String> cluster, D
         BranchTree tree = BranchTree.read(repository);
         Optional<HistoryPoint> live = LiveHistory.find(invocation);
         if (tree.isUndetermined(id, live)) {
-            throw new CtlException(ExitCode.REFUSED, "its history has forked, and the current branch is unknown");
+            throw CtlException.refused("its history has forked, and the current branch is unknown");
         }
         BackupHistory history = tree.protecting(id, live);
         return new ClusterBackupSummary(

@@ -111,7 +111,7 @@ public final class ReportCommand extends CtlCommand {
 
     private OutputFile openPage(Invocation invocation) throws IOException {
         if (Files.isDirectory(html)) {
-            throw new CtlException(ExitCode.USAGE, "--html: " + html + " is a directory", "--html report.html");
+            throw CtlException.usage("--html: " + html + " is a directory", "--html report.html");
         }
         return invocation.output().openFile(html, OutputMode.DEFAULT);
     }
@@ -171,17 +171,14 @@ public final class ReportCommand extends CtlCommand {
 
     private ExitCode signOff(Invocation invocation) throws IOException {
         if (html != null) {
-            throw new CtlException(
-                    ExitCode.USAGE, "--done cannot be combined with --html, because it does not generate a report");
+            throw CtlException.usage("--done cannot be combined with --html, because it does not generate a report");
         }
         List<ChecklistItem> items = OptionValueParser.parse(
                 "--done",
                 () -> done.stream().map(ChecklistItem::fromId).distinct().toList());
         String id = clusterId(invocation, invocation.clusterProbe().collect())
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.FAILURE,
-                        "no node reported the cluster ID, so nothing was recorded",
-                        "raftkvctl status"));
+                .orElseThrow(() -> CtlException.failure(
+                        "no node reported the cluster ID, so nothing was recorded", "raftkvctl status"));
         OperatorIdentity self = OperatorIdentity.of(invocation.environment());
         SignOff signOff =
                 new SignOff(System.currentTimeMillis(), Objects.requireNonNullElse(self.sudoUser(), self.user()));

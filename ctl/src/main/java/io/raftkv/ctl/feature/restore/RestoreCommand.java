@@ -100,8 +100,7 @@ public final class RestoreCommand extends GroupCommand {
             if (!isDryRun()
                     && !interactive
                     && !invocation.changeOptions().confirm().equals(other)) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         "the backup is from another cluster, and would replace this one, " + other.get()
                                 + "; nothing was changed",
                         "raftkvctl restore plan shows both clusters;"

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.revisions;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.kv.RevisionSettings;
 import io.raftkv.command.Command.EnableHistory;
 import io.raftkv.ctl.base.client.RevisionsClient;
@@ -89,8 +88,7 @@ final class RevisionsEnableCommand extends SetupCommand {
 
     private static void requireBetween(String option, Long value, long min, long max, LongFunction<String> format) {
         if (value != null && (value < min || value > max)) {
-            throw new CtlException(
-                    ExitCode.USAGE, option + " must be from " + format.apply(min) + " to " + format.apply(max));
+            throw CtlException.usage(option + " must be from " + format.apply(min) + " to " + format.apply(max));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.runbook;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +41,7 @@ final class RunbookPages {
         return all().stream()
                 .filter(page -> page.name().equalsIgnoreCase(wanted))
                 .findFirst()
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.NOT_FOUND, "there is no runbook page '" + name + "'", "raftkvctl runbook list"));
+                .orElseThrow(() ->
+                        CtlException.notFound("there is no runbook page '" + name + "'", "raftkvctl runbook list"));
     }
 }

@@ -60,8 +60,7 @@ public final class WaitCommand extends CtlCommand {
                                         : Optional.of(new UnmetCondition(reason(last[0])));
                             },
                             progress::note,
-                            detail -> new CtlException(
-                                    ExitCode.TIMEOUT,
+                            detail -> CtlException.timeout(
                                     "condition '" + condition + "' was not met within " + HumanDuration.format(timeout)
                                             + ": " + detail,
                                     "raftkvctl status"));

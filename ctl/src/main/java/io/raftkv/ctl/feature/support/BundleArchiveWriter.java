@@ -50,8 +50,7 @@ final class BundleArchiveWriter implements Closeable {
         if (Files.isDirectory(path)) {
             path = path.resolve(NAME_PREFIX + context + "-" + TIMESTAMP.format(now) + ".tar.gz");
         } else if (!path.toString().matches("(?is).*\\.(tar\\.gz|tgz)")) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "'" + target + "' is not a directory and does not end in .tar.gz",
                     "specify an existing directory, or a file such as bundle.tar.gz");
         }

@@ -103,8 +103,7 @@ public final class CaRotationOperation extends OperationKind<CaRotationParameter
         boolean completesRotation = parameters(operation).reach() == CaRotationStage.END;
         if (completesRotation
                 && operation.steps().get(operation.steps().size() - 1).mayHaveActed()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the old CA was already removed from all nodes; only this machine still needs to be updated",
                     command("raftkvctl op resume %s", operation.id()));
         }

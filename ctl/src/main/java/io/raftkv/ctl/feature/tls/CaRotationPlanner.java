@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.tls;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -110,8 +109,7 @@ final class CaRotationPlanner {
             // Clients may use certificates from this CA while the HTTP port presents a corporate certificate.
             boolean consistent = usesManagedCertificate == usesManagedCa || (usesManagedCa && section.equals("tls."));
             if (isEnabled(settings, section + "enabled") && !consistent) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         node.id() + ": only one of " + section + "certificate and " + section
                                 + "ca points to a file that this command manages",
                         "set them to " + certificateFile.get() + " and " + ca.get()
@@ -138,8 +136,7 @@ final class CaRotationPlanner {
         List<X509Certificate> trusted = file.isPresent() ? PemFiles.certificates(file.get()) : List.of();
         if (trusted.stream().anyMatch(begun::contains)
                 && !trusted.contains(authority.own().certificate())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "this context trusts " + file.get() + ", which lacks the new CA",
                     "cat " + authority.certificateFile() + " >>" + file.get() + "\nthen: "
                             + CaRotationOperation.CONTINUE_COMMAND);
@@ -162,8 +159,7 @@ final class CaRotationPlanner {
         String split = key.equals(certificateFile)
                 ? ""
                 : command("sed '/BEGIN PRIVATE KEY/,$d' %s >%s && ", next, certificateFile);
-        throw new CtlException(
-                ExitCode.REFUSED,
+        throw CtlException.refused(
                 "this context's client certificate, " + certificateFile
                         + ", is from the old CA, which the nodes would no longer trust",
                 command("raftkvctl tls add --client operator --out %s && ", next) + split

@@ -107,31 +107,27 @@ final class TlsAddCommand extends ChangeCommand {
 
     private void checkUsage() {
         if ((node == null) == (client == null) || (node == null ? client : node).isBlank()) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "specify either a node or a client",
                     "raftkvctl tls add NODE, or: raftkvctl tls add --client NAME --out FILE");
         }
         if (client != null && (out == null || !more.isEmpty())) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "a client certificate requires --out and cannot have host names",
                     "raftkvctl tls add --client NAME --out FILE");
         }
         for (String host : more) {
             if (!CertificateNames.isHost(host)) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         "'" + host + "' is not a valid host name or IP address",
                         "use ASCII, without a scheme or port: --name kv.example.com");
             }
         }
         if (Path.of("-").equals(out)) {
-            throw new CtlException(
-                    ExitCode.USAGE, "a private key cannot be written to standard output", "specify a file with --out");
+            throw CtlException.usage("a private key cannot be written to standard output", "specify a file with --out");
         }
         if (out != null && Files.exists(out)) {
-            throw new CtlException(ExitCode.REFUSED, out + " already exists", "specify another file");
+            throw CtlException.refused(out + " already exists", "specify another file");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.tls;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.BestEffort;
@@ -49,8 +48,7 @@ final class TlsInitCommand extends SetupCommand {
     protected Change prepare(Invocation invocation) throws IOException {
         String context = invocation.context().name();
         if (invocation.storedContext(context).isEmpty()) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "a CA belongs to a context, but no context is selected",
                     "raftkvctl context add NAME --endpoints URL");
         }
@@ -76,8 +74,7 @@ final class TlsInitCommand extends SetupCommand {
         Set<X509Certificate> former = new LinkedHashSet<>(known);
         former.addAll(signersOfNodes(invocation));
         if (former.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "there is no CA to replace: neither " + caRotation.directory() + " nor a node has one",
                     Files.exists(caRotation.directory())
                             ? "move that directory away\nthen: raftkvctl tls init"
@@ -86,8 +83,7 @@ final class TlsInitCommand extends SetupCommand {
         boolean creates = former.size() > known.size()
                 || BestEffort.get(invocation.certificates()::authority).isEmpty();
         if (!creates && caRotation.former().isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the CA key of " + context + " is not lost, so you can rotate the CA without affecting clients",
                     CertificateAuthority.ROTATE_COMMAND);
         }

@@ -85,8 +85,7 @@ final class TlsRenewCommand extends ChangeCommand {
     @Override
     protected Change prepare(Invocation invocation) throws IOException {
         if (newCa ? !ids.isEmpty() : clientsReady) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     newCa
                             ? "--new-ca applies to all nodes, so you cannot select nodes"
                             : "--clients-ready requires --new-ca",

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.upgrade;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.config.LoopbackPorts;
 import io.raftkv.ctl.base.cluster.AgentVersions;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -68,8 +67,7 @@ final class ListenAddressCheck {
                 ? "that version would open " + nodes + " to unauthenticated clients beyond this host"
                 : "the new version would cut off the clients or peers of " + nodes
                         + ", because by default it accepts only local clients on a port without authentication";
-        throw new CtlException(
-                ExitCode.REFUSED,
+        throw CtlException.refused(
                 problem + "; nothing was changed",
                 "secure the cluster: "
                         + command(

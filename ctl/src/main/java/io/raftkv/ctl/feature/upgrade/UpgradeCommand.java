@@ -221,8 +221,7 @@ public final class UpgradeCommand extends GroupCommand {
 
         private void requireAllNodes(String id) {
             if (!nodes.isEmpty()) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         "the upgrade " + id + " is not finished, and can only be rolled back as a whole",
                         command("raftkvctl upgrade rollback, or continue the upgrade: raftkvctl op resume %s", id));
             }

@@ -48,10 +48,7 @@ public final class UpgradeOperation extends OperationKind<UpgradeParameters> {
 
     Procedure procedure(RollingUpdatePlan rolling, UpgradePreflightResult checked) {
         UpgradeParameters parameters = new UpgradeParameters(
-                rolling,
-                checked.exchanges(),
-                checked.oneWay().orElse(null),
-                checked.rollback() ? Boolean.TRUE : null);
+                rolling, checked.exchanges(), checked.oneWay().orElse(null), checked.rollback() ? Boolean.TRUE : null);
         return procedure(parameters, checked.exceptions());
     }
 
@@ -223,8 +220,7 @@ public final class UpgradeOperation extends OperationKind<UpgradeParameters> {
                     invocation.client().at(entry(invocation, node).http()).version();
             if (!running.version().equals(binaryReplacement.version())
                     || !running.revision().equals(binaryReplacement.revision())) {
-                throw new CtlException(
-                        ExitCode.FAILURE,
+                throw CtlException.failure(
                         node + " runs raftkv-agent " + running.version() + " (" + running.revision()
                                 + ") instead of the installed " + binaryReplacement.version() + " ("
                                 + binaryReplacement.revision()

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.upgrade;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.ctl.base.cluster.AgentVersions;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import java.util.List;
@@ -19,8 +18,6 @@ record UpgradeParameters(RollingUpdatePlan nodes, List<BinaryReplacement> exchan
         return Boolean.TRUE.equals(rollback)
                 || exchanges.stream().anyMatch(each -> AgentVersions.isOlder(each.version(), each.running()));
     }
-
-
 
     BinaryReplacement of(String node) {
         return exchanges.stream()

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.upgrade;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.MinimumVersion;
 import io.raftkv.api.cluster.NodeView;
 import io.raftkv.api.node.AgentBinaryInfo;
@@ -56,8 +55,7 @@ final class UpgradePreflight {
     static void requireSupported(AgentClient cluster) {
         for (NodeView member : cluster.nodes().nodes()) {
             if (AgentVersions.isOlder(member.version(), MinimumVersion.NUMBER)) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         member.id() + " runs raftkv-agent " + member.version()
                                 + ", which is too old; nothing was changed",
                         MinimumVersion.REMEDY + ", with raftkvctl " + MinimumVersion.NUMBER);
@@ -68,8 +66,7 @@ final class UpgradePreflight {
     /** Refuses to install a binary that is older than the {@link MinimumVersion}. */
     static void requireSupported(String node, AgentBinaryInfo binary) {
         if (!MinimumVersion.isMetBy(binary.formats())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     node + " would run raftkv-agent " + binary.version() + ", which is too old",
                     "to go back further, first roll every node back to " + MinimumVersion.NUMBER
                             + ", and then use raftkvctl " + MinimumVersion.NUMBER);
@@ -197,15 +194,13 @@ final class UpgradePreflight {
     private BinaryReplacement check(String node, Function<String, String> target, Map<String, String> unreadable) {
         AgentInstaller agentInstallation = software(node);
         String from = installed(node)
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.REFUSED,
+                .orElseThrow(() -> CtlException.refused(
                         node + ": no agent is installed in /usr/lib/raftkv-agent or /usr/local/bin/kvstore",
                         "install the package there first (agent/docs/install.md)"));
         String to = target.apply(node);
         Optional<NodeStatus> liveNode = status.node(node).filter(NodeStatus::isUp);
         if (to.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     node + " has no previous version to roll back to",
                     command("install that version from a package: raftkvctl upgrade run --package FILE %s", node));
         }
@@ -216,8 +211,7 @@ final class UpgradePreflight {
         // The check of the addresses fails later, with the remedy for all nodes.
         if (liveNode.stream().allMatch(live -> addresses.passes(live, program.version()))
                 && !report.problems().isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     node + ": raftkv-agent " + program.version() + " would not start with the node's configuration: "
                             + report.problems().get(0),
                     "fix the configuration first: it must be valid for both versions");
@@ -238,8 +232,7 @@ final class UpgradePreflight {
             String node, VersionResponse current, AgentBinaryInfo next, Map<String, String> unreadable) {
         current.formats().forEach((format, written) -> {
             if (!next.canRead(format, written)) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         node + " writes version " + written + " of the format '" + format + "', which raftkv-agent "
                                 + next.version() + " cannot read",
                         "use an intermediate version, or restore a backup with the target version (runbook page restore)");

@@ -123,8 +123,7 @@ public final class ThrowawayAgent implements AutoCloseable {
                 throw exitFailure();
             }
             if (deadline.isExpired()) {
-                throw new CtlException(
-                        ExitCode.TIMEOUT,
+                throw CtlException.timeout(
                         "the restored agent is not ready after " + timeout.toSeconds() + "s; its log ends with: "
                                 + lastLine(),
                         "to wait longer: --timeout 1h");
@@ -140,8 +139,7 @@ public final class ThrowawayAgent implements AutoCloseable {
                         "an agent refuses to start on the restored data: " + line.substring(REFUSAL_PREFIX.length()));
             }
         }
-        return new CtlException(
-                ExitCode.FAILURE,
+        return CtlException.failure(
                 "the restored agent exited with code " + process.exitValue() + " before it was ready: " + lastLine(),
                 "this does not mean that the backup is bad; run the drill again");
     }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.service.config;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.config.EffectiveSetting;
 import io.raftkv.ctl.base.output.CtlException;
@@ -47,7 +46,7 @@ public record ConfigEdit(String key, String value) {
                 changed = edit.apply(changed);
             }
         } catch (YAMLException | IndexOutOfBoundsException e) {
-            throw new CtlException(ExitCode.USAGE, name + " is not valid YAML: " + e.getMessage(), null, e);
+            throw CtlException.usage(name + " is not valid YAML: " + e.getMessage(), e);
         }
         requireNoOtherChanges(name, text, changed, edits);
         return changed;
@@ -213,10 +212,8 @@ public record ConfigEdit(String key, String value) {
     private static void requireNoOtherChanges(String name, String text, String changed, List<ConfigEdit> edits) {
         ConfigFile after = read(name, changed);
         if (!after.problems().isEmpty()) {
-            throw new CtlException(
-                    ExitCode.USAGE,
-                    "an agent would not start with this change: "
-                            + after.problems().get(0));
+            throw CtlException.usage("an agent would not start with this change: "
+                    + after.problems().get(0));
         }
         Map<String, EffectiveSetting> before = new HashMap<>();
         read(name, text).settings().forEach(setting -> before.put(setting.key(), setting));
@@ -224,8 +221,7 @@ public record ConfigEdit(String key, String value) {
             boolean edited = edits.stream().anyMatch(edit -> edit.key().equals(setting.key()));
             boolean same = before.get(setting.key()).value().equals(setting.value());
             if (!edited && !same) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         name + " cannot be edited automatically because of its YAML structure: " + setting.key()
                                 + " would change, too",
                         "edit the file manually, then: raftkvctl node restart --all");

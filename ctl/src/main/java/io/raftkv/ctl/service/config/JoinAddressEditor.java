@@ -1,6 +1,5 @@
 package io.raftkv.ctl.service.config;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
@@ -34,8 +33,7 @@ public record JoinAddressEditor(HostConnector hosts, NodeEntry node) {
         Optional<String> obstacle = obstacle(startup);
         if (obstacle.isEmpty()) {
             file().settings().problems().stream().findFirst().ifPresent(problem -> {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         node.id() + " would not start with its configuration: " + problem,
                         "correct " + file().path() + " on its host, then run this command again");
             });
@@ -43,8 +41,7 @@ public record JoinAddressEditor(HostConnector hosts, NodeEntry node) {
         } else if (configured != null
                 && !others.isEmpty()
                 && configured.stream().noneMatch(url -> others.contains(url) || mayBeAlias(url, inventory))) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     node.id() + " would be unable to rejoin the cluster: its " + KEY
                             + " lists no working member, and cannot be updated because " + obstacle.get(),
                     "on " + node.id() + ", set " + KEY + ": [\"" + String.join("\", \"", others) + "\"]"

@@ -71,8 +71,7 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
      */
     public void requireValid(ConnectedCluster cluster, boolean repairs) {
         problems(cluster, repairs).stream().findFirst().ifPresent(problem -> {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     node.id() + " would not start with its configuration: " + problem,
                     "correct " + file + ", or the file that it names, on the node's host\nthen: raftkvctl doctor");
         });

@@ -130,8 +130,7 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
     static CertificateAuthority load(ContextStore store, String context, Output output) {
         Path directory = directory(store, context);
         if (!Files.exists(directory)) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "context " + context + " has no CA on this machine: " + directory + " does not exist",
                     "import the recovery kit: raftkvctl kit import FILE; to create the first CA:"
                             + " raftkvctl tls init; if the CA is lost: raftkvctl tls init --replace");

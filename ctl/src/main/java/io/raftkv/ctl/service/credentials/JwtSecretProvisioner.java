@@ -1,6 +1,5 @@
 package io.raftkv.ctl.service.credentials;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.config.ValueParsers;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -80,8 +79,7 @@ public final class JwtSecretProvisioner {
         @Override
         public void requireReady() {
             if (countDistinct(installedSecrets()) > 1) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         "the hosts have different values of " + ServiceEnvFile.SECRET + " in raftkv.env",
                         "remove that line from the files that have the wrong value, or from all files");
             }

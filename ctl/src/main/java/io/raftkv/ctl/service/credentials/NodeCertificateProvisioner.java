@@ -1,6 +1,5 @@
 package io.raftkv.ctl.service.credentials;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostConnector;
@@ -146,8 +145,7 @@ public final class NodeCertificateProvisioner {
         // While a member still has a certificate from the old CA of a rotation, all members trust that CA.
         return local.filter(authority -> authority.hasSigned(certificate))
                 .or(() -> new LocalCaRotator(directory()).formerIssuerOf(certificate))
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.REFUSED,
+                .orElseThrow(() -> CtlException.refused(
                         joiningNode.id() + " needs a certificate from " + CertificateNames.issuer(certificate)
                                 + ", but this machine does not have the CA key: " + key
                                 + (local.isPresent() ? " belongs to another CA" : " does not exist"),

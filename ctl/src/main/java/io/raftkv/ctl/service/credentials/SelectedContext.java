@@ -1,6 +1,5 @@
 package io.raftkv.ctl.service.credentials;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.base.output.CtlException;
@@ -50,8 +49,7 @@ public final class SelectedContext {
         return store().contexts().stream()
                 .filter(context -> context.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.USAGE,
+                .orElseThrow(() -> CtlException.usage(
                         "tokens are stored per context, but no context is selected",
                         "raftkvctl context add NAME --endpoints URL"));
     }

@@ -111,8 +111,7 @@ public final class TlsDirectory {
     public Optional<X509Certificate> certificateToReplace(CertificateAuthority authority) {
         Optional<X509Certificate> nodeCertificate = nodeCertificate();
         if (nodeCertificate.isPresent() && !authority.hasSigned(nodeCertificate.get())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     node.id() + ": " + nodeFile().path() + " is signed by "
                             + CertificateNames.issuer(nodeCertificate.get()) + ", which is not the CA in "
                             + authority.directory(),
@@ -193,10 +192,8 @@ public final class TlsDirectory {
     }
 
     public CtlException missingCertificateError() {
-        return new CtlException(
-                ExitCode.NOT_FOUND,
-                node.id() + ": there is no " + nodeFile().path(),
-                command("raftkvctl tls add %s", node.id()));
+        return CtlException.notFound(
+                node.id() + ": there is no " + nodeFile().path(), command("raftkvctl tls add %s", node.id()));
     }
 
     static RemoteFilePermissions worldReadable(RemoteFilePermissions permissions) {
@@ -216,8 +213,7 @@ public final class TlsDirectory {
                     "600", file("config.yaml").permissions().owner());
         }
         if (!host.run(HostCommand.of("getent", "group", "raftkv")).isSuccess() || !exists(file("."))) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     node.id() + ": the raftkv-agent package is not installed on the host",
                     "install it first, or write the certificate to a file and copy it yourself: "
                             + command("raftkvctl tls add %s --out %s", node.id(), node.id() + ".pem"));

@@ -29,7 +29,8 @@ public record FormerHost(String http, HostRecord location) {
                                 node.serviceName(),
                                 node.dataDirectory().toString(),
                                 null,
-                                null, null)));
+                                null,
+                                null)));
     }
 
     public String name() {

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.service.diagnosis;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.ClusterRecord;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.RecordClient;
@@ -26,7 +25,7 @@ public record FormerHostClient(AgentClient client) {
     /** @throws CtlException if the host cannot be recorded */
     public void put(FormerHost host) {
         host.location().invalidField().ifPresent(field -> {
-            throw new CtlException(ExitCode.REFUSED, "its " + field + " contains unsupported characters");
+            throw CtlException.refused("its " + field + " contains unsupported characters");
         });
         new RecordClient(client).put(PREFIX + host.name(), host);
     }

@@ -1,7 +1,6 @@
 package io.raftkv.ctl.service.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.client.PrometheusClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -112,10 +111,8 @@ public final class PrometheusAlertReader {
                 }
             }
             if (instances.isEmpty() && !others.contains(context)) {
-                throw new CtlException(
-                        ExitCode.FAILURE,
-                        client.url() + " does not scrape any node of this cluster",
-                        "raftkvctl monitor check");
+                throw CtlException.failure(
+                        client.url() + " does not scrape any node of this cluster", "raftkvctl monitor check");
             }
             // Generated targets are labeled with the context name, even if Prometheus uses different addresses for the
             // nodes.

@@ -2,7 +2,6 @@ package io.raftkv.ctl.service.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.kv.KeysResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
@@ -56,7 +55,7 @@ public final class KeyScan implements KeyCursor {
         return () -> {
             Optional<KeyRecord> key = scan.next();
             if (scan.mixed) {
-                throw new CtlException(ExitCode.REFUSED, MIXED_PROBLEM, MIXED_REMEDY);
+                throw CtlException.refused(MIXED_PROBLEM, MIXED_REMEDY);
             }
             return key;
         };

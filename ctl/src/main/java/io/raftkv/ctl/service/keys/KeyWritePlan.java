@@ -3,7 +3,6 @@ package io.raftkv.ctl.service.keys;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
@@ -166,8 +165,7 @@ public final class KeyWritePlan {
     public void requireStorableFlags(AgentClient cluster, Predicate<KeyDiffKind> filter) {
         if (kindsWithFlags.stream().anyMatch(filter)
                 && !cluster.consulSettings().enabled()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the keys have flags, which this cluster cannot store because the Consul API is not enabled;"
                             + " nothing was written",
                     "run 'raftkvctl consul enable', then repeat the command");

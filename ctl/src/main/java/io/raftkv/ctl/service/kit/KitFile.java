@@ -49,13 +49,11 @@ public record KitFile(Path path) {
     /** Writes the kit atomically. An existing file is replaced only if it is a kit. */
     public void write(RecoveryKit kit, char[] passphrase) throws IOException {
         if (Files.exists(path) && !(Files.isRegularFile(path) && KitEncryption.isKit(path))) {
-            throw new CtlException(
-                    ExitCode.REFUSED, path + " exists and is not a recovery kit", "choose another file name");
+            throw CtlException.refused(path + " exists and is not a recovery kit", "choose another file name");
         }
         byte[] stored = KitEncryption.encrypt(Json.bytes(kit), passphrase);
         if (stored.length > TextFileReader.SMALL_BYTES_MAX) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the kit would exceed " + HumanSize.format(TextFileReader.SMALL_BYTES_MAX),
                     "move unrelated files out of the CA directory");
         }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.service.kit;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ConnectedCluster;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
@@ -94,8 +93,7 @@ record KitNodeCollector(ConnectedCluster cluster, List<X509Certificate> authorit
             return true;
         }
         if (directory.signers().stream().anyMatch(CertificateGenerator::isGeneratedCa)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "this machine does not have the key of '" + CertificateNames.issuer(certificate)
                             + "', which signed the certificate of "
                             + directory.node().id(),

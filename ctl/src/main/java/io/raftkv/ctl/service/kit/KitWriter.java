@@ -1,7 +1,6 @@
 package io.raftkv.ctl.service.kit;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.ctl.base.client.RecordClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -57,8 +56,7 @@ public record KitWriter(ContextStore store, Context context, ConnectedCluster cl
                 .filter(node -> !status.drift().isRemoved(node.id()))
                 .toList();
         if (members.isEmpty() || !status.drift().missing().isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the inventory of context " + context.name() + " does not list every member",
                     ContextDrift.remedy(context.name()));
         }
@@ -101,8 +99,7 @@ public record KitWriter(ContextStore store, Context context, ConnectedCluster cl
 
     private static void requireKey(List<KitRepository> repositories, String id) {
         if (repositories.stream().noneMatch(each -> id.equals(each.keyId()))) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the backup key was rotated, and the kit would not contain the new key " + id,
                     "create the kit on the machine that has the key, or import its kit first: raftkvctl kit import FILE");
         }

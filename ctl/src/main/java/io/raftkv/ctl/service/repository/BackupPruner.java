@@ -99,8 +99,7 @@ public final class BackupPruner {
         List<RepositoryIssue> unknown = new CatalogConsistencyCheck(repository).unknownBackups(catalog);
         if (!unknown.isEmpty()) {
             RepositoryIssue first = unknown.get(0);
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     first.name() + ": " + first.kind().description() + ", so its dependencies are unknown",
                     command("raftkvctl repo check --rebuild --repo %s", repository.location()));
         }

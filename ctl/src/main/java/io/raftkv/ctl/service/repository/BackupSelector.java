@@ -145,8 +145,7 @@ public record BackupSelector(
                 : tree.branchesAt(running.get()).isEmpty()
                         ? "the running cluster has had no backup since the fork"
                         : "the running cluster does not show which branch is current";
-        return new CtlException(
-                ExitCode.REFUSED,
+        return CtlException.refused(
                 "the cluster's history has forked, and " + doubt
                         + (candidates.isEmpty()
                                 ? "; no branch covers " + target

@@ -58,8 +58,7 @@ public final class IncomingBackup implements AutoCloseable {
             }
             storage.delete(markerName(id));
         }
-        throw new CtlException(
-                ExitCode.FAILURE, BackupId.NUMBER_MAX + " backups were started in one second", "try again later");
+        throw CtlException.failure(BackupId.NUMBER_MAX + " backups were started in one second", "try again later");
     }
 
     /**
@@ -90,14 +89,12 @@ public final class IncomingBackup implements AutoCloseable {
                 .filter(entry -> entry.id().equals(original.id()))
                 .findFirst();
         if (known.isPresent() && !known.get().describesSameBackup(original)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     repository.location() + " already has another backup with the ID " + original.id(),
                     "copy to a separate repository: raftkvctl repo init");
         }
         if (known.isEmpty() && isTaken(repository, original.backupId())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     repository.location() + " has an archive of " + original.id() + " that is not in its catalog",
                     command("raftkvctl repo check --rebuild --repo %s", repository.location()));
         }

@@ -92,21 +92,19 @@ public final class Repository {
     public static void requireCreatable(RepositoryStorage storage, Optional<Duration> lockFor) throws IOException {
         List<StorageItem> items = storage.list("");
         if (items.stream().anyMatch(item -> item.name().equals(RepositoryStorage.MARKER))) {
-            throw new CtlException(ExitCode.REFUSED, storage.location() + " is already a repository");
+            throw CtlException.refused(storage.location() + " is already a repository");
         }
         if (RepositoryMarker.containsBackups(items)) {
             throw RepositoryMarker.missingMarker(storage);
         }
         if (items.stream().anyMatch(item -> !item.name().equals("lost+found"))) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     storage.location() + " is not empty: it contains "
                             + items.get(0).name(),
                     "specify a separate directory; it need not exist yet");
         }
         if (lockFor.isPresent() && storage.retention().isEmpty()) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     storage.location() + " cannot lock backups: locking requires an S3 bucket",
                     "omit --lock-for, or specify s3://BUCKET/PREFIX");
         }
@@ -325,9 +323,8 @@ public final class Repository {
         if (exactMatch.isEmpty() && matches.size() != 1) {
             String list = command("raftkvctl backup list --repo %s", location());
             throw matches.isEmpty()
-                    ? new CtlException(ExitCode.NOT_FOUND, location() + " has no backup " + id, list)
-                    : new CtlException(
-                            ExitCode.USAGE,
+                    ? CtlException.notFound(location() + " has no backup " + id, list)
+                    : CtlException.usage(
                             matches.size() + " backup IDs begin with " + id + ", such as "
                                     + matches.get(0).id() + " and "
                                     + matches.get(1).id(),

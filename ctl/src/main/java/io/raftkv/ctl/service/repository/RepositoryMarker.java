@@ -49,8 +49,7 @@ public record RepositoryMarker(
             throw missingMarker(storage);
         }
         if (bytes.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     storage.location() + " is not a repository"
                             + (storage.directory().isPresent() ? ", or its disk is not mounted" : ""),
                     (storage.directory().isPresent() ? "check the mount" : "check the address")
@@ -69,8 +68,7 @@ public record RepositoryMarker(
             if (marker.formatVersion() == FORMAT_VERSION && marker.repositoryId() != null) {
                 return marker;
             }
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     storage.location() + " has format version " + marker.formatVersion()
                             + ", but this version supports " + FORMAT_VERSION,
                     "use the version that created the repository, or a newer one");
@@ -88,8 +86,7 @@ public record RepositoryMarker(
     }
 
     static CtlException missingMarker(RepositoryStorage storage) {
-        return new CtlException(
-                ExitCode.NOT_FOUND,
+        return CtlException.notFound(
                 storage.location() + " has backups, but its repository marker file is missing: "
                         + RepositoryStorage.MARKER,
                 command("raftkvctl repo check --rebuild --repo %s", storage.location()));

@@ -51,8 +51,7 @@ public final class NodeDrainer {
             }
             listener.accept(describeRemaining(response));
             if (deadline.isExpired()) {
-                throw new CtlException(
-                        ExitCode.TIMEOUT,
+                throw CtlException.timeout(
                         node + " is drained, but some work did not finish in time: " + describeRemaining(response),
                         command("raftkvctl node drain %s to keep waiting, or raftkvctl node undrain %s", node, node));
             }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.service.rolling;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ConnectedCluster;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.output.CtlException;
@@ -23,8 +22,7 @@ public record NodeFile(String node, String path, String sha256) {
      */
     public static NodeFile ofConfiguration(ConnectedCluster cluster, String node, String path) {
         if (path == null) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     node + " was started without a configuration file",
                     "its settings are on its command line, or in its environment");
         }

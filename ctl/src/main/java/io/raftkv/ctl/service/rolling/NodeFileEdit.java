@@ -2,7 +2,6 @@ package io.raftkv.ctl.service.rolling;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ConnectedCluster;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.host.AgentInstaller;
@@ -36,7 +35,7 @@ public abstract class NodeFileEdit implements NodeUpdate {
                 .flatMap(List::stream)
                 .findFirst()
                 .ifPresent(problem -> {
-                    throw new CtlException(ExitCode.REFUSED, problem);
+                    throw CtlException.refused(problem);
                 });
     }
 
@@ -90,8 +89,7 @@ public abstract class NodeFileEdit implements NodeUpdate {
         RemoteFile file = file(node);
         byte[] original = file.withSuffix(ORIGINAL_SUFFIX).bytes();
         if (!isOriginal(node, original)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     node + ": the saved configuration in " + file.path() + ORIGINAL_SUFFIX
                             + " was modified outside this operation",
                     command("fix the configuration manually, then: raftkvctl node restart %s", node));

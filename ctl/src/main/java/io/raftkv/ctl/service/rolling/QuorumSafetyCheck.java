@@ -100,7 +100,7 @@ public final class QuorumSafetyCheck {
     }
 
     private static CtlException refusal(String node, String reason) {
-        return new CtlException(ExitCode.REFUSED, node + " was not changed: " + reason, "raftkvctl doctor");
+        return CtlException.refused(node + " was not changed: " + reason, "raftkvctl doctor");
     }
 
     /**

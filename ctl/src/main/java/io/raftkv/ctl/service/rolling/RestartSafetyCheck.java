@@ -2,7 +2,6 @@ package io.raftkv.ctl.service.rolling;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.api.node.ConfigResponse;
@@ -74,8 +73,7 @@ final class RestartSafetyCheck {
 
     private static void requireSpaceToStart(NodeStatus node) {
         if (node.diskFreeBytes() != null && node.diskFreeBytes() < START_MIN_FREE_BYTES) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     node.id() + " has a full data disk, so it might not start again",
                     command(
                             "free disk space on its host; or move the node to another host:"
@@ -87,7 +85,7 @@ final class RestartSafetyCheck {
     private static void requireFiles(NodeStatus node) {
         for (HealthProblem problem : node.problems()) {
             if (MISSING_FILE_CODES.contains(problem.code())) {
-                throw new CtlException(ExitCode.REFUSED, problem.message(), problem.remedy());
+                throw CtlException.refused(problem.message(), problem.remedy());
             }
         }
     }
@@ -101,8 +99,7 @@ final class RestartSafetyCheck {
             boolean compatible = running.stream()
                     .anyMatch(node -> accepts(next, key, node.value(key)) && accepts(node, key, next.value(key)));
             if (!compatible) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         next.nodeId() + " would start with a different " + key
                                 + " than the cluster uses, so nodes and clients would fail to authenticate",
                         "if the difference is a mistake, correct it on that host; otherwise, rotate it in three rolling restarts, so that both values are valid in"
@@ -114,8 +111,7 @@ final class RestartSafetyCheck {
     /** Checks that the caller's token stays valid, so that the operation does not lose access midway. */
     private static void requireOwnToken(AgentClient client, ConfigResponse next) {
         if (next.value(JWT_SECRET + SECONDARY_SUFFIX).isEmpty() && isSignedWithSecondSecret(client)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "your token is signed with the old secret, which " + next.nodeId() + " would no longer accept",
                     command("raftkvctl login --host %s", next.nodeId()));
         }

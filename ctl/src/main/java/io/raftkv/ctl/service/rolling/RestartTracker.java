@@ -82,8 +82,7 @@ final class RestartTracker {
                 .poll(
                         cluster.timeouts().progress(),
                         this::observedStage,
-                        () -> new CtlException(
-                                ExitCode.TIMEOUT,
+                        () -> CtlException.timeout(
                                 id() + " does not respond, although its service is running",
                                 command(
                                         "check raftkvctl node logs %s; if the node hangs: raftkvctl node stop %s, then resume",
@@ -132,8 +131,7 @@ final class RestartTracker {
     private void requireSameCluster(String tag) {
         String expected = clusterId + "/" + epoch;
         if (tag != null && !tag.equals(expected)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     id() + " now belongs to cluster " + tag + ", but this operation started with " + expected,
                     command("raftkvctl node describe %s", id()));
         }
@@ -235,8 +233,7 @@ final class RestartTracker {
                             return unmetCondition.map(condition -> condition.plus(transfer.growthBytes()));
                         },
                         listener,
-                        message -> new CtlException(
-                                ExitCode.TIMEOUT,
+                        message -> CtlException.timeout(
                                 id() + " was started, but did not become ready in time: " + message,
                                 command(
                                         "raftkvctl node logs %s; to check its network and disk: raftkvctl doctor",
@@ -263,15 +260,13 @@ final class RestartTracker {
         ServiceStatus status = node.service().status();
         if (failures.isCrashLooping(status)) {
             Optional<ExitReason> reason = ExitLogReader.find(node.service());
-            throw new CtlException(
-                    ExitCode.FAILURE,
+            throw CtlException.failure(
                     id() + " exits on every start"
                             + reason.map(why -> ": " + why.message()).orElse(""),
                     reason.flatMap(ExitReason::remedy).orElse(command("raftkvctl node logs %s", id())));
         }
         if (status.isDown()) {
-            throw new CtlException(
-                    ExitCode.FAILURE,
+            throw CtlException.failure(
                     id() + " was started, but its service is " + status.state().label() + " again: " + status.detail(),
                     command("raftkvctl node logs %s", id()));
         }

@@ -1,8 +1,5 @@
 package io.raftkv.ctl.service.rolling;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.ExitCode;
-import io.raftkv.api.Json;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -12,7 +9,6 @@ import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.RecordCheck;
 import io.raftkv.ctl.base.journal.LeasePolicy;
-import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
@@ -80,7 +76,7 @@ public record RollingUpdatePlan(
             boolean decidedNow = node.equals(nodes.get(0)) || !new Quorum(status.voters()).isReachedBy(available);
             if (decidedNow && (node.bootId() != null || node.hung())) {
                 QuorumSafetyCheck.rejectionReason(status, node.id()).ifPresent(refusal -> {
-                    throw new CtlException(ExitCode.REFUSED, refusal, "raftkvctl doctor");
+                    throw CtlException.refused(refusal, "raftkvctl doctor");
                 });
             }
         }
@@ -92,8 +88,7 @@ public record RollingUpdatePlan(
                 .filter(node -> !node.isUp())
                 .map(node -> node.id() + ": " + String.join(", ", node.reasons()))
                 .toList();
-        return new CtlException(
-                ExitCode.REFUSED,
+        return CtlException.refused(
                 unreachable.isEmpty()
                         ? context + " has no leader: a restarted node would not be able to serve"
                         : context + " has no reachable leader, so a restarted node would not be able to serve. "
@@ -113,14 +108,11 @@ public record RollingUpdatePlan(
 
     private static RollingUpdateTarget member(ClusterStatus status, NodeStatus node) {
         if (node.suffrage() == null) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    node.id() + " is not a member of the cluster, according to its agents",
-                    "raftkvctl doctor");
+            throw CtlException.refused(
+                    node.id() + " is not a member of the cluster, according to its agents", "raftkvctl doctor");
         }
         if (node.isUp() && node.bootId() == null) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     node.id() + " does not report its boot ID, which is needed to detect a restart",
                     "use a token that may read /stats: --token-file FILE");
         }
@@ -138,8 +130,7 @@ public record RollingUpdatePlan(
             throw noLeaderError(status);
         }
         only.stream().filter(status.drift()::isRemoved).findFirst().ifPresent(id -> {
-            throw new CtlException(
-                    ExitCode.REFUSED, id + " was removed from the cluster", ContextDrift.remedy(status.name()));
+            throw CtlException.refused(id + " was removed from the cluster", ContextDrift.remedy(status.name()));
         });
         List<String> ids = new ArrayList<>();
         for (NodeStatus node : status.nodes()) {
@@ -155,8 +146,6 @@ public record RollingUpdatePlan(
         return ids;
     }
 
-
-
     /** Returns another administrator's plan for this user's context. An outage is accepted only if it is unavoidable. */
     public RollingUpdatePlan adopt(RecordCheck check, ClusterStatus status) {
         ids().forEach(check::entry);
@@ -171,8 +160,6 @@ public record RollingUpdatePlan(
     public List<String> recordingNodes() {
         return outageAccepted ? ids() : List.of();
     }
-
-
 
     /** Returns the node IDs in update order. */
     public List<String> ids() {

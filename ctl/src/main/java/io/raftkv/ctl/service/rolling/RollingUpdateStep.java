@@ -120,10 +120,8 @@ record RollingUpdateStep(
             listener.note("checking that the node stays healthy");
             Optional<UnmetCondition> missing = tracker.unmetCondition(cluster.status());
             if (missing.isPresent() && overallDeadline.isExpired()) {
-                throw new CtlException(
-                        ExitCode.TIMEOUT,
-                        id() + " did not stay healthy: " + missing.get().description(),
-                        remedy());
+                throw CtlException.timeout(
+                        id() + " did not stay healthy: " + missing.get().description(), remedy());
             }
             if (missing.isPresent()) {
                 tracker.startAndAwaitReady(listener::note);
@@ -152,8 +150,8 @@ record RollingUpdateStep(
             }
         });
         if (first[0] != null) {
-            edit.onLoggedError(new CtlException(
-                    ExitCode.FAILURE, id() + " has logged an error since it started: " + first[0], remedy()));
+            edit.onLoggedError(
+                    CtlException.failure(id() + " has logged an error since it started: " + first[0], remedy()));
         }
     }
 

@@ -279,7 +279,8 @@ final class SharedClusterContextTest {
     })
     void shouldSkipInvalidRecord(String host, int port, String service, String directory) {
         Context before = context("bob");
-        cluster.records().put("host/node2", new HostRecord("node2:7000", host, port, service, directory, null, null, null));
+        cluster.records()
+                .put("host/node2", new HostRecord("node2:7000", host, port, service, directory, null, null, null));
 
         assertThat(run("bob", "context sync --yes").code()).isEqualTo(ExitCode.PARTIAL);
         assertThat(context("bob")).isEqualTo(before);

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.doctor;
 
-import io.raftkv.ctl.base.cluster.ContextDrift;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.HealthProblem;
@@ -15,6 +14,7 @@ import io.raftkv.ctl.base.client.MetricsSample;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.FindingCode;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -309,7 +309,18 @@ final class DoctorChecksTest {
 
     private static ClusterStatus cluster(List<NodeStatus> nodes) {
         return new ClusterStatus(
-                "lab", null, null, ClusterVerdict.DEGRADED, "node1", 1L, nodes.size(), 0, nodes, List.of(), ContextDrift.NONE, null);
+                "lab",
+                null,
+                null,
+                ClusterVerdict.DEGRADED,
+                "node1",
+                1L,
+                nodes.size(),
+                0,
+                nodes,
+                List.of(),
+                ContextDrift.NONE,
+                null);
     }
 
     /** While systemd is restarting a service, only the earlier failures reveal a crash loop. */
@@ -641,7 +652,9 @@ final class DoctorChecksTest {
                 2,
                 -1,
                 List.of(status("node1", true), status("node2", false)),
-                List.of(), ContextDrift.NONE, null);
+                List.of(),
+                ContextDrift.NONE,
+                null);
         ClusterFinding running = new ClusterFinding(
                 FindingSeverity.WARNING,
                 FindingCode.OPERATION_RUNNING,

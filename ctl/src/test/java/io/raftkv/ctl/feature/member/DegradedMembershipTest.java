@@ -216,7 +216,9 @@ final class DegradedMembershipTest {
         hosts.program("bin/systemctl", "#!/bin/sh\necho ActiveState=inactive; [ $1 != is-enabled ]\n");
         run(ExitCode.OK, "remove node4 --yes");
         cluster.records()
-                .put("host/node4", new HostRecord("127.0.0.1:7004", "host4", null, "raftkv", "/srv/kv", null, null, null));
+                .put(
+                        "host/node4",
+                        new HostRecord("127.0.0.1:7004", "host4", null, "raftkv", "/srv/kv", null, null, null));
 
         run(ExitCode.OK, "remove node4 --wipe --yes");
 

@@ -223,7 +223,7 @@ final class PlaygroundTest {
         Files.writeString(full.resolve("precious"), "data");
 
         assertThatThrownBy(() -> Playground.create(full, "test", Path.of("/bin/true"), 1))
-                .isInstanceOf(PlaygroundException.class)
+                .isInstanceOf(CtlException.class)
                 .hasMessageContaining("not empty");
     }
 

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.report;
 
-import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
@@ -9,6 +8,7 @@ import io.raftkv.ctl.base.client.CertificateExpiry;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.output.TimeRange;
 import io.raftkv.ctl.service.audit.MassChange;
@@ -140,7 +140,9 @@ final class ClusterReportFixture {
                         3,
                         1,
                         NODES.stream().map(ClusterReportFixture::status).toList(),
-                        findings, ContextDrift.NONE, null),
+                        findings,
+                        ContextDrift.NONE,
+                        null),
                 histories,
                 ClusterEventLog.EMPTY,
                 ClusterMetricsHistory.of(HistoryResolution.HOUR, histories.found()),

@@ -58,7 +58,7 @@ final class UpgradeAdoptionTest {
     private List<Step> steps(Operation operation) {
         UpgradeParameters parameters = operation.parameters(UpgradeParameters.class);
         return parameters
-                .rolling()
+                .nodes()
                 .steps(
                         cluster,
                         new SimulatedUpdate(cluster, node -> parameters.of(node).to()));

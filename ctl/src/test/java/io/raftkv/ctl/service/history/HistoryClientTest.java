@@ -1,6 +1,5 @@
 package io.raftkv.ctl.service.history;
 
-import io.raftkv.ctl.base.cluster.ContextDrift;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -9,6 +8,7 @@ import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.history.HistoryResponse;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
@@ -73,7 +73,19 @@ final class HistoryClientTest {
         try (Invocation invocation = new Invocation(null, new GlobalOptions(), environment, null)) {
             NodeHistory history = invocation
                     .history(
-                            new ClusterStatus("test", null, null, null, null, null, 1, 0, List.of(node), List.of(), ContextDrift.NONE, null),
+                            new ClusterStatus(
+                                    "test",
+                                    null,
+                                    null,
+                                    null,
+                                    null,
+                                    null,
+                                    1,
+                                    0,
+                                    List.of(node),
+                                    List.of(),
+                                    ContextDrift.NONE,
+                                    null),
                             false)
                     .fetch(node, new NodeHistoryQuery(HistoryResolution.MINUTE, now.minusSeconds(600), now));
 

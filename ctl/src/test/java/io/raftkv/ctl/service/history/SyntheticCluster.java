@@ -1,8 +1,8 @@
 package io.raftkv.ctl.service.history;
 
-import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import java.util.List;
 import java.util.stream.Stream;
@@ -20,7 +20,9 @@ public final class SyntheticCluster {
             3,
             1,
             Stream.of("node1", "node2", "node3").map(SyntheticCluster::node).toList(),
-            List.of(), ContextDrift.NONE, null);
+            List.of(),
+            ContextDrift.NONE,
+            null);
 
     private SyntheticCluster() {}
 

@@ -1,14 +1,14 @@
 package io.raftkv.ctl.service.rolling;
 
-import io.raftkv.ctl.base.journal.Procedure;
-import io.raftkv.api.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.Timeouts;
+import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.output.CtlException;

@@ -222,8 +222,7 @@ public final class BackupCreateCommand extends ChangeCommand {
 
     private Change offlineBackup(Invocation invocation) throws IOException {
         if (stale || rate.isGiven() || incremental.limit().isPresent()) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "--stale, --rate and --incremental require a running node and cannot be used with --offline");
         }
         OfflineBackupFetcher origin = stopped.origin(invocation, node);
@@ -249,10 +248,10 @@ public final class BackupCreateCommand extends ChangeCommand {
         String given = target == null ? to : target;
         boolean multipleDestinations = given != null && (repository.isGiven() || (target != null && to != null));
         if (multipleDestinations) {
-            throw new CtlException(ExitCode.USAGE, "specify only one destination: a path, or --repo");
+            throw CtlException.usage("specify only one destination: a path, or --repo");
         }
         if (given != null && noOverlap) {
-            throw new CtlException(ExitCode.USAGE, "--no-overlap works only with a repository", "--repo DIR or NAME");
+            throw CtlException.usage("--no-overlap works only with a repository", "--repo DIR or NAME");
         }
         if (given != null) {
             return PathDestination.of(
@@ -280,14 +279,13 @@ public final class BackupCreateCommand extends ChangeCommand {
                         && invocation.contextStore().repositories().stream()
                                 .anyMatch(known -> known.name().equals(given));
         if (repository) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "'" + given + "' is a repository, not a file",
                     command("--repo %s", given)
                             + (given.contains("/") ? "" : command("; or %s for a file of that name", "./" + given)));
         }
         if (given.endsWith("/") && !Files.isDirectory(path)) {
-            throw new CtlException(ExitCode.USAGE, "there is no directory " + path, command("mkdir %s", path));
+            throw CtlException.usage("there is no directory " + path, command("mkdir %s", path));
         }
         return path;
     }
@@ -410,7 +408,7 @@ public final class BackupCreateCommand extends ChangeCommand {
 
         boolean isGiven() {
             if (offline == null && (wholeLog || workDirectory != null)) {
-                throw new CtlException(ExitCode.USAGE, "--whole-log and --work-dir need --offline");
+                throw CtlException.usage("--whole-log and --work-dir need --offline");
             }
             return offline != null;
         }
@@ -427,8 +425,7 @@ public final class BackupCreateCommand extends ChangeCommand {
          */
         OfflineBackupFetcher origin(Invocation invocation, String node) {
             if (offline.isEmpty() == (node == null)) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         node == null ? "no stopped node was given" : "both a data directory and a node were given",
                         "--offline DATA_DIR on this machine, or --offline --node ID");
             }

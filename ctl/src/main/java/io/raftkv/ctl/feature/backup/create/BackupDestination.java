@@ -41,10 +41,8 @@ interface BackupDestination {
      * request.
      */
     default ParentBackupSelection parent(IncrementalRequest incrementalRequest) throws IOException {
-        throw new CtlException(
-                ExitCode.USAGE,
-                "--incremental works only with a repository",
-                "--repo DIR or NAME; see raftkvctl repo init");
+        throw CtlException.usage(
+                "--incremental works only with a repository", "--repo DIR or NAME; see raftkvctl repo init");
     }
 
     /** Records the run's outcome, even if it failed before {@link #create}. */

@@ -71,7 +71,7 @@ final class BackupFollower {
     void flush() throws IOException {
         Step step = new Step();
         if (!extender.isOn(step.state.history())) {
-            throw new CtlException(ExitCode.REFUSED, "there is no backup chain to continue");
+            throw CtlException.refused("there is no backup chain to continue");
         }
         extender.extendIfDue(step);
         extender.recordPosition(step, jobs::keepIndex);

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.backup.create;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.BackupWriter;
 import io.raftkv.backup.StagedArchive;
@@ -41,7 +40,7 @@ record PathDestination(Path archive, Optional<BackupKey> key, Output output) imp
             return new PathDestination(path.resolve(name + (key.isPresent() ? ".tar.gz.enc" : ".tar.gz")), key, output);
         }
         if (!Files.isDirectory(path.getParent())) {
-            throw new CtlException(ExitCode.USAGE, "there is no directory " + path.getParent());
+            throw CtlException.usage("there is no directory " + path.getParent());
         }
         return new PathDestination(StagedArchive.resolve(given).normalize(), key, output);
     }
@@ -65,8 +64,7 @@ record PathDestination(Path archive, Optional<BackupKey> key, Output output) imp
             return;
         }
         if (key.isEmpty() && Repository.open(parentStorage).marker().keyId() != null) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     directory + " is an encrypted repository, and this file would not be encrypted",
                     command("--repo %s", directory));
         }

@@ -110,10 +110,10 @@ public final class BackupDrillCommand extends ChangeCommand {
     @Override
     protected Change prepare(Invocation invocation) throws IOException {
         if (sampleSize < 0) {
-            throw new CtlException(ExitCode.USAGE, "--sample must not be negative: " + sampleSize);
+            throw CtlException.usage("--sample must not be negative: " + sampleSize);
         }
         if (randomTime && what != null) {
-            throw new CtlException(ExitCode.USAGE, "specify either a backup or --random-time");
+            throw CtlException.usage("specify either a backup or --random-time");
         }
         if (seed == null) {
             seed = ThreadLocalRandom.current().nextLong(Integer.MAX_VALUE);

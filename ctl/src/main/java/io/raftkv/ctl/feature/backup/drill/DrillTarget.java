@@ -121,8 +121,7 @@ final class DrillTarget {
         List<CatalogEntry> verified = repository.verifiedEntries();
         Instant moment = RecoveryWindow.of(clusterId, history, verified)
                 .randomMoment(new Random(seed))
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.NOT_FOUND,
+                .orElseThrow(() -> CtlException.notFound(
                         repository.location() + " has no verified backup of cluster " + clusterId,
                         command("raftkvctl repo check --repo %s", repository.location())));
         output.info("Testing a restore to " + moment);

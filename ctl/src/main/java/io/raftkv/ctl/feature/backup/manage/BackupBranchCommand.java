@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.backup.manage;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.GroupCommand;
@@ -29,8 +28,7 @@ public final class BackupBranchCommand extends GroupCommand {
     static BackupBranch branchOf(Repository repository, BranchTree tree, String id) throws IOException {
         List<BackupBranch> branches = tree.containing(repository.require(id));
         if (branches.size() != 1) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     id + " belongs to " + branches.size() + " branches",
                     "specify a branch's newest backup: " + listCommand(repository));
         }
@@ -40,8 +38,7 @@ public final class BackupBranchCommand extends GroupCommand {
     static void requireNotRunning(
             Repository repository, BranchTree tree, BackupBranch branch, Optional<HistoryPoint> live) {
         if (live.map(tree::branchesAt).equals(Optional.of(List.of(branch)))) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the running cluster is on the branch of " + branch.tip().id() + "; nothing was changed",
                     listCommand(repository));
         }

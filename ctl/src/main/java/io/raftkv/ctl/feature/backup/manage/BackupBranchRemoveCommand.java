@@ -68,8 +68,7 @@ final class BackupBranchRemoveCommand extends ChangeCommand {
             try (RepositoryLock lock =
                     opened.lockExclusive("backup branch remove", invocation.output()::warnUnlessQuiet)) {
                 if (!removable(opened, live).equals(backups)) {
-                    throw new CtlException(
-                            ExitCode.REFUSED,
+                    throw CtlException.refused(
                             "the branch has changed since the plan was shown, so it may be in use; nothing was deleted",
                             BackupBranchCommand.listCommand(opened));
                 }
@@ -84,8 +83,7 @@ final class BackupBranchRemoveCommand extends ChangeCommand {
         BackupBranchCommand.requireNotRunning(opened, tree, branch, live);
         if (opened.verifiedEntries().stream()
                 .noneMatch(entry -> entry.clusterId().equals(branch.tip().clusterId()) && !branch.contains(entry))) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "no other branch of this cluster has a verified backup; nothing was deleted",
                     command("raftkvctl backup create --repo %s", opened.location()));
         }

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.backup.manage;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -67,8 +66,7 @@ final class BackupBranchRetireCommand extends ChangeCommand {
         BackupBranch successor = successor(opened, tree, live);
         if (successor.equals(branch)
                 || !successor.tip().clusterId().equals(branch.tip().clusterId())) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "the successor must be another branch of the same cluster",
                     BackupBranchCommand.listCommand(opened));
         }
@@ -98,11 +96,9 @@ final class BackupBranchRetireCommand extends ChangeCommand {
             return running.get(0);
         }
         throw live.isPresent() && running.isEmpty()
-                ? new CtlException(
-                        ExitCode.REFUSED,
+                ? CtlException.refused(
                         "the running cluster's branch has no backup yet",
                         command("raftkvctl backup create --repo %s", opened.location()))
-                : new CtlException(
-                        ExitCode.USAGE, "no running cluster shows which branch is current", "add --successor ID");
+                : CtlException.usage("no running cluster shows which branch is current", "add --successor ID");
     }
 }

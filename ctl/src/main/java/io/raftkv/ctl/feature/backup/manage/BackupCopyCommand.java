@@ -258,8 +258,7 @@ public final class BackupCopyCommand extends CtlCommand {
             NamedRepository destinationLocation,
             Repository destination) {
         if (source.marker().repositoryId().equals(destination.marker().repositoryId())) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     sourceLocation.name() + " and " + destinationLocation.name() + " are the same repository");
         }
     }
@@ -310,8 +309,7 @@ public final class BackupCopyCommand extends CtlCommand {
                         .map(chains::sinceRegularFullBackup)
                         .orElse(List.of());
         if (backupsToCopy.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     source.location() + " has no matching backup that can be restored",
                     command("raftkvctl repo check --repo %s", source.location()));
         }

@@ -382,7 +382,7 @@ public final class BackupStatusCommand extends CtlCommand {
         try {
             return Optional.ofNullable(given).map(HumanDuration::parse);
         } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, option + ": " + e.getMessage(), null, e);
+            throw CtlException.usage(option + ": " + e.getMessage(), e);
         }
     }
 

@@ -180,7 +180,7 @@ public final class RepoCommand extends GroupCommand {
                     : BackupKey.read(keyFile).id().equals(marker.keyId());
             if (!sameKey || !lock.map(Duration::toMillis).equals(Optional.ofNullable(marker.lockForMillis()))) {
                 String setting = sameKey ? "lock period" : "encryption setting or key";
-                throw new CtlException(ExitCode.REFUSED, "the repository already exists with another " + setting);
+                throw CtlException.refused("the repository already exists with another " + setting);
             }
         }
 
@@ -206,11 +206,10 @@ public final class RepoCommand extends GroupCommand {
             try {
                 time = HumanDuration.parse(lockFor);
             } catch (IllegalArgumentException e) {
-                throw new CtlException(ExitCode.USAGE, "--lock-for: " + e.getMessage(), null, e);
+                throw CtlException.usage("--lock-for: " + e.getMessage(), e);
             }
             if (time.isZero() || time.compareTo(LOCK_MAX) > 0) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         "--lock-for " + lockFor + " is not between 1s and " + HumanDuration.format(LOCK_MAX)
                                 + "; a lock cannot be shortened later",
                         "start with --lock-for 30d");
@@ -220,16 +219,14 @@ public final class RepoCommand extends GroupCommand {
 
         private Optional<Path> keyPath(RepositoryAddress repository) {
             if (encrypt != (keyFile != null)) {
-                throw new CtlException(ExitCode.USAGE, "--encrypt and --key-file must be used together");
+                throw CtlException.usage("--encrypt and --key-file must be used together");
             }
             Optional<Path> file = Optional.ofNullable(keyFile)
                     .map(given -> given.toAbsolutePath().normalize());
             if (file.isPresent()
                     && repository.directory().filter(file.get()::startsWith).isPresent()) {
-                throw new CtlException(
-                        ExitCode.USAGE,
-                        "the key must not be in the repository that it protects",
-                        "--key-file in another directory");
+                throw CtlException.usage(
+                        "the key must not be in the repository that it protects", "--key-file in another directory");
             }
             return file;
         }
@@ -246,7 +243,7 @@ public final class RepoCommand extends GroupCommand {
             try {
                 return new NamedRepository(name, address, keyPath);
             } catch (IllegalArgumentException e) {
-                throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
+                throw CtlException.usage(e.getMessage(), e);
             }
         }
     }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.backup.options;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.service.repository.catalog.BackupChainLimit;
@@ -33,17 +32,16 @@ public final class ChainLimitOptions {
 
     public BackupChainLimit limit(Duration defaultAge) {
         if (fullEvery != null && fullAt != null) {
-            throw new CtlException(ExitCode.USAGE, "specify only one of --full-every and --full-at");
+            throw CtlException.usage("specify only one of --full-every and --full-at");
         }
         try {
             return fullAt != null
                     ? BackupChainLimit.fullAt(LocalTime.parse(fullAt), ZoneId.systemDefault())
                     : new BackupChainLimit(fullEvery == null ? defaultAge : HumanDuration.parse(fullEvery));
         } catch (DateTimeParseException e) {
-            throw new CtlException(
-                    ExitCode.USAGE, "--full-at: '" + fullAt + "' is not a time of day such as 02:30", null, e);
+            throw CtlException.usage("--full-at: '" + fullAt + "' is not a time of day such as 02:30", e);
         } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, "--full-every: " + e.getMessage(), null, e);
+            throw CtlException.usage("--full-every: " + e.getMessage(), e);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.backup.options;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.repository.catalog.BackupChainLimit;
 import java.util.List;
@@ -37,8 +36,7 @@ public final class IncrementalOptions {
     /** Returns the backup chain's limit, or empty if every backup is full. */
     public Optional<BackupChainLimit> limit() {
         if (!incremental && !chainLimit.arguments().isEmpty()) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     chainLimit.arguments().get(0) + " needs --incremental; without it, every backup is full");
         }
         return incremental ? Optional.of(chainLimit.limit(BackupChainLimit.DEFAULT_FULL_INTERVAL)) : Optional.empty();

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.backup.options;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.OptionValueParser;
@@ -35,7 +34,7 @@ public final class IntervalOption {
                 Optional.ofNullable(interval).map(text -> OptionValueParser.parse(() -> HumanDuration.parse(text)));
         if (given.filter(time -> time.compareTo(MIN) < 0 || time.compareTo(MAX) > 0)
                 .isPresent()) {
-            throw new CtlException(ExitCode.USAGE, "--interval must be between 100ms and 1h, but is " + interval);
+            throw CtlException.usage("--interval must be between 100ms and 1h, but is " + interval);
         }
         return given;
     }

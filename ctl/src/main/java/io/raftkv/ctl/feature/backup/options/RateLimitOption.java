@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.backup.options;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.util.Check;
@@ -34,10 +33,10 @@ public final class RateLimitOption {
             Check.argument(!rate.strip().matches(".*[KMG]b/s"), "'%s' is in bits; specify bytes, such as 20MB/s", rate);
             kibibytes = HumanSize.parse(rate.strip().replaceFirst("(?i)/s$", "")) / KIBIBYTE;
         } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, "--rate: " + e.getMessage(), null, e);
+            throw CtlException.usage("--rate: " + e.getMessage(), e);
         }
         if (kibibytes < 1 || kibibytes > KIBIBYTES_MAX) {
-            throw new CtlException(ExitCode.USAGE, "--rate: " + rate + " is not between 1KiB and 95GiB per second");
+            throw CtlException.usage("--rate: " + rate + " is not between 1KiB and 95GiB per second");
         }
         return (int) kibibytes;
     }

@@ -84,8 +84,7 @@ public final class RetentionOptions {
         Set<String> presentClusters = new TreeSet<>();
         repository.catalog().entries().forEach(entry -> presentClusters.add(entry.clusterId()));
         if (unattended && selected.isEmpty() && presentClusters.size() > 1) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     repository.location() + " has backups of " + presentClusters.size() + " clusters, "
                             + String.join(", ", presentClusters)
                             + ", and no cluster was selected for pruning; nothing was deleted",

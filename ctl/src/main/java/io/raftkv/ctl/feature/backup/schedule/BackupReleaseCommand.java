@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.backup.schedule;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.api.cluster.BackupPositionStatus;
 import io.raftkv.ctl.base.client.BackupPositionClient;
@@ -76,7 +75,7 @@ public final class BackupReleaseCommand extends ChangeCommand {
     static void releaseForSchedule(Invocation invocation, NamedRepository location, String cluster) {
         try {
             if (!ScheduleConnectionArguments.targetsCluster(invocation, cluster)) {
-                throw new CtlException(ExitCode.REFUSED, "this command targets a different cluster");
+                throw CtlException.refused("this command targets a different cluster");
             }
             UUID repository =
                     RepositoryOption.open(invocation, location).marker().id();
@@ -99,10 +98,8 @@ public final class BackupReleaseCommand extends ChangeCommand {
         }
         String remedy = "raftkvctl backup release   # lists the names and IDs";
         throw matches.isEmpty()
-                ? new CtlException(
-                        ExitCode.NOT_FOUND, "the cluster has no position for a repository '" + name + "'", remedy)
-                : new CtlException(
-                        ExitCode.USAGE, matches.size() + " repositories are named " + name + "; specify an ID", remedy);
+                ? CtlException.notFound("the cluster has no position for a repository '" + name + "'", remedy)
+                : CtlException.usage(matches.size() + " repositories are named " + name + "; specify an ID", remedy);
     }
 
     private static CommandReport list(List<BackupPositionStatus> all) {

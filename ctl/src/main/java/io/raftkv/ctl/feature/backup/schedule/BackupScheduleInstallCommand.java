@@ -152,19 +152,16 @@ final class BackupScheduleInstallCommand extends SetupCommand {
 
     private void requireCompatibleOptions(Invocation invocation) {
         if (!continuous && interval.given().isPresent()) {
-            throw new CtlException(ExitCode.USAGE, "--interval needs --continuous", "for a timer, use --at");
+            throw CtlException.usage("--interval needs --continuous", "for a timer, use --at");
         }
         if (continuous && (schedule.cron() || at != null)) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "--continuous installs a service, so it cannot be used with --at or --cron",
                     "set the frequency with --interval; without systemd, run raftkvctl backup follow under your supervisor");
         }
         if (continuous && copies.target(invocation).isPresent()) {
-            throw new CtlException(
-                    ExitCode.USAGE,
-                    "--continuous cannot be used with --copy-to",
-                    "install another schedule for the second repository");
+            throw CtlException.usage(
+                    "--continuous cannot be used with --copy-to", "install another schedule for the second repository");
         }
     }
 
@@ -174,7 +171,7 @@ final class BackupScheduleInstallCommand extends SetupCommand {
         try {
             planned.forEach(each -> files.putAll(schedule.cron() ? Map.of(each.crontab(), each.cron()) : each.units()));
         } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
+            throw CtlException.usage(e.getMessage(), e);
         }
         Path directory = schedule.directory();
         List<String> steps = new ArrayList<>();
@@ -360,8 +357,7 @@ final class BackupScheduleInstallCommand extends SetupCommand {
      */
     private static void requireDirectory(String option, Path directory, String consequence) {
         if (directory != null && !Files.isDirectory(directory)) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     option + ": there is no directory " + directory + ", so " + consequence,
                     "create the directory, or specify a different one");
         }
@@ -378,8 +374,7 @@ final class BackupScheduleInstallCommand extends SetupCommand {
                         .filter(name -> !name.equals(own))
                 : Optional.empty();
         if (other.isPresent()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     file + " already backs up " + other.get() + " into the same repository; nothing was changed",
                     "create a separate repository for " + own
                             + ": raftkvctl repo init; or remove the other schedule: raftkvctl backup"
@@ -488,7 +483,7 @@ final class BackupScheduleInstallCommand extends SetupCommand {
                     .map(job -> job.withEnvironment(installation.environment()))
                     .toList();
         } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
+            throw CtlException.usage(e.getMessage(), e);
         }
     }
 

@@ -100,8 +100,7 @@ record ScheduleConnectionArguments(List<String> cluster, List<String> access) {
         GlobalOptions given = invocation.globalOptions();
         Optional<Path> file = given.tokenFile(environment).or(invocation.context()::tokenFile);
         if (file.isEmpty() && !environment.getOrDefault(TOKEN_VARIABLE, "").isBlank()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the token in " + TOKEN_VARIABLE
                             + " exists only in this shell, and a schedule does not store secrets",
                     "save the token in a file, and specify the file with --token-file or as the"

@@ -87,8 +87,7 @@ final class ScheduleOptions {
 
     CtlException notFound(String verb, RepositoryIdentity owner) throws IOException {
         String install = verb.equals("show") ? suggest("install", owner.repoArgument(), cron) : null;
-        return new CtlException(
-                ExitCode.NOT_FOUND,
+        return CtlException.notFound(
                 "there is no schedule for " + owner.repoArgument() + " in " + directory(),
                 otherSchedulerCommand(verb, owner)
                         .map(command -> "a schedule exists in " + directory(!cron) + ": " + command)
@@ -106,7 +105,7 @@ final class ScheduleOptions {
                 : ScheduleExpressionValidator.validateSystemd(
                         when, invocation.hosts().thisMachine());
         if (problem.isPresent()) {
-            throw new CtlException(ExitCode.USAGE, option + " '" + when + "' " + problem.get());
+            throw CtlException.usage(option + " '" + when + "' " + problem.get());
         }
         return when;
     }

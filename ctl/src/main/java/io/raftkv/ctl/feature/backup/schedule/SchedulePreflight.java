@@ -65,7 +65,7 @@ record SchedulePreflight(Host machine, String user, Map<String, String> environm
         requireProgram(command.get(0));
         String currentUser = System.getProperty("user.name");
         if (!machine.run(HostCommand.of("id", "-u", user)).isSuccess()) {
-            throw new CtlException(ExitCode.NOT_FOUND, "there is no user " + user + " on this machine", "--user USER");
+            throw CtlException.notFound("there is no user " + user + " on this machine", "--user USER");
         }
         if (!currentUser.equals(user) && !currentUser.equals(ROOT)) {
             return; // only root can switch users, and only root can install a schedule
@@ -102,8 +102,7 @@ record SchedulePreflight(Host machine, String user, Map<String, String> environm
     private void requireReadable(Path file) {
         HostCommand test = HostCommand.of("runuser", "-u", user, "--", "test", "-r", file.toString());
         if (!machine.run(test).isSuccess()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the schedule would fail each time: user " + user + " cannot read " + file,
                     command("give that user access to the file and its directory (chmod go+x %s)", file.getParent())
                             + ", then install the schedule again; nothing was changed");
@@ -126,8 +125,7 @@ record SchedulePreflight(Host machine, String user, Map<String, String> environm
             return; // the command started and is waiting for an unreachable cluster
         }
         if (permanentFailures.contains(outcome.exitStatus())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the schedule would fail each time: as user " + user + ", " + description + " exited with code "
                             + outcome.exitStatus() + ": " + outcome.errors().strip(),
                     "fix the error, then install the schedule again; nothing was changed");
@@ -140,14 +138,12 @@ record SchedulePreflight(Host machine, String user, Map<String, String> environm
         }
         Path file = Path.of(program);
         if (!file.isAbsolute()) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "scheduled jobs run in a different working directory, so " + program + " would not be found",
                     command("--program %s", file.toAbsolutePath().normalize()));
         }
         if (!Files.isExecutable(file) || Files.isDirectory(file)) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "there is no executable " + program + " on this machine, so the schedule could never run",
                     "--program FILE, with the full path of raftkvctl");
         }

@@ -46,8 +46,7 @@ record ClusterArchives(
         List<String> clusters =
                 all.stream().map(CatalogEntry::clusterId).distinct().toList();
         if (known.isEmpty() && clusters.size() > 1) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     repository.location() + " has backups of " + clusters.size()
                             + " clusters, and no node is reachable to identify this cluster",
                     command(

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.kv.history;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
@@ -45,8 +44,7 @@ final class KeyHistoryOptions {
 
     KeySelection selection(Invocation invocation) {
         if (keys.isEmpty() && prefixes.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.USAGE, "no keys were given", "specify one or more keys, or --prefix PREFIX");
+            throw CtlException.usage("no keys were given", "specify one or more keys, or --prefix PREFIX");
         }
         prefixes.forEach(prefix -> KeyPrefixResolver.warnIfPattern(invocation, prefix));
         if (!base64) {

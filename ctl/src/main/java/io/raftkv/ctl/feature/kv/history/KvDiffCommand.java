@@ -57,7 +57,7 @@ public final class KvDiffCommand extends CtlCommand {
         KeySelection selection = options.selection(invocation);
         PeriodBounds bounds = periodOptions.bounds();
         if (limit < 1 || limit > LIMIT_MAX) {
-            throw new CtlException(ExitCode.USAGE, "--limit must be between 1 and " + LIMIT_MAX);
+            throw CtlException.usage("--limit must be between 1 and " + LIMIT_MAX);
         }
         Result result;
         try (TemporaryRestoreDirectory workspace = options.createWorkspace(invocation)) {

@@ -92,13 +92,13 @@ public final class KvHistoryCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         KeySelection selection = options.selection(invocation);
         if (limit < 1 || limit > LIMIT_MAX) {
-            throw new CtlException(ExitCode.USAGE, "--limit must be between 1 and " + LIMIT_MAX);
+            throw CtlException.usage("--limit must be between 1 and " + LIMIT_MAX);
         }
         Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         Instant from = PeriodOptions.time("--since", since, now);
         Instant to = PeriodOptions.inclusiveEnd(until, now);
         if (from.isAfter(to)) {
-            throw new CtlException(ExitCode.USAGE, "--since is after --until");
+            throw CtlException.usage("--since is after --until");
         }
         KeyHistoryQuery query = new KeyHistoryQuery(
                 selection, valueBytes(invocation.output().format()), from, OptionalLong.empty(), to, to.equals(now));

@@ -96,8 +96,7 @@ public final class KvUndoCommand extends ChangeCommand {
         SuggestedCommands commands =
                 new SuggestedCommands(selection, options.arguments(invocation, prepared.backups(), this::isGiven));
         if (undo.selectedKeys() == 0) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "no selected key existed at the period's start or end",
                     "check the keys and prefixes: raftkvctl kv list");
         }

@@ -36,8 +36,7 @@ record LiveWalSource(String id, AgentClient agent, LiveWalRange log, boolean led
     /** @throws CtlException if no node is available */
     static LiveWalSource choose(Invocation invocation, ClusterStatus status) {
         if (status.clusterId() == null || status.epoch() == null) {
-            throw new CtlException(
-                    ExitCode.FAILURE, "no node is reachable", command("raftkvctl status --context %s", status.name()));
+            throw CtlException.failure("no node is reachable", command("raftkvctl status --context %s", status.name()));
         }
         boolean led = status.hasLeader();
         List<SourceNode> nodes = led ? SourceNode.inPreferenceOrder(status) : SourceNode.mostUpToDateFirst(status);

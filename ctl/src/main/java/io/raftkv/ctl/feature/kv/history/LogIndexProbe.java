@@ -53,7 +53,7 @@ final class LogIndexProbe {
         }
         epoch = epoch == null ? status.epoch() : epoch;
         if (!Objects.equals(status.epoch(), epoch)) {
-            throw new CtlException(ExitCode.REFUSED, "the cluster was restored or recovered during this command");
+            throw CtlException.refused("the cluster was restored or recovered during this command");
         }
         return invocation.agentOf(status.require(status.leader()));
     }

@@ -42,10 +42,8 @@ final class PeriodLocator implements KeyHistoryVisitor {
                     && (start.isEmpty()
                             || start.get().epoch() == log.epoch()
                                     && start.get().index() > end.get().index())) {
-                throw new CtlException(
-                        ExitCode.USAGE,
-                        "the period's start is after its end, index "
-                                + end.get().index());
+                throw CtlException.usage("the period's start is after its end, index "
+                        + end.get().index());
             }
         }
         foundInLastLog = !exports.isEmpty();

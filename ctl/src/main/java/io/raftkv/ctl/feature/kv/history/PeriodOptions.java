@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.kv.history;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanTime;
@@ -89,13 +88,13 @@ final class PeriodOptions {
         try {
             return parser.get();
         } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, option + ": " + e.getMessage(), null, e);
+            throw CtlException.usage(option + ": " + e.getMessage(), e);
         }
     }
 
     private static void require(boolean condition, String message) {
         if (!condition) {
-            throw new CtlException(ExitCode.USAGE, message);
+            throw CtlException.usage(message);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.kv.syntax;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -30,20 +29,19 @@ public final class KeyArgument {
 
     public static byte[] decode(String key, boolean base64) {
         if (key.isEmpty()) {
-            throw new CtlException(ExitCode.USAGE, "the key is empty");
+            throw CtlException.usage("the key is empty");
         }
         try {
             return base64 ? Base64.getDecoder().decode(key) : key.getBytes(StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, "the key is not base64: " + e.getMessage(), null, e);
+            throw CtlException.usage("the key is not base64: " + e.getMessage(), e);
         }
     }
 
     /** Refuses a prefix that would select every key, or its siblings' keys. */
     public static void requireDelimitedPrefix(String prefix) {
         if (!prefix.matches("(?s).*[/:._-]")) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     prefix.isEmpty()
                             ? "the prefix is missing or empty, which would select every key"
                             : "the prefix '" + prefix + "' also matches siblings such as '" + prefix + "2/'",

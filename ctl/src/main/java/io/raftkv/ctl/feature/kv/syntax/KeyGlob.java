@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.kv.syntax;
 
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 
 /** A glob that matches a whole path or key, or only its last segment. */
@@ -51,7 +50,7 @@ public final class KeyGlob {
     }
 
     private static CtlException invalid(String option, String token) {
-        return new CtlException(ExitCode.USAGE, option + " is not a valid glob: incomplete " + token);
+        return CtlException.usage(option + " is not a valid glob: incomplete " + token);
     }
 
     /** Ignores the final slash of a Consul folder key. */

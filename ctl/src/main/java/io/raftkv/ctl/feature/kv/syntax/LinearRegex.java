@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.kv.syntax;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -38,8 +37,7 @@ public final class LinearRegex {
             return pattern;
         } catch (CompletionException e) {
             if (e.getCause() instanceof PatternSyntaxException syntax) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         option + " is not a valid expression: " + syntax.getDescription() + ": " + syntax.getPattern(),
                         "use RE2 syntax, which has no backreferences, lookaround or possessive quantifiers");
             }
@@ -63,9 +61,7 @@ public final class LinearRegex {
     }
 
     private static CtlException tooComplex(String option) {
-        return new CtlException(
-                ExitCode.USAGE,
-                option + " is too complex",
-                "use a shorter pattern, smaller ranges, or + instead of {N}");
+        return CtlException.usage(
+                option + " is too complex", "use a shorter pattern, smaller ranges, or + instead of {N}");
     }
 }

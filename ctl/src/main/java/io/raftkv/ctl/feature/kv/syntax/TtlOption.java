@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.kv.syntax;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.kv.SessionApi;
 import io.raftkv.command.ExpiryPolicy;
 import io.raftkv.ctl.base.client.KeyTtl;
@@ -24,11 +23,10 @@ public final class TtlOption {
         try {
             ttl = HumanDuration.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, name + ": " + e.getMessage(), null, e);
+            throw CtlException.usage(name + ": " + e.getMessage(), e);
         }
         if (ttl.compareTo(SessionApi.TTL_MIN) < 0 || ttl.compareTo(ExpiryPolicy.Ttl.MAX) > 0) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     name + " must be from 1s to " + HumanDuration.format(ExpiryPolicy.Ttl.MAX) + ": " + text);
         }
         return new KeyTtl.Timed(ttl.toMillis());

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.dataformat.csv.CsvFactory;
 import com.fasterxml.jackson.dataformat.csv.CsvParser;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import io.raftkv.util.Check;
@@ -71,8 +70,7 @@ final class CsvRecordReader implements ImportRecordReader {
                     null);
         }
         if (new HashSet<>(header).size() < header.size() || !header.containsAll(List.of("key", "value"))) {
-            throw new CtlException(
-                    ExitCode.USAGE, origin + ": expected a JSON object or a CSV header", EXPECTED_FORMAT);
+            throw CtlException.usage(origin + ": expected a JSON object or a CSV header", EXPECTED_FORMAT);
         }
     }
 

@@ -115,21 +115,19 @@ final class DirectorySource implements RecordSource {
         }
         String remedy = "nothing was written; remove it, or import a copy of the tree without links (cp -rL)";
         throw prune
-                ? new CtlException(ExitCode.USAGE, file + " " + problem, remedy)
+                ? CtlException.usage(file + " " + problem, remedy)
                 : Hazard.INCOMPLETE.refusal(ExitCode.USAGE, file + " " + problem, remedy);
     }
 
     private static void check(Path file, long bytes) {
         if (bytes > KeyWrite.VALUE_BYTES_MAX) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     file + " is " + HumanSize.format(bytes) + ", but the limit for a value is "
                             + HumanSize.format(KeyWrite.VALUE_BYTES_MAX),
                     "nothing was written; move the file elsewhere, or select other files with --include");
         }
         if (!Files.isReadable(file)) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "cannot read " + file + ": permission denied",
                     "nothing was written; make the file readable, or select other files with --include");
         }

@@ -152,8 +152,7 @@ public final class ExportDecoder {
         }
         if (options.store().isEmpty() && (withValue > 0 || fromEtcd) && !candidateFormats.isEmpty()) {
             SourceStoreKind other = candidateFormats.iterator().next();
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     name + ": the format is ambiguous: the values may be plain text, or base64 as exported by " + other,
                     command("--from=%s to decode the values, or --from=raftkv to import them unchanged", other));
         }
@@ -178,10 +177,8 @@ public final class ExportDecoder {
             String problem =
                     keys(omittedByLimit, "is", "are") + " missing from the export, which was created with --limit";
             if (options.prune()) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
-                        problem + "; --prune would delete the missing keys",
-                        SourceStoreKind.ETCD.exportAdvice());
+                throw CtlException.refused(
+                        problem + "; --prune would delete the missing keys", SourceStoreKind.ETCD.exportAdvice());
             }
             options.refuseUnlessAccepted(Hazard.INCOMPLETE, problem, SourceStoreKind.ETCD.exportAdvice());
         }

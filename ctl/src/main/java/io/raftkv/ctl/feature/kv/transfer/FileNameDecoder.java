@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.kv.transfer;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.keys.LosslessUtf8;
 import java.io.ByteArrayOutputStream;
@@ -25,8 +24,7 @@ final class FileNameDecoder {
         }
         byte[] name = bytes(file.toUri().getRawPath().substring(rootLength(root)));
         return LosslessUtf8.decode(name)
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.USAGE,
+                .orElseThrow(() -> CtlException.usage(
                         "the file name " + escaped(name) + " is not UTF-8, so it cannot be a key",
                         "nothing was written; rename the file, or select other files with --include"));
     }

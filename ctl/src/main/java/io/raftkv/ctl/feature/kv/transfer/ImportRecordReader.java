@@ -61,8 +61,7 @@ interface ImportRecordReader {
         if (first < 0) {
             // Only RaftKV exports zero keys as an empty file.
             if (from.isPresent()) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         name + " is empty, so the export from " + from.get() + " probably failed",
                         from.get().exportAdvice());
             }
@@ -73,14 +72,12 @@ interface ImportRecordReader {
             return new JsonRecordReader(name, text, linesBefore, new ExportDecoder(name, options));
         }
         if (from.isPresent()) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     name + " is not JSON, so it cannot be an export from " + from.get(),
                     from.get().exportAdvice());
         }
         if (!options.leased().equals(KeyTtl.PERMANENT)) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "--lease-ttl applies only to etcd and Consul exports, and " + name + " is not JSON",
                     "in CSV, set TTLs with a " + KeyRecord.TTL + " column");
         }

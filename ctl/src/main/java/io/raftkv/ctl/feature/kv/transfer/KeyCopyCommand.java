@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.kv.transfer;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Change;
@@ -93,13 +92,12 @@ public abstract class KeyCopyCommand extends ChangeCommand {
         if (!anySource) {
             String problem = (prefix ? "no key has the prefix " : "no such key: ") + source;
             if (!move || !anyTarget) {
-                throw new CtlException(ExitCode.NOT_FOUND, problem, prefix ? null : "for a prefix, add --prefix");
+                throw CtlException.notFound(problem, prefix ? null : "for a prefix, add --prefix");
             }
             invocation.warn(problem + "; the target exists, so the move may already be complete");
         }
         if (occupied.count() > 0) {
-            throw new CtlException(
-                    ExitCode.REFUSED, "this would overwrite " + occupied.describe("existing"), "--overwrite");
+            throw CtlException.refused("this would overwrite " + occupied.describe("existing"), "--overwrite");
         }
         String title = (move ? "Move " : "Copy ") + source + " to " + target;
         return update.toChange(
@@ -110,10 +108,10 @@ public abstract class KeyCopyCommand extends ChangeCommand {
         if (prefix) {
             List.of(source, target).forEach(KeyArgument::requireDelimitedPrefix);
         } else if (target.endsWith("/") && !source.endsWith("/")) {
-            throw new CtlException(ExitCode.USAGE, "the target ends with /", "specify the whole new key");
+            throw CtlException.usage("the target ends with /", "specify the whole new key");
         }
         if (prefix ? source.startsWith(target) || target.startsWith(source) : source.equals(target)) {
-            throw new CtlException(ExitCode.USAGE, "the source and the target overlap");
+            throw CtlException.usage("the source and the target overlap");
         }
     }
 

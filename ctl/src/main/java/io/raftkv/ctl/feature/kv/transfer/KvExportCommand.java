@@ -97,7 +97,7 @@ public final class KvExportCommand extends CtlCommand {
             prefix = file;
             file = null;
         } else if (file != null && directory != null) {
-            throw new CtlException(ExitCode.USAGE, "specify FILE or --dir, not both", "to select keys, use --prefix");
+            throw CtlException.usage("specify FILE or --dir, not both", "to select keys, use --prefix");
         }
         KeyScan keys = new KeyScan(
                 invocation.client(),
@@ -207,8 +207,7 @@ public final class KvExportCommand extends CtlCommand {
             Files.createDirectories(root);
             try (Stream<Path> content = Files.list(root)) {
                 if (content.findAny().isPresent()) {
-                    throw new CtlException(
-                            ExitCode.REFUSED, root + " is not empty", "specify a new or empty directory");
+                    throw CtlException.refused(root + " is not empty", "specify a new or empty directory");
                 }
             }
         }

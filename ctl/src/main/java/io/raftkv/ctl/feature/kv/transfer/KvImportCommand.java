@@ -151,13 +151,13 @@ public final class KvImportCommand extends SetupCommand {
     @Override
     protected Change prepare(Invocation invocation) throws IOException {
         if (diff && !(prune && isDryRun())) {
-            throw new CtlException(ExitCode.USAGE, "--diff needs --prune and --dry-run");
+            throw CtlException.usage("--diff needs --prune and --dry-run");
         }
         if (prune && (skipExisting || skipLeased)) {
-            throw new CtlException(ExitCode.USAGE, "--skip-existing and --skip-leased cannot be combined with --prune");
+            throw CtlException.usage("--skip-existing and --skip-leased cannot be combined with --prune");
         }
         if (skipLeased && leaseTtl != null) {
-            throw new CtlException(ExitCode.USAGE, "--skip-leased cannot be combined with --lease-ttl");
+            throw CtlException.usage("--skip-leased cannot be combined with --lease-ttl");
         }
         if (prune) {
             KeyArgument.requireDelimitedPrefix(prefix);
@@ -172,8 +172,7 @@ public final class KvImportCommand extends SetupCommand {
         if (count(source) == 0) {
             String problem = include == null ? name() + " has no keys" : "no file in " + name() + " matches " + include;
             if (prune) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         problem + ", so --prune would only delete keys",
                         "check the source; to delete all keys with a prefix, use raftkvctl kv delete --prefix");
             }
@@ -270,17 +269,16 @@ public final class KvImportCommand extends SetupCommand {
     private RecordSource source(Invocation invocation) throws IOException {
         if (directory != null) {
             if (file != null) {
-                throw new CtlException(ExitCode.USAGE, "specify a file or --dir, not both");
+                throw CtlException.usage("specify a file or --dir, not both");
             }
             if (from != null || leaseTtl != null || !stripPrefix.isEmpty()) {
                 String option = from != null ? "--from" : leaseTtl != null ? "--lease-ttl" : "--strip-prefix";
-                throw new CtlException(ExitCode.USAGE, option + " cannot be combined with --dir");
+                throw CtlException.usage(option + " cannot be combined with --dir");
             }
             return new DirectorySource(directory, prefix, glob(), prune, acceptIncomplete);
         }
         if (include != null || (!prefix.isEmpty() && !prune)) {
-            throw new CtlException(
-                    ExitCode.USAGE, "--prefix and --include need --dir", prune ? "remove --include" : null);
+            throw CtlException.usage("--prefix and --include need --dir", prune ? "remove --include" : null);
         }
         Set<Hazard> accepted = EnumSet.noneOf(Hazard.class);
         Map.of(Hazard.EMPTY_VALUES, allowEmptyValues, Hazard.LOST_TTL, dropTtl, Hazard.INCOMPLETE, acceptIncomplete)
@@ -298,8 +296,7 @@ public final class KvImportCommand extends SetupCommand {
                 accepted);
         if (file == null || UserPath.isStandardInput(Path.of(file))) {
             if (file == null && invocation.output().console().inTerminal()) {
-                throw new CtlException(
-                        ExitCode.USAGE, "nothing to import", "specify a file, --dir DIR, or - for stdin");
+                throw CtlException.usage("nothing to import", "specify a file, --dir DIR, or - for stdin");
             }
             return ValidatedImportFile.spool(
                     "stdin", invocation.output().console().in(), fileOptions);

@@ -29,8 +29,7 @@ record PruningImport(Invocation invocation, String prefix, Optional<KeyGlob> inc
     KeyUpdate plan(RecordSource source, long count, boolean withDiff) throws IOException {
         if (source.totalBytes() + count * RECORD_OVERHEAD_BYTES
                 > Runtime.getRuntime().maxMemory() / 2) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the source does not fit in memory, which --prune requires",
                     "import smaller prefixes, or " + HeapLimit.REMEDY);
         }
@@ -40,15 +39,14 @@ record PruningImport(Invocation invocation, String prefix, Optional<KeyGlob> inc
         for (TransferRecord next = source.next(); next != null; next = source.next()) {
             Bytes key = Bytes.wrap(next.key());
             if (!key.startsWith(scope)) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         next.origin() + ": the key " + KeyRecord.displayName(next.key()) + " is outside the prefix "
                                 + prefix,
                         "with a file, --prefix is not added to the keys; correct the key or the prefix");
             }
             Optional<String> violation = limits.violation(next);
             if (violation.isPresent() && limits.confirmed()) {
-                throw new CtlException(ExitCode.USAGE, violation.get(), "raise the limit, or remove the key");
+                throw CtlException.usage(violation.get(), "raise the limit, or remove the key");
             }
             violation.ifPresent(invocation::warn);
             wanted.put(key, next.toKeyRecord(withFlags));

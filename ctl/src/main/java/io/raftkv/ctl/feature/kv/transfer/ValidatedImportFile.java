@@ -55,7 +55,7 @@ final class ValidatedImportFile implements RecordSource {
     /** @throws CtlException naming the first line that cannot be imported */
     static ValidatedImportFile open(Path path, ImportFileOptions options) throws IOException {
         if (Files.isDirectory(path)) {
-            throw new CtlException(ExitCode.USAGE, path + " is a directory", command("--dir %s", path));
+            throw CtlException.usage(path + " is a directory", command("--dir %s", path));
         }
         if (Files.isRegularFile(path)) {
             FileChannel file = FileChannel.open(path, StandardOpenOption.READ);

@@ -114,8 +114,8 @@ public final class KvWatchCommand extends CtlCommand {
             }
         }
         prefix = KeyPrefixResolver.choose(invocation, prefix, prefixOption)
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.USAGE, "no prefix was given", "raftkvctl kv watch PREFIX, or '' for all keys"));
+                .orElseThrow(() ->
+                        CtlException.usage("no prefix was given", "raftkvctl kv watch PREFIX, or '' for all keys"));
     }
 
     private void printChanges(Invocation invocation) throws IOException {
@@ -200,12 +200,10 @@ public final class KvWatchCommand extends CtlCommand {
 
     private List<String> program() {
         if (after != null || initial || once || previous) {
-            throw new CtlException(
-                    ExitCode.USAGE, "--previous, --after, --initial and --once cannot be combined with a command");
+            throw CtlException.usage("--previous, --after, --initial and --once cannot be combined with a command");
         }
         return ExternalCommand.afterDelimiter(spec, command)
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.USAGE,
+                .orElseThrow(() -> CtlException.usage(
                         "kv watch accepts one prefix; a command must follow --",
                         "raftkvctl kv watch PREFIX -- COMMAND"));
     }

@@ -150,8 +150,7 @@ final class ReconnectingWatch implements Closeable {
         Optional<String> cluster = invocation.pinnedCluster();
         invocation.reconnect();
         if (cluster.isPresent() && !cluster.equals(invocation.pinnedCluster())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "context '" + invocation.context().name() + "' no longer refers to cluster " + cluster.get()
                             + ", so the watch cannot resume at its revision",
                     "start the watch again");

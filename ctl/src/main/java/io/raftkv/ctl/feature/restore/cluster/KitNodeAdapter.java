@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.cluster;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -51,12 +50,11 @@ record KitNodeAdapter(RecoveryKit kit, boolean securing, boolean alone, List<Str
             if (nodes.size() > 1
                     && kit.nodes().size() == 1
                     && source.settings().value("raft.enabled").equals(Optional.of("false"))) {
-                throw new CtlException(ExitCode.USAGE, "the kit is from a standalone node", "specify one host");
+                throw CtlException.usage("the kit is from a standalone node", "specify one host");
             }
             boolean external = source.files().values().stream().anyMatch(KitFilesStep::hasPrivateKey);
             if (external && !securing && (sameHost(node).isEmpty() || !tlsNames.isEmpty())) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         "the kit's certificates are from an external CA, so they cannot be reissued for other names",
                         "use the original host names without --tls-name, or omit --kit to create a new CA");
             }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.cluster;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.PassphraseOption;
@@ -23,8 +22,7 @@ record KitReference(
         RecoveryKit kit = new KitFile(Path.of(file))
                 .read(() -> PassphraseOption.of(passphraseFile).read(invocation));
         if (kit.createdMs() != createdMs) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     file + " is not the kit that this operation started with",
                     "put the original kit back at that path, then resume");
         }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.cluster;
 
-import io.raftkv.ctl.base.output.UncheckedIo;
 import static io.raftkv.ctl.base.remedy.ActionKind.CREATE_CLUSTER;
 import static io.raftkv.util.ShellCommand.command;
 
@@ -19,6 +18,7 @@ import io.raftkv.ctl.base.journal.StepPhase;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.UncheckedIo;
 import io.raftkv.ctl.base.remedy.Remedy;
 import io.raftkv.ctl.cli.ClusterProvisioner;
 import io.raftkv.ctl.cli.Invocation;
@@ -43,7 +43,6 @@ import io.raftkv.ctl.service.diagnosis.FormerHostClient;
 import io.raftkv.ctl.service.kit.KitStatus;
 import io.raftkv.ctl.service.kit.RecoveryKit;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -197,7 +196,10 @@ public final class RebuildOperation extends OperationKind<RebuildParameters> {
     }
 
     private RecoveryKit open(KitReference reference) {
-        if (openedKit == null) { openedKit = UncheckedIo.get(() -> reference.open(invocation)); } return openedKit;
+        if (openedKit == null) {
+            openedKit = UncheckedIo.get(() -> reference.open(invocation));
+        }
+        return openedKit;
     }
 
     private RevokeAdminsStep revokeStep(RebuildParameters parameters, String id) {

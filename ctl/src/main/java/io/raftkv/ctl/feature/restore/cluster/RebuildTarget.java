@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.cluster;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
@@ -47,15 +46,13 @@ record RebuildTarget(
             ClusterProvisioner provisioner) {
         boolean securedKit = kit.filter(RecoveryKit::requiresTokens).isPresent();
         if (kit.isPresent() && !securedKit && access == null) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "the kit is from an unsecured cluster, which may have been secured since",
                     "add --access secured or --access unsecured");
         }
         boolean secured = access == null || access.isSecured();
         if (securedKit && !secured) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "the kit is from a secured cluster",
                     "omit --access; after the recovery, you can run raftkvctl access disable");
         }
@@ -68,8 +65,8 @@ record RebuildTarget(
         List<NodeEntry> nodes = new ArrayList<>();
         for (NodeEntry given : hosts.isEmpty() ? known : provisioner.inventory(hosts, https)) {
             if (given.ssh().isEmpty()) {
-                throw new CtlException(
-                        ExitCode.USAGE, "the context has no SSH host for " + given.id(), "list the hosts as arguments");
+                throw CtlException.usage(
+                        "the context has no SSH host for " + given.id(), "list the hosts as arguments");
             }
             NodeEntry old = known.stream()
                     .filter(each -> KitNodeAdapter.host(each).equals(KitNodeAdapter.host(given)))
@@ -86,7 +83,7 @@ record RebuildTarget(
                     given.sudo()));
         }
         if (nodes.isEmpty()) {
-            throw new CtlException(ExitCode.USAGE, "no hosts were given", "list the hosts as arguments");
+            throw CtlException.usage("no hosts were given", "list the hosts as arguments");
         }
         return new RebuildTarget(name, previous, kit, nodes, securing);
     }

@@ -3,7 +3,6 @@ package io.raftkv.ctl.feature.restore.cluster;
 import static io.raftkv.util.ShellCommand.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.client.RequestSender;
@@ -143,8 +142,7 @@ public final class RecoverClusterCommand extends ChangeCommand {
         if (original.globalOptions()
                 .token(Context.LOCAL, original.environment())
                 .isPresent()) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "this command obtains its own token, because it revokes the restored admin tokens",
                     "omit --token-file, and unset RAFTKVCTL_TOKEN and RAFTKVCTL_TOKEN_FILE");
         }
@@ -192,7 +190,7 @@ public final class RecoverClusterCommand extends ChangeCommand {
                         .contextName()
                         .filter(other -> !other.equals(name))
                         .isPresent()) {
-            throw new CtlException(ExitCode.USAGE, "--name and --context name different contexts");
+            throw CtlException.usage("--name and --context name different contexts");
         }
         Optional<Context> previous = find(store, context);
         if (kit.isPresent()) {
@@ -200,8 +198,7 @@ public final class RecoverClusterCommand extends ChangeCommand {
             Optional<X509Certificate> local = new LocalCaRotator(CertificateAuthority.directory(store, context))
                     .known().stream().findFirst();
             if (previous.isEmpty() || (authority.isPresent() && !authority.equals(local))) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         previous.isEmpty()
                                 ? "there is no context " + context
                                 : "context " + context + " does not have the kit's CA",
@@ -211,8 +208,7 @@ public final class RecoverClusterCommand extends ChangeCommand {
                                         : ""));
             }
         } else if (previous.isEmpty() && name == null) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "there is no context for the lost cluster",
                     "add --kit FILE, or list the hosts and add --name NAME");
         }
@@ -244,8 +240,7 @@ public final class RecoverClusterCommand extends ChangeCommand {
                 url -> responds(
                         Context.of(previous.name(), List.of(url)).withTls(previous.tls()), invocation.timeout()));
         if (running.contains(true)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "cluster " + previous.name() + " is not lost: " + urls.get(running.indexOf(true))
                             + " responds; nothing was changed",
                     command("to keep that node's data: raftkvctl recover quorum --context %s", previous.name())

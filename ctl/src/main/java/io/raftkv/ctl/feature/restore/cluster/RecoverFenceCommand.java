@@ -79,15 +79,12 @@ public final class RecoverFenceCommand extends ChangeCommand {
 
     private List<FormerHost> select(List<FormerHost> recorded, String context) {
         if (recorded.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
-                    context + " has no record of former hosts",
-                    "raftkvctl runbook show total-loss");
+            throw CtlException.notFound(
+                    context + " has no record of former hosts", "raftkvctl runbook show total-loss");
         }
         for (String name : names) {
             if (recorded.stream().noneMatch(host -> host.name().equals(name))) {
-                throw new CtlException(
-                        ExitCode.NOT_FOUND,
+                throw CtlException.notFound(
                         name + " is not a former host of " + context,
                         "former hosts: " + FormerHost.names(recorded, ", "));
             }

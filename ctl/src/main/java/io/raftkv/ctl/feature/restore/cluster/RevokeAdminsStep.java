@@ -82,8 +82,7 @@ record RevokeAdminsStep(Invocation invocation, String operation, String bootstra
             }
             pending.forEach(name -> client.revokeToken(name, false));
         }
-        throw new CtlException(
-                ExitCode.FAILURE,
+        throw CtlException.failure(
                 "another client keeps creating admin tokens",
                 "find the client with raftkvctl audit list, stop it, then resume");
     }

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.restore.epoch;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostException;
@@ -138,8 +137,7 @@ public record HostStateCheck(Invocation invocation, String operation, List<Resto
     }
 
     private CtlException mismatch(RestoreDestination place, String difference) {
-        return new CtlException(
-                ExitCode.REFUSED,
+        return CtlException.refused(
                 "the hosts have changed since operation " + operation + " was planned: " + place.node() + " "
                         + difference,
                 command("raftkvctl op abort --as-it-stands %s\nthen: raftkvctl doctor", operation));

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.restore.epoch;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeProgress;
 import io.raftkv.ctl.base.cluster.NodeStarter;
@@ -120,8 +119,7 @@ public record NewEpochStarter(
     /** Ends a wait that cannot succeed, because the node has stopped or its host is unreachable. */
     private static void requireRunning(ManagedNode node) {
         if (node.service().status().isDown()) {
-            throw new CtlException(
-                    ExitCode.FAILURE, node.id() + " has stopped again", command("raftkvctl node logs %s", node.id()));
+            throw CtlException.failure(node.id() + " has stopped again", command("raftkvctl node logs %s", node.id()));
         }
     }
 
@@ -203,8 +201,7 @@ public record NewEpochStarter(
                         listener::note,
                         status -> responses[0] == 0
                                 ? new RunningNodeUnreachableException(node.id(), node.http())
-                                : new CtlException(
-                                        ExitCode.TIMEOUT,
+                                : CtlException.timeout(
                                         node.id() + " is running, but is not serving clients yet: " + status,
                                         command("raftkvctl node logs %s; to wait longer: --timeout 1h", node.id())));
     }

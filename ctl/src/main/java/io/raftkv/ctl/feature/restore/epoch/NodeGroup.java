@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.epoch;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.Parallel;
@@ -51,8 +50,7 @@ public record NodeGroup(Cluster cluster, List<ManagedNode> all) {
                     .node(restoreDestination.node())
                     .filter(entry -> entry.dataDirectory().equals(Path.of(restoreDestination.data())))
                     .map(cluster::node)
-                    .orElseThrow(() -> new CtlException(
-                            ExitCode.REFUSED,
+                    .orElseThrow(() -> CtlException.refused(
                             "'" + invocation.context().name() + "' no longer has a node " + restoreDestination.node()
                                     + " with its data in " + restoreDestination.data(),
                             "raftkvctl context show; to add the node again: raftkvctl context set --node")));

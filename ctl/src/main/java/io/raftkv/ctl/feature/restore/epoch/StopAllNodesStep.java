@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.epoch;
 
-import io.raftkv.ctl.base.output.UncheckedIo;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeStarter;
 import io.raftkv.ctl.base.cluster.Parallel;
@@ -8,8 +7,8 @@ import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
+import io.raftkv.ctl.base.output.UncheckedIo;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -88,7 +87,9 @@ public record StopAllNodesStep(
         if (ran.contains(node.id()) && node.service().isFreshInstallation()) {
             node.service().setStartGuard(guard); // the host was reinstalled during the operation
         }
-        if (!UncheckedIo.get(node::liftStartGuardIfDataIsBack)) { return Optional.of(node.id()); }
+        if (!UncheckedIo.get(node::liftStartGuardIfDataIsBack)) {
+            return Optional.of(node.id());
+        }
         if (ran.contains(node.id())) {
             NodeStarter.start(node, nodes.cluster().timeouts().start());
         }

@@ -120,8 +120,7 @@ public final class RestoreKeysCommand extends ChangeCommand {
     @Override
     protected Change prepare(Invocation invocation) throws IOException {
         if (prefixes.isEmpty() && keys.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "no keys were given",
                     "specify KEYs or --prefix PREFIX; for the whole cluster: raftkvctl restore run");
         }

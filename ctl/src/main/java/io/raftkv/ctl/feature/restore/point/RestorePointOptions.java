@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.point;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.output.CtlException;
@@ -60,7 +59,7 @@ public final class RestorePointOptions {
     /** Returns the requested target, or empty for the end of the named backup. */
     public Optional<RestoreTarget> target() {
         if ((toIndex == null ? 0 : 1) + (toTime == null ? 0 : 1) + (latest ? 1 : 0) > 1) {
-            throw new CtlException(ExitCode.USAGE, "specify only one of --to-index, --to-time and --latest");
+            throw CtlException.usage("specify only one of --to-index, --to-time and --latest");
         }
         if (toIndex != null) {
             return Optional.of(OptionValueParser.parse(() -> new RestoreTarget.AtIndex(toIndex)));
@@ -100,8 +99,7 @@ public final class RestorePointOptions {
     /** Returns the requested backup ID, or empty for any backup. */
     Optional<String> id() {
         if (sources.size() > 1) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "specify only one ID: the earlier backups that it depends on are found automatically",
                     "or specify the paths of several archives");
         }

@@ -69,8 +69,7 @@ public record RestoreSelection(
     public static RestoreSelection of(
             Invocation invocation, RestorePointOptions options, Optional<String> liveClusterId) throws IOException {
         if (options.isUnspecified()) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "no backup or restore point was specified",
                     "specify a backup, latest, or a file; or a point in time: --to-time \"2h ago\"");
         }
@@ -190,8 +189,7 @@ public record RestoreSelection(
     private void requireNotPruned() {
         for (Path archive : archives) {
             if (Files.notExists(archive)) {
-                throw new CtlException(
-                        ExitCode.NOT_FOUND,
+                throw CtlException.notFound(
                         archive + " was deleted after this command selected it, most likely by pruning",
                         "run the command again, to select from the remaining backups");
             }
@@ -205,8 +203,7 @@ public record RestoreSelection(
     private static void requireExisting(List<Path> files) {
         for (Path file : files) {
             if (!Files.exists(file)) {
-                throw new CtlException(
-                        ExitCode.NOT_FOUND,
+                throw CtlException.notFound(
                         "there is no file " + file + ", and its name is not a backup ID",
                         "raftkvctl backup list shows the IDs");
             }
@@ -261,8 +258,7 @@ public record RestoreSelection(
     }
 
     private static CtlException nothingToRestore(Repository repository) {
-        return new CtlException(
-                ExitCode.NOT_FOUND,
+        return CtlException.notFound(
                 repository.location() + " has no backup that can be restored",
                 command("raftkvctl repo check --repo %s", repository.location()));
     }
@@ -307,8 +303,7 @@ public record RestoreSelection(
         if (newest.isEmpty() || newest.size() == 1 && pinnedClusterId.isEmpty()) {
             return available;
         }
-        throw new CtlException(
-                ExitCode.USAGE,
+        throw CtlException.usage(
                 known.map(id -> repository.location() + " has no backup that contains keys from this cluster, " + id)
                         .orElse(repository.location() + " has backups of " + newest.size()
                                 + " clusters, and no node is reachable to identify the target cluster"),

@@ -138,8 +138,7 @@ final class PreparedQuorumRecovery {
         unconfirmed.removeAll(consent.lost());
         boolean known = parameters.clusterId() != null; // unknown if no agent responds; the files will provide it
         if (accepted != null && known && !accepted.equals(parameters.clusterId())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "nothing was done: this is cluster " + parameters.clusterId() + ", not " + accepted,
                     confirmationCommand());
         }
@@ -239,8 +238,7 @@ final class PreparedQuorumRecovery {
         for (int retries = 0; !read.isExact(); retries++) {
             // A machine that was declared lost has returned, or something restarts stopped agents.
             if (retries == STOP_RETRIES_MAX) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         String.join(", ", read.running())
                                 + " restarts each time it is stopped, so its files cannot be read;"
                                 + " nothing was changed",

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.restore.quorum;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.feature.restore.epoch.KnownMember;
@@ -40,8 +39,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
      */
     public void require(String restore) {
         if (survivors.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED, "no surviving member has data to recover from", "restore a backup: " + restore);
+            throw CtlException.refused("no surviving member has data to recover from", "restore a backup: " + restore);
         }
         requireOneCluster();
         requireNoNewerEpoch();
@@ -62,8 +60,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
                 .filter(id -> id != null)
                 .collect(Collectors.toCollection(TreeSet::new));
         if (clusters.size() > 1) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the survivors belong to different clusters: "
                             + survivors.stream()
                                     .map(each -> each.node() + " belongs to cluster " + each.clusterId())
@@ -76,8 +73,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
     void requireSurvivorOf(long keptEpoch) {
         Set<Long> epochs = survivors.stream().map(Survivor::epoch).collect(Collectors.toCollection(TreeSet::new));
         if (!epochs.contains(keptEpoch) && !epochs.contains(UNKNOWN_EPOCH)) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "--keep-epoch: no survivor belongs to epoch " + keptEpoch + "; their epochs are " + epochs,
                     "raftkvctl doctor");
         }
@@ -88,8 +84,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
         long highest = highestEpoch();
         for (Survivor each : survivors) {
             if (!each.isUsable() && each.higherEpoch() > highest && !isEpochChosen) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         each.node() + " may be outdated: " + each.problem()
                                 + ". If that epoch is the real one, its nodes have newer data than any survivor",
                         "start a node from that epoch; if it is a stray copy or is permanently lost:"
@@ -119,8 +114,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
             return;
         }
         List<String> toStart = remaining.stream().filter(down::contains).toList();
-        throw new CtlException(
-                ExitCode.REFUSED,
+        throw CtlException.refused(
                 "quorum is not permanently lost: " + String.join(", ", remaining)
                         + (remaining.size() == 1 ? " has its" : " have their") + " data, and " + quorum.majority()
                         + " of " + voters.size() + (voters.size() == 1 ? " voter is" : " voters are") + " enough",
@@ -157,8 +151,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
     public void requireLost(Set<String> declared) {
         for (Survivor each : survivors) {
             if (declared.contains(each.node())) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         "--lost: " + each.node() + " is not lost; its data still exists: " + each.describePosition(),
                         command("--lost %s", String.join(",", missing())));
             }
@@ -166,8 +159,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
         List<String> unknown = new ArrayList<>(new TreeSet<>(declared));
         unknown.removeAll(missing());
         if (!unknown.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "--lost: there is no member " + String.join(", ", unknown),
                     command("--lost %s", String.join(",", missing())));
         }

@@ -4,7 +4,6 @@ import static io.raftkv.ctl.base.remedy.ActionKind.RECOVER_QUORUM;
 import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.PlacementClient;
@@ -188,8 +187,7 @@ public final class RecoverOperation extends OperationKind<RecoveryParameters> {
     public void requireRollbackPossible(Operation operation) {
         if (operation.steps().get(RecoverySteps.START_SURVIVOR_STEP - 1).mayHaveActed()) {
             RecoveryParameters parameters = parameters(operation);
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     parameters.chosen().node() + " was started in the new epoch: a rollback would lose what clients"
                             + " have written since; nothing was changed",
                     command("raftkvctl op resume %s", operation.id()) + "; to stop here and keep the current state: "

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.restore.quorum;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.IrreversibleStep;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeProgress;
@@ -141,8 +140,7 @@ final class RecoverySteps {
                     () -> node.service().status().isDown()
                             ? Optional.of(member.epoch())
                             : node.progress().flatMap(NodeProgress::epoch),
-                    () -> new CtlException(
-                            ExitCode.TIMEOUT,
+                    () -> CtlException.timeout(
                             node.id()
                                     + " is running, but its agent does not respond: the state of this"
                                     + " step is unknown",

@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.restore.quorum;
 
 import static io.raftkv.util.ShellCommand.command;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -26,8 +25,7 @@ record ReturnedMemberCheck(Invocation invocation, List<String> lost) {
                 .map(NodeEntry::id)
                 .toList();
         if (!returned.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     String.join(", ", returned) + (returned.size() == 1 ? " is back with its" : " are back with their")
                             + " data, so this recovery could discard acknowledged writes",
                     remedy + "   # the cluster may regain quorum without a recovery");
@@ -38,8 +36,7 @@ record ReturnedMemberCheck(Invocation invocation, List<String> lost) {
     void requireNoQuorum(String operation) {
         ClusterStatus status = invocation.clusterProbe().collect();
         if (status.hasLeader() && lost.contains(status.leader())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the lost members are back and serving clients, with " + status.leader()
                             + " as their leader; this recovery would discard their writes",
                     "stop the writers, and save those writes with raftkvctl backup create;" + " then stop "

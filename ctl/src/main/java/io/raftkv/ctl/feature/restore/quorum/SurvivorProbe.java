@@ -130,8 +130,7 @@ final class SurvivorProbe {
      */
     private SurvivorProbeResult probeOnce(boolean canRetry) {
         if (context.nodes().isEmpty()) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "context " + context.name() + " has no nodes, so their hosts cannot be reached",
                     command("raftkvctl context add %s --replace", context.name())
                             + " --node id=node1,http=http://node1:8080,ssh=node1, with one --node for each node");
@@ -140,8 +139,7 @@ final class SurvivorProbe {
         keptEpoch.ifPresent(kept -> requireHigherEpochsStopped(clusterStatus, kept));
         boolean suspended = isKeptAgainstHigherEpoch(clusterStatus, clusterStatus.leader());
         if (clusterStatus.hasLeader() && !suspended) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     clusterStatus.leader() + " is the leader of " + context.name()
                             + ": the cluster has quorum and does not need recovery",
                     "raftkvctl status; to remove a failed node: raftkvctl remove ID");
@@ -189,8 +187,7 @@ final class SurvivorProbe {
     private static void requireHigherEpochsStopped(ClusterStatus status, long keptEpoch) {
         for (NodeStatus node : status.nodes()) {
             if (node.isUp() && node.epoch() > keptEpoch) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         "an agent of epoch " + node.epoch() + " is still running at " + node.http(),
                         "if epoch " + keptEpoch + " is the real one, stop that agent and run this command again");
             }

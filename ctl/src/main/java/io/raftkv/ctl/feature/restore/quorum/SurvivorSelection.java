@@ -55,8 +55,7 @@ record SurvivorSelection(Survivor chosen, List<String> remarks) {
         Survivor named = survivors.stream()
                 .filter(each -> each.node().equals(node))
                 .findFirst()
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.NOT_FOUND,
+                .orElseThrow(() -> CtlException.notFound(
                         "--use: " + node + " is not a survivor",
                         "survivors: " + survivors.stream().map(Survivor::node).collect(Collectors.joining(", "))));
         if (!named.isUsable()) {

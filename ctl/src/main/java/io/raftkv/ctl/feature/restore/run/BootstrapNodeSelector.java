@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,8 +45,7 @@ final class BootstrapNodeSelector {
     }
 
     private static CtlException refused(BootstrapCandidate node, String reason, String line) {
-        return new CtlException(
-                ExitCode.REFUSED,
+        return CtlException.refused(
                 reason + "; nothing was changed",
                 (node.isAlone() ? NEW_HOSTS + "; otherwise " : "") + "on "
                         + node.joiner().node() + ", in " + node.joiner().file() + ": " + line

@@ -248,8 +248,7 @@ public record PreparedRestore(
          */
         NodeGroup select(RestoreNodeOptions selection) {
             if (context.nodes().isEmpty()) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         "the inventory of '" + context.name() + "' has no nodes, so they cannot be stopped and started",
                         command("raftkvctl context add %s --replace --node id=ID,http=URL,ssh=HOST", context.name())
                                 + "; or, for a stopped node on this machine: --data-dir DIR");
@@ -263,7 +262,7 @@ public record PreparedRestore(
                                     && !isRetired(node))
                             .toList();
             if (chosen.isEmpty()) {
-                throw new CtlException(ExitCode.USAGE, "there would be no node left to restore");
+                throw CtlException.usage("there would be no node left to restore");
             }
             chosen.stream()
                     .flatMap(node -> status.node(node.id()).stream())
@@ -374,8 +373,7 @@ public record PreparedRestore(
         private void requireDown(String member) {
             String sync = ContextDrift.remedy(context.name());
             if (status.node(member).filter(NodeStatus::isUp).isPresent()) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         "the member " + member
                                 + " is running, but is not in the inventory, so it would keep serving the old data; nothing was changed",
                         sync + "\nor stop its agent");
@@ -398,8 +396,7 @@ public record PreparedRestore(
                     .filter(node -> members.contains(node.id()))
                     .findFirst()
                     .ifPresent(node -> {
-                        throw new CtlException(
-                                ExitCode.REFUSED,
+                        throw CtlException.refused(
                                 other.id() + " is running and has " + node.id()
                                         + " as a member: if you restore only one of them, there will be two clusters",
                                 "to restore the whole cluster, include " + other.id() + ". If only the data of "
@@ -448,8 +445,7 @@ public record PreparedRestore(
                     .map(Path::of)
                     .filter(directory -> !directory.equals(node.dataDirectory()))
                     .ifPresent(directory -> {
-                        throw new CtlException(
-                                ExitCode.REFUSED,
+                        throw CtlException.refused(
                                 node.id() + " keeps its data in " + directory + ", but the inventory says "
                                         + node.dataDirectory(),
                                 command(

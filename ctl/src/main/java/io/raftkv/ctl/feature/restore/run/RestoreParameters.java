@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestoreTarget;
@@ -159,8 +158,7 @@ public record RestoreParameters(
      */
     RestorePoint requireSamePoint(RestorePoint actual) {
         if (!RestorePointSummary.of(actual).equals(point)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     archive + " is not the archive that this restore started with: the original contained index "
                             + point.index() + ", " + point.stamp(),
                     "put the original archive back at that path, then try again");

@@ -58,15 +58,14 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
     static S3Address of(RepositoryAddress address) {
         String[] parts = address.location().split("/", 2);
         if (parts[0].isEmpty()) {
-            throw new CtlException(ExitCode.USAGE, "the address has no bucket name", "s3://BUCKET/PREFIX");
+            throw CtlException.usage("the address has no bucket name", "s3://BUCKET/PREFIX");
         }
         String prefix = parts.length == 1 ? "" : parts[1].replaceAll("^/+|/+$", "");
         Map<String, String> settings = new LinkedHashMap<>(settings(address));
         for (String name : settings.keySet()) {
             if (!NAMES.contains(name)) {
                 // Omit the value, which could be a secret.
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         "unknown setting '" + name + "' in the S3 repository address",
                         "the settings are " + String.join(", ", NAMES)
                                 + "; credentials belong in an AWS profile or in AWS_ACCESS_KEY_ID and"
@@ -90,7 +89,7 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
         try {
             return String.valueOf(ValueParsers.bool(value));
         } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, name + ": " + e.getMessage(), null, e);
+            throw CtlException.usage(name + ": " + e.getMessage(), e);
         }
     }
 
@@ -107,7 +106,7 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
         try {
             return setting(AS_OF).map(time -> HumanTime.parse(time, Instant.now(), ZoneId.systemDefault()));
         } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, AS_OF + ": " + e.getMessage(), null, e);
+            throw CtlException.usage(AS_OF + ": " + e.getMessage(), e);
         }
     }
 
@@ -143,8 +142,7 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
         S3Address given = of(address);
         if (given.setting(PROFILE).isEmpty()
                 && !environment.getOrDefault(KEY_VARIABLE, "").isBlank()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "a scheduled job cannot use the credentials from this shell's " + KEY_VARIABLE,
                     "save the credentials in a profile (aws configure --profile raftkv), and add"
                             + " profile=raftkv to the repository address");

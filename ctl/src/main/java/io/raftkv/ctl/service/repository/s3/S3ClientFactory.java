@@ -96,7 +96,7 @@ final class S3ClientFactory {
         try {
             return new S3ClientFactory(address, environment).client();
         } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, "S3 cannot be used: " + e.getMessage(), null, e);
+            throw CtlException.usage("S3 cannot be used: " + e.getMessage(), e);
         }
     }
 
@@ -151,7 +151,7 @@ final class S3ClientFactory {
         try {
             all.addFile(ProfileFile.builder().content(file).type(type).build());
         } catch (RuntimeException e) {
-            throw new CtlException(ExitCode.USAGE, file + " cannot be read: " + ErrorMessages.of(e), null, e);
+            throw CtlException.usage(file + " cannot be read: " + ErrorMessages.of(e), e);
         }
     }
 
@@ -218,8 +218,7 @@ final class S3ClientFactory {
 
     private void requireProfile() {
         if (files.profile(profile).isEmpty()) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "there is no profile '" + profile + "' in "
                             + address.setting(S3Address.CREDENTIALS_FILE).orElseThrow() + " or "
                             + address.setting(S3Address.CONFIG_FILE).orElseThrow(),

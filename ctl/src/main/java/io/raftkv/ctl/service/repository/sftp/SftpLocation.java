@@ -1,7 +1,7 @@
 package io.raftkv.ctl.service.repository.sftp;
 
-import io.raftkv.ctl.base.client.PercentEncoder;
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.PercentEncoder;
 import io.raftkv.ctl.base.context.RepositoryAddress;
 import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.SshLogin;
@@ -41,8 +41,7 @@ public record SftpLocation(RepositoryAddress address, SshLogin login, String dir
     public static SftpLocation of(RepositoryAddress address, Map<String, String> environment) {
         Matcher matcher = LOCATION.matcher(address.location());
         if (!matcher.matches()) {
-            throw new CtlException(
-                    ExitCode.USAGE,
+            throw CtlException.usage(
                     "'" + address + "' is not a valid SFTP address",
                     "e.g. sftp://backup@host/srv/raftkv, or with a port: sftp://backup@host:2222/srv/raftkv");
         }
@@ -68,8 +67,7 @@ public record SftpLocation(RepositoryAddress address, SshLogin login, String dir
         try {
             decoded = RepositoryAddress.decode(path).replaceAll("^/+", "/");
         } catch (IllegalArgumentException e) {
-            throw new CtlException(
-                    ExitCode.USAGE, "'" + address + "': a percent sign in an address must be encoded as %25", null, e);
+            throw CtlException.usage("'" + address + "': a percent sign in an address must be encoded as %25", e);
         }
         return decoded.equals("/~")
                 ? "."
@@ -83,12 +81,11 @@ public record SftpLocation(RepositoryAddress address, SshLogin login, String dir
         try {
             settings.putAll(address.settings());
         } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
+            throw CtlException.usage(e.getMessage(), e);
         }
         for (Map.Entry<String, String> each : settings.entrySet()) {
             if (!List.of(CONFIGURATION, IDENTITY).contains(each.getKey())) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         "unknown setting '" + each.getKey() + "' in the " + SCHEME + ":// repository address",
                         "the supported settings are " + CONFIGURATION + "=FILE and " + IDENTITY + "=FILE");
             }
@@ -96,8 +93,7 @@ public record SftpLocation(RepositoryAddress address, SshLogin login, String dir
                     ? Path.of(home, each.getValue().substring(HOME.length())).toString()
                     : each.getValue();
             if (!file.startsWith("/")) {
-                throw new CtlException(
-                        ExitCode.USAGE,
+                throw CtlException.usage(
                         each.getKey() + "=" + file + " in the repository address must be an absolute path",
                         each.getKey() + "=" + Path.of(file).toAbsolutePath().normalize());
             }
@@ -129,6 +125,4 @@ public record SftpLocation(RepositoryAddress address, SshLogin login, String dir
                         .map(each -> each.getKey() + "=" + PercentEncoder.encodeQuery(each.getValue()))
                         .collect(Collectors.joining("&", settings.isEmpty() ? "" : "?", "")));
     }
-
-
 }

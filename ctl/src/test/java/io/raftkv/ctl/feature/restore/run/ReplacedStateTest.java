@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore.run;
 
-import io.raftkv.ctl.base.cluster.ContextDrift;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
@@ -11,6 +10,7 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.feature.restore.point.RestoreCost;
 import io.raftkv.ctl.feature.restore.point.RestorePointSummary;
 import io.raftkv.ctl.feature.restore.point.RestorePreview;
@@ -36,8 +36,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests how the data loss from restoring a stopped cluster is calculated from the WALs of its local nodes. */
 final class ReplacedStateTest {
     private static final UUID CLUSTER = UUID.fromString("7f3a0000-0000-4000-8000-000000000001");
-    private static final ClusterStatus UNREACHABLE_CLUSTER =
-            new ClusterStatus("prod", null, null, ClusterVerdict.UNREACHABLE, "", null, 0, 0, List.of(), List.of(), ContextDrift.NONE, null);
+    private static final ClusterStatus UNREACHABLE_CLUSTER = new ClusterStatus(
+            "prod",
+            null,
+            null,
+            ClusterVerdict.UNREACHABLE,
+            "",
+            null,
+            0,
+            0,
+            List.of(),
+            List.of(),
+            ContextDrift.NONE,
+            null);
 
     @TempDir
     private Path home;
