@@ -58,7 +58,7 @@ final class EtcdEnableCommand extends SetupCommand {
 
     @Option(
             names = "--nested-transactions",
-            description = "Enable nested transactions now, and not at their first use. Patroni needs them. ")
+            description = "Enable nested transactions now, and not at their first use. Patroni needs them.")
     private boolean nestedTransactions;
 
     @Override
