@@ -1,5 +1,6 @@
 package io.raftkv.http.consul;
 
+import io.raftkv.command.Command;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.Json;
@@ -27,7 +28,15 @@ record ConsulTransactionEndpoint(TransactionParser parser, AuthorizingConsulServ
             respondWithErrors(exchange, denied);
         } else if (steps.stream().noneMatch(step -> step.type().writes())) {
             read(exchange, steps);
-        } else if (exchange.tryMarkSubmitted()) {
+        } else {
+write(exchange, steps);
+}
+}
+
+/** Reserves memory for the values before the proposal, because the state machine cannot wait for it. */
+private void write(Exchange exchange, List<TransactionStep> steps) {
+exchange.memory().charge(new Command.Transaction(steps).loadedBytesMax());
+if (exchange.tryMarkSubmitted()) {
             exchange.respondWhen(keys.submit(exchange, steps), result -> {
                 if (result instanceof CommandResult.Committed committed) {
                     exchange.memory()

@@ -1,5 +1,6 @@
 package io.raftkv.http.etcd;
 
+import io.raftkv.http.RpcRequest;
 import com.google.protobuf.MessageLite;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
@@ -92,6 +93,7 @@ record EtcdKvEndpoints(AuthorizingEtcdService keys, EtcdRequests requests, EtcdR
             Function<Etcd.TxnResponse.Builder, MessageLite.Builder> toResponse) {
         Command.RangeTransaction transaction = requests.transaction(request);
         if (transaction.writes()) {
+reserveResults(exchange, transaction);
             write(
                     exchange,
                     transaction,
@@ -111,7 +113,18 @@ record EtcdKvEndpoints(AuthorizingEtcdService keys, EtcdRequests requests, EtcdR
                         EtcdResponses.respond(exchange, toResponse.apply(responses.transaction(transaction, outcome))));
     }
 
-    void compact(Exchange exchange) {
+    /**
+ * Reserves memory for a write's reads before the proposal, because the state machine cannot wait for it. A
+ * compare-and-swap with one read is exempt, so that it stays as fast as a put.
+ */
+private static void reserveResults(Exchange exchange, Command.RangeTransaction transaction) {
+long reads = transaction.operations().stream().filter(RangeOperation.Read.class::isInstance).count();
+if (reads > 1) {
+exchange.memory().charge(Math.min(reads * RpcRequest.FRAME_BYTES_MAX, Command.Transaction.RESULT_BYTES_MAX));
+}
+}
+
+void compact(Exchange exchange) {
         long revision = GrpcFraming.decode(exchange.body(), Etcd.CompactRequest.getDefaultInstance())
                 .getRevision();
         if (exchange.tryMarkSubmitted()) {
