@@ -50,7 +50,7 @@ public final class AccessControl {
      * Returns whether a member forwarded a request. Proof is required unless anonymous clients are administrators
      * anyway: during an access migration, a member may lack the cluster token, or may not send it yet.
      */
-    boolean isForwarded(HttpFields headers) {
+    public boolean isForwarded(HttpFields headers) {
         return authenticator.enabled() && !anonymousAdmin
                 ? mark.isVerifiedIn(headers)
                 : ForwardingAuthenticator.isPresentIn(headers);
@@ -62,7 +62,7 @@ public final class AccessControl {
      * @throws ApiException if the request comes from a cross-origin web page, or its credentials cannot be checked at
      *     the moment
      */
-    void check(Exchange exchange, Route route) throws AuthException {
+    public void check(Exchange exchange, Route route) throws AuthException {
         if (route.role() == Role.PUBLIC || !authenticator.enabled()) {
             originCheck.check(exchange.method(), exchange.request().getHeaders());
         }
@@ -78,20 +78,17 @@ public final class AccessControl {
             originCheck.checkSite(exchange.method(), exchange.request().getHeaders());
         }
         exchange.caller(caller);
-        boolean mayOnlyRead = route.effect() == RouteEffect.READS || route.role() == Role.READ;
+        boolean mayOnlyRead = !route.writes() || route.role() == Role.READ;
         boolean mayWait = exchange.isParked() || exchange.protocol().waitsAtLimits();
         if (authenticator.enabled() && !anonymousAdmin && (mayOnlyRead || mayWait)) {
             exchange.setAuthRecheck(new AuthRecheck(credentials, caller, changes));
         }
-        boolean allowed = switch (route.audience()) {
-            case ROLE -> caller.hasRole(route.role());
-            case PER_KEY ->
-                caller.hasRole(route.role()) || !caller.prefixesOf(route.role()).isEmpty();
-            case MEMBERS_TOO -> {
-                exchange.fromMember(authenticator.isMember(credentials.authorization()));
-                yield caller.hasRole(route.role()) || caller.kind() == CallerKind.CLUSTER_TOKEN;
-            }
-        };
+        if (route.admitsMembers()) {
+            exchange.fromMember(authenticator.isMember(credentials.authorization()));
+        }
+        boolean allowed = caller.hasRole(route.role())
+                || (route.isPerKey() && !caller.prefixesOf(route.role()).isEmpty())
+                || (route.admitsMembers() && caller.kind() == CallerKind.CLUSTER_TOKEN);
         if (!allowed) {
             throw Authenticator.missingRole(caller, route.role());
         }

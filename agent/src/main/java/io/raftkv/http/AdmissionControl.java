@@ -37,7 +37,7 @@ public final class AdmissionControl {
     }
 
     /** @throws ApiException RATE_LIMITED */
-    void check(Exchange exchange) {
+    public void check(Exchange exchange) {
         Request request = exchange.request();
         if (exchange.route().mayWait(exchange.target().query())) {
             inFlight.park(exchange);
@@ -59,12 +59,11 @@ public final class AdmissionControl {
     }
 
     /** Determines whose share of the limits an authenticated request uses. */
-    void identifyClient(Exchange exchange) {
+    public void identifyClient(Exchange exchange) {
         Client client = clientOf(exchange);
         exchange.connection().socket().recordClient(client);
         Route route = exchange.route();
-        boolean control = route.audience() != Route.Audience.PER_KEY
-                || exchange.protocol().isRenewal(route);
+        boolean control = !route.isPerKey() || exchange.protocol().isRenewal(route);
         exchange.client(control ? client.forControl() : client);
     }
 
@@ -73,7 +72,7 @@ public final class AdmissionControl {
      *
      * @throws ApiException OVERLOADED
      */
-    void checkCapacity(Exchange exchange) {
+    public void checkCapacity(Exchange exchange) {
         HttpFields headers = exchange.request().getHeaders();
         boolean member = exchange.isFromMember()
                 || (mark.canVerify() ? mark.isVerifiedIn(headers) : ForwardingAuthenticator.isPresentIn(headers));
@@ -82,7 +81,7 @@ public final class AdmissionControl {
         } else if (!exchange.connection().isRpc() && connections.isNearlyExhausted()) {
             exchange.response().header(HttpFields.CONNECTION_CLOSE);
         }
-        exchange.permits().requestSlot(limitsFor(exchange, member));
+        exchange.requestSlot(limitsFor(exchange, member));
     }
 
     /**
@@ -97,9 +96,8 @@ public final class AdmissionControl {
         if (connection.isMultiplexed()) {
             return connection.socket().asClient();
         }
-        String origin = exchange.isForwarded()
-                ? ForwardedBy.of(exchange.request().getHeaders(), mark).address()
-                : null;
+        String origin =
+                exchange.isForwarded() ? mark.clientAddress(exchange.request().getHeaders()) : null;
         return Client.ofAddress(origin == null ? connection.remoteAddress() : origin);
     }
 

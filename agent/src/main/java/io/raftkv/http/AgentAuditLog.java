@@ -43,9 +43,9 @@ import org.slf4j.LoggerFactory;
 public final class AgentAuditLog {
     private static final Logger LOG = LoggerFactory.getLogger(AgentAuditLog.class);
     /** The header with the operator-visible ID of the operation that a request belongs to. */
-    static final String OPERATION = "X-Raftkv-Operation";
+    public static final String OPERATION = "X-Raftkv-Operation";
     /** The header with the sender's self-reported identity. */
-    static final String OPERATOR = "X-Raftkv-Operator";
+    public static final String OPERATOR = "X-Raftkv-Operator";
 
     private static final int BUDGETS_MAX = 1000;
 
@@ -128,8 +128,7 @@ public final class AgentAuditLog {
 
     /** Counts the changes as a success, because a request that fails partway has still made them. */
     private void count(Exchange exchange, ChangeAggregator aggregator, long deleted, long overwritten) {
-        String forwardedFor =
-                ForwardedBy.of(exchange.request().getHeaders(), mark).address();
+        String forwardedFor = mark.clientAddress(exchange.request().getHeaders());
         Instant now = Instant.now();
         aggregator.add(
                 new AuditedClient(
@@ -157,7 +156,7 @@ public final class AgentAuditLog {
     }
 
     private AuditEntry entry(Exchange exchange, int status, String code, int suppressed) {
-        ForwardedBy forwarder = ForwardedBy.of(exchange.request().getHeaders(), mark);
+
         return new AuditEntry(
                 AuditEntry.VERSION,
                 Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(),
@@ -166,8 +165,8 @@ public final class AgentAuditLog {
                 exchange.caller().name(),
                 header(exchange, OPERATOR),
                 exchange.connection().remoteAddress(),
-                forwarder.node(),
-                forwarder.address(),
+                mark.forwardingNode(exchange.request().getHeaders()),
+                mark.clientAddress(exchange.request().getHeaders()),
                 exchange.trace().has(RequestPhase.FORWARD) ? Boolean.TRUE : null,
                 exchange.method() + " " + exchange.route().template(),
                 AuditTarget.of(exchange),

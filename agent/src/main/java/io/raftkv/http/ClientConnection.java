@@ -25,7 +25,7 @@ public final class ClientConnection {
         return socket;
     }
 
-    String target() {
+    public String target() {
         return rpc == null
                 ? ((RawTargetConnection) request.getConnectionMetaData().getConnection()).target()
                 : rpc.path();
@@ -50,11 +50,11 @@ public final class ClientConnection {
         socket.onInput(listener);
     }
 
-    boolean isEncrypted() {
+    public boolean isEncrypted() {
         return endPoint() instanceof SslConnection.SslEndPoint;
     }
 
-    Optional<String> certificateName() {
+    public Optional<String> certificateName() {
         return rpc == null ? Optional.empty() : rpc.certificateName();
     }
 
@@ -67,7 +67,7 @@ public final class ClientConnection {
     }
 
     /** Runs a task on the connection's thread. */
-    void execute(Runnable task) {
+    public void execute(Runnable task) {
         socket.execute(task);
     }
 
@@ -110,7 +110,7 @@ public final class ClientConnection {
         }
     }
 
-    String remoteAddress() {
+    public String remoteAddress() {
         return socket.address();
     }
 

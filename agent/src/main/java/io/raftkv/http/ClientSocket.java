@@ -106,21 +106,21 @@ public final class ClientSocket extends SocketChannelEndPoint {
     }
 
     /** Returns the client's IP address. */
-    String address() {
+    public String address() {
         return address;
     }
 
     /** Returns the client that consists of only this connection. */
-    Client asClient() {
+    public Client asClient() {
         return Client.ofConnection(address, port);
     }
 
-    void recordClient(Client client) {
+    public void recordClient(Client client) {
         lastClient = client;
     }
 
     /** Returns the token of the last request, or otherwise the address. */
-    Client owner() {
+    public Client owner() {
         return lastClient.owner();
     }
 
@@ -133,12 +133,12 @@ public final class ClientSocket extends SocketChannelEndPoint {
         return Optional.ofNullable(certificate);
     }
 
-    void markAsMember() {
+    public void markAsMember() {
         member = true;
     }
 
     /** Returns whether another member of the cluster has sent a request on this socket. */
-    boolean isMember() {
+    public boolean isMember() {
         return member;
     }
 
@@ -152,7 +152,7 @@ public final class ClientSocket extends SocketChannelEndPoint {
      *
      * @param listener a non-blocking listener, or {@code null} to clear it
      */
-    void onInput(Runnable listener) {
+    public void onInput(Runnable listener) {
         synchronized (this) {
             onInput = listener;
             if (listener != null) {

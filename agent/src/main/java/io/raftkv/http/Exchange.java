@@ -8,10 +8,13 @@ import io.raftkv.auth.Caller;
 import io.raftkv.command.Bytes;
 import io.raftkv.limit.Client;
 import io.raftkv.limit.MemoryShortage;
+import io.raftkv.limit.Permit;
+import io.raftkv.limit.SharedLimit;
 import io.raftkv.limit.WorkingMemory;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.write.RequestTrace;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -75,7 +78,7 @@ public final class Exchange {
     private volatile RetryableConditionalWrite waiting;
     private volatile long attemptNanos = startNanos;
 
-    Exchange(ServerContext context, Request request, Response response, Callback callback, String requestId) {
+    public Exchange(ServerContext context, Request request, Response response, Callback callback, String requestId) {
         this.context = context;
         this.request = request;
         this.connection = new ClientConnection(request);
@@ -129,14 +132,14 @@ public final class Exchange {
         return target;
     }
 
-    void target(RawRequestTarget parsed) {
+    public void target(RawRequestTarget parsed) {
         target = parsed;
         protocol = ApiProtocol.of(parsed.path());
         authorization = protocol.authorization(request.getHeaders(), parsed.query());
     }
 
     /** Returns the credentials in the form of an {@code Authorization} header, or {@code null} if there are none. */
-    String authorization() {
+    public String authorization() {
         return authorization;
     }
 
@@ -145,6 +148,11 @@ public final class Exchange {
         String forwarder =
                 ForwardedBy.parse(request.getHeaders().get(ForwardedBy.HEADER)).node();
         return forwarder == null ? context.nodeId() : forwarder;
+    }
+
+    /** Returns the header that names this node and the client when the request is forwarded. */
+    public HttpField forwardedFor() {
+        return new HttpField(ForwardedBy.HEADER, ForwardedBy.header(context.nodeId(), connection.remoteAddress()));
     }
 
     /** Decodes the part of the path that the route's variable matches. */
@@ -161,11 +169,11 @@ public final class Exchange {
     }
 
     /** Returns the matched route, or {@code null} if none matches. */
-    Route route() {
+    public Route route() {
         return route;
     }
 
-    void route(Route matched) {
+    public void route(Route matched) {
         route = matched;
     }
 
@@ -174,15 +182,15 @@ public final class Exchange {
         readOnly = true;
     }
 
-    RouteEffect effect() {
-        return readOnly ? RouteEffect.READS : route.effect();
+    public boolean writes() {
+        return !readOnly && route.writes();
     }
 
     public Caller caller() {
         return caller;
     }
 
-    void caller(Caller authenticated) {
+    public void caller(Caller authenticated) {
         caller = authenticated;
     }
 
@@ -196,7 +204,7 @@ public final class Exchange {
         return client;
     }
 
-    void client(Client identified) {
+    public void client(Client identified) {
         client = identified;
         permits = new RequestPermits(this);
     }
@@ -210,6 +218,21 @@ public final class Exchange {
         return permits;
     }
 
+    /** See {@link RequestPermits#requestSlot}. */
+    public void requestSlot(List<SharedLimit> candidates) {
+        permits.requestSlot(candidates);
+    }
+
+    /** See {@link RequestPermits#whenForwardable}. */
+    public void whenForwardable(Permit turn, int weight, Runnable next) {
+        permits.whenForwardable(turn, weight, next);
+    }
+
+    /** Reads the body, and calls the endpoint once the request has a slot. */
+    public void serveWithBody(BodySizeLimit limit) {
+        body.read(limit, () -> permits.whenAdmitted(this::serve), this::fail);
+    }
+
     /** Returns whether the request is waiting for one of the node's limits. */
     boolean isQueued() {
         return permits != null && permits.isQueued();
@@ -221,7 +244,7 @@ public final class Exchange {
     }
 
     /** Calls the endpoint on its route's thread. The call may be repeated as long as the request {@link #isRepeatable}. */
-    void serve() {
+    public void serve() {
         if (route.execution() == EndpointExecutionMode.IN_POOL) {
             serveInPool();
         } else {
@@ -229,7 +252,7 @@ public final class Exchange {
         }
     }
 
-    void serveInPool() {
+    public void serveInPool() {
         try {
             context.pool().execute(this::callEndpoint);
         } catch (RejectedExecutionException e) {
@@ -250,7 +273,7 @@ public final class Exchange {
 
     /** Returns false if the request is a write that may have taken effect. */
     boolean isRepeatable() {
-        return effect() == RouteEffect.READS || requestProgress.stage() == RequestStage.OPEN;
+        return !writes() || requestProgress.stage() == RequestStage.OPEN;
     }
 
     /**
@@ -262,20 +285,20 @@ public final class Exchange {
     }
 
     /** See {@link AccessControl#isForwarded}. */
-    boolean isForwarded() {
+    public boolean isForwarded() {
         return forwarded;
     }
 
-    void forwarded(boolean byMember) {
+    public void forwarded(boolean byMember) {
         forwarded = byMember;
     }
 
-    void fromMember(boolean proven) {
+    public void fromMember(boolean proven) {
         fromMember = proven;
     }
 
     /** @param allowed rechecks authorization before data is returned */
-    void setAuthRecheck(BooleanSupplier allowed) {
+    public void setAuthRecheck(BooleanSupplier allowed) {
         authRecheck = allowed;
     }
 
@@ -312,7 +335,7 @@ public final class Exchange {
         relayListener = listener;
     }
 
-    void notifyRelayed(HttpFields headers) {
+    public void notifyRelayed(HttpFields headers) {
         if (relayListener != null) {
             relayListener.accept(headers);
         }
@@ -323,7 +346,7 @@ public final class Exchange {
         attemptNanos = System.nanoTime();
     }
 
-    long attemptNanos() {
+    public long attemptNanos() {
         return attemptNanos;
     }
 
@@ -337,7 +360,7 @@ public final class Exchange {
 
     /** Rejects a read whose credentials are no longer valid. A write's result is returned regardless. */
     boolean rejectIfRevoked() {
-        boolean revoked = !isStillAuthorized() && effect() == RouteEffect.READS;
+        boolean revoked = !isStillAuthorized() && !writes();
         if (revoked) {
             error(ErrorCode.UNAUTHENTICATED, AuthException.INVALID_TOKEN, null);
         }
@@ -348,7 +371,7 @@ public final class Exchange {
         return parameters;
     }
 
-    void parameters(QueryParameters parsed) {
+    public void parameters(QueryParameters parsed) {
         parameters = parsed;
     }
 
@@ -410,10 +433,10 @@ public final class Exchange {
                 return;
             }
             try {
-                if (effect() == RouteEffect.READS) {
-                    onValue.accept(value);
-                } else {
+                if (writes()) {
                     respondToWrite(() -> onValue.accept(value));
+                } else {
+                    onValue.accept(value);
                 }
             } catch (RuntimeException e) {
                 rerouteOrFail(e);
@@ -432,7 +455,7 @@ public final class Exchange {
     }
 
     /** Runs the next step once the missing memory is reserved, or fails the request if it cannot wait. */
-    void awaitWorkingMemory(long retainedBytes, MemoryShortage shortage, Runnable next) {
+    public void awaitWorkingMemory(long retainedBytes, MemoryShortage shortage, Runnable next) {
         try {
             permits.awaitWorkingMemory(shortage, retainedBytes, next);
         } catch (ApiException rejection) {
@@ -476,14 +499,14 @@ public final class Exchange {
         response.respond(status, contentType, content, extraHeader);
     }
 
-    /** Repeats a request that lacked memory, passes one that lacked a leader to the {@link LeaderForwarder}, or fails it. */
+    /** Repeats a request that lacked memory, passes one that lacked a leader to the forwarder, or fails it. */
     public void rerouteOrFail(Throwable failure) {
         Throwable cause = LeaderTracker.unwrap(failure);
         if (cause instanceof MemoryShortage shortage && isRepeatable()) {
             awaitWorkingMemory(0, shortage, this::serve);
         } else if (cause instanceof MemoryShortage) {
             error(ErrorCode.OUTCOME_UNKNOWN, cause.getMessage(), null);
-        } else if (!context.forwarder().tryReroute(this, cause)) {
+        } else if (!context.tryReroute(this, cause)) {
             fail(cause);
         }
     }

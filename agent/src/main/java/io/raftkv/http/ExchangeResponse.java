@@ -45,11 +45,11 @@ public final class ExchangeResponse implements Callback {
     }
 
     /** Returns the status that a native client would have received, which distinguishes more kinds of errors. */
-    int nativeStatus() {
+    public int nativeStatus() {
         return untranslatedStatus == 0 ? status() : untranslatedStatus;
     }
 
-    int bytes() {
+    public int bytes() {
         return writer.bytes();
     }
 
@@ -232,7 +232,7 @@ public final class ExchangeResponse implements Callback {
             code = ErrorCode.BAD_REQUEST;
             message = "the body was not complete within " + limit.toMillis() + " ms";
         } else if (progress.isPartlyApplied()
-                || (stage == RequestStage.HANDED_OVER && exchange.route().effect() == RouteEffect.WRITES)) {
+                || (stage == RequestStage.HANDED_OVER && exchange.route().writes())) {
             code = ErrorCode.OUTCOME_UNKNOWN;
             message += "; the request may still take effect";
         }

@@ -18,10 +18,10 @@ import org.eclipse.jetty.http.HttpFields;
  * Immutable.
  */
 public final class ForwardingAuthenticator {
-    static final String HEADER = "X-Raftkv-Forwarded";
+    public static final String HEADER = "X-Raftkv-Forwarded";
 
-    static final String IDENTITY_HEADER = "X-Raftkv-Identity";
-    static final String UNVERIFIED = "1";
+    public static final String IDENTITY_HEADER = "X-Raftkv-Identity";
+    public static final String UNVERIFIED = "1";
     private static final String ALGORITHM = "HmacSHA256";
     private static final String PURPOSE = "raftkv forwarded request, version 1";
 
@@ -41,22 +41,22 @@ public final class ForwardingAuthenticator {
     }
 
     /** Returns the header value for requests that this node forwards. */
-    String value() {
+    public String value() {
         return canVerify() ? proofs.get(0) : UNVERIFIED;
     }
 
     /** Returns whether the headers claim that the request was forwarded. The claim alone must grant nothing. */
-    static boolean isPresentIn(HttpFields headers) {
+    public static boolean isPresentIn(HttpFields headers) {
         return headers.contains(HEADER);
     }
 
     /** Returns whether the members share a cluster token. */
-    boolean canVerify() {
+    public boolean canVerify() {
         return !proofs.isEmpty();
     }
 
     /** Returns whether a member of this cluster forwarded the request, and has therefore already admitted it. */
-    boolean isVerifiedIn(HttpFields headers) {
+    public boolean isVerifiedIn(HttpFields headers) {
         String sent = headers.get(HEADER);
         // MessageDigest.isEqual compares in constant time.
         return sent != null
@@ -66,12 +66,12 @@ public final class ForwardingAuthenticator {
     }
 
     /** Signs the name in a client's certificate. The result is a credential, so it must be sent only over TLS. */
-    Optional<String> signIdentity(String name) {
+    public Optional<String> signIdentity(String name) {
         return clusterTokens.stream().findFirst().map(token -> signedIdentity(token, name));
     }
 
     /** Returns the certificate name that a member has signed, if there is one. */
-    Optional<String> verifiedIdentity(HttpFields headers) {
+    public Optional<String> verifiedIdentity(HttpFields headers) {
         String sent = headers.get(IDENTITY_HEADER);
         if (sent == null) {
             return Optional.empty();
@@ -97,5 +97,15 @@ public final class ForwardingAuthenticator {
         } catch (GeneralSecurityException e) {
             throw new InvariantViolation("unavailable algorithm: " + ALGORITHM, e);
         }
+    }
+
+    /** Returns the ID of the node that forwarded a request, or {@code null} if it is unknown or cannot be trusted. */
+    public String forwardingNode(HttpFields headers) {
+        return ForwardedBy.of(headers, this).node();
+    }
+
+    /** Returns the address of a forwarded request's client, or {@code null} like {@link #forwardingNode}. */
+    public String clientAddress(HttpFields headers) {
+        return ForwardedBy.of(headers, this).address();
     }
 }

@@ -42,7 +42,7 @@ public record GrpcStatus(GrpcCode code, String message) implements ProtocolError
 
     @Override
     public byte[] body() {
-        return Exchange.EMPTY;
+        return new byte[0];
     }
 
     @Override

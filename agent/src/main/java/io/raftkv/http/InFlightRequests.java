@@ -23,7 +23,7 @@ public final class InFlightRequests {
         this.timeout = timeout;
     }
 
-    void park(Exchange exchange) {
+    public void park(Exchange exchange) {
         parked.add(exchange);
         remove(exchange);
         exchange.park();
@@ -33,12 +33,12 @@ public final class InFlightRequests {
         return parked.size();
     }
 
-    void add(Exchange exchange) {
+    public void add(Exchange exchange) {
         count.incrementAndGet();
         exchanges.add(exchange);
     }
 
-    void remove(Exchange exchange) {
+    public void remove(Exchange exchange) {
         if (exchanges.remove(exchange)) {
             count.decrementAndGet();
         } else {
@@ -66,11 +66,11 @@ public final class InFlightRequests {
     }
 
     /** Returns the sockets with a request that is not parked. */
-    Set<ClientSocket> activeSockets() {
+    public Set<ClientSocket> activeSockets() {
         return socketsOf(exchanges);
     }
 
-    Set<ClientSocket> parkedSockets() {
+    public Set<ClientSocket> parkedSockets() {
         return socketsOf(parked);
     }
 

@@ -80,7 +80,7 @@ public final class InsecureClientLog implements SslHandshakeListener {
     }
 
     /** Records a request that passed access control, if it lacks TLS or credentials. */
-    void onAdmitted(Exchange exchange) {
+    public void onAdmitted(Exchange exchange) {
         if (!enabled) {
             return;
         }

@@ -47,7 +47,7 @@ public final class JsonBodyParser {
 
     private JsonBodyParser() {}
 
-    static <T> T read(byte[] body, Class<T> type, WorkingMemory memory) throws IOException {
+    public static <T> T read(byte[] body, Class<T> type, WorkingMemory memory) throws IOException {
         if (body.length == 0) {
             throw new EOFException("empty");
         }
@@ -108,7 +108,7 @@ public final class JsonBodyParser {
     }
 
     /** Describes the error without quoting the body, which may contain values. */
-    static String explain(IOException failure) {
+    public static String explain(IOException failure) {
         if (failure instanceof UnrecognizedPropertyException unknown) {
             List<String> known = unknown.getKnownPropertyIds().stream()
                     .map(String::valueOf)

@@ -128,7 +128,7 @@ public final class LeaderClient implements AutoCloseable {
         Permit turn = leader.inFlight().permitFor(exchange.client());
         forward.whenEnded(turn::close);
         int weight = Math.min(RESERVE / 2, 1 + exchange.body().length / BYTES_PER_REQUEST);
-        exchange.permits().whenForwardable(turn, weight, () -> {
+        exchange.whenForwardable(turn, weight, () -> {
             if (leader.batcher().accepts(forward)) {
                 leader.batcher().add(forward);
             } else {

@@ -58,7 +58,7 @@ public final class LeaderForwarder {
      * Takes over a request that only the leader can serve, or a read that this node repeats after the election because
      * its client would not try another node. Returns false for any other failure.
      */
-    boolean tryReroute(Exchange exchange, Throwable cause) {
+    public boolean tryReroute(Exchange exchange, Throwable cause) {
         if (cause instanceof NotLeaderException notLeader) {
             forward(exchange, notLeader);
             return true;

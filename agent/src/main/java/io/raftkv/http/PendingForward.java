@@ -144,7 +144,7 @@ final class PendingForward {
         }
         String cause = result.isFailed() ? result.getFailure().getClass().getSimpleName() : "incomplete response";
         exchange.error(
-                exchange.route().effect() == RouteEffect.WRITES ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.TIMEOUT,
+                exchange.route().writes() ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.TIMEOUT,
                 "the leader did not respond to the forwarded request (" + cause + "); it may still take effect",
                 null);
     }
@@ -207,10 +207,7 @@ final class PendingForward {
         if (proof.isPresent() && exchange.authorization() != null) {
             headers.add(HttpHeader.AUTHORIZATION, exchange.authorization());
         }
-        headers.add(
-                ForwardedBy.HEADER,
-                ForwardedBy.header(
-                        exchange.context().nodeId(), exchange.connection().remoteAddress()));
+        headers.add(exchange.forwardedFor());
         return headers;
     }
 

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** A strictly parsed query string. An unknown, repeated or malformed parameter causes a 400 that names it. */
 public final class QueryParameters {
-    static final String WAIT = "wait";
+    public static final String WAIT = "wait";
 
     private static final Duration WAIT_MAX = Duration.ofMinutes(10);
     private static final String INVALID_WAIT_MESSAGE =
@@ -28,12 +28,12 @@ public final class QueryParameters {
     private final boolean strict;
 
     /** @param allowed all parameters that the route accepts */
-    QueryParameters(String query, List<String> allowed) {
+    public QueryParameters(String query, List<String> allowed) {
         this(query, allowed, true);
     }
 
     /** Parses as Consul does: unknown parameters are ignored, and the first of repeated parameters counts. */
-    static QueryParameters lenient(String query, List<String> known) {
+    public static QueryParameters lenient(String query, List<String> known) {
         return new QueryParameters(query, known, false);
     }
 
@@ -80,7 +80,7 @@ public final class QueryParameters {
     }
 
     /** Encodes the known parameters as a query string. */
-    String encode() {
+    public String encode() {
         return values.entrySet().stream()
                 .map(parameter -> parameter.getKey() + "=" + PercentEncoding.encode(parameter.getValue()))
                 .collect(Collectors.joining("&"));
@@ -142,11 +142,11 @@ public final class QueryParameters {
     }
 
     /** Returns whether a raw query string contains {@code wait}, even if the name is percent-encoded. */
-    static boolean hasWait(String query) {
+    public static boolean hasWait(String query) {
         return Arrays.stream(query.split("&", -1)).anyMatch(QueryParameters::isWait);
     }
 
-    static String withoutWait(String query) {
+    public static String withoutWait(String query) {
         return Arrays.stream(query.split("&", -1))
                 .filter(parameter -> !isWait(parameter))
                 .collect(Collectors.joining("&"));

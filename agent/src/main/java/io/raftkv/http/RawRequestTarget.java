@@ -13,7 +13,7 @@ import io.raftkv.api.ErrorCode;
 public record RawRequestTarget(String path, String query) {
 
     /** @throws ApiException BAD_REQUEST unless it is in origin or absolute form */
-    static RawRequestTarget parse(String target) {
+    public static RawRequestTarget parse(String target) {
         int pathStart = pathStart(target);
         if (target.indexOf('#', pathStart) >= 0) {
             throw new ApiException(ErrorCode.BAD_REQUEST, "the path contains a #: send it as %23");

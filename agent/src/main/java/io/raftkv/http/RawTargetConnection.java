@@ -53,7 +53,7 @@ public final class RawTargetConnection extends HttpConnection {
      * Returns whether reading the headers has exceeded the limit. Called from another thread, so the result may lag;
      * the caller checks periodically.
      */
-    boolean isInHeadersLongerThan(Duration limit, long nowNanos) {
+    public boolean isInHeadersLongerThan(Duration limit, long nowNanos) {
         HttpParser parser = getParser();
         // Read this first, because the request may end concurrently. Between requests it is 0, which is not a
         // timestamp.
@@ -77,7 +77,7 @@ public final class RawTargetConnection extends HttpConnection {
      * 9112, section 8). Jetty also reports the end of the body if the client disconnects after the carriage return that
      * follows any chunk.
      */
-    boolean isLastChunkSeen() {
+    public boolean isLastChunkSeen() {
         return ((ChunkWatchingParser) getParser()).lastChunkSeen;
     }
 

@@ -140,13 +140,8 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
             exchange.parameters(exchange.protocol().parameters(query, route));
         }
         if (route.body()) {
-            exchange.requestBody()
-                    .read(
-                            exchange.isParked()
-                                    ? waitingBodyLimit
-                                    : exchange.protocol().bodyLimit(exchange, bodyLimit),
-                            () -> exchange.permits().whenAdmitted(exchange::serve),
-                            exchange::fail);
+            exchange.serveWithBody(
+                    exchange.isParked() ? waitingBodyLimit : exchange.protocol().bodyLimit(exchange, bodyLimit));
         } else {
             exchange.serve();
         }

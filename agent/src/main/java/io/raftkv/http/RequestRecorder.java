@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Records requests in the in-flight set, metrics, slow operation log, access log and audit log. Called on the threads
  * that serve the requests.
  */
-public final class RequestRecorder {
+public final class RequestRecorder implements ExchangeObserver {
     private final InFlightRequests inFlight;
     private final SlowOperationLog slow;
     private final boolean accessLog;
@@ -66,19 +66,21 @@ public final class RequestRecorder {
         }
     }
 
-    int inFlightCount() {
+    @Override
+    public int inFlightCount() {
         return inFlight.count();
     }
 
-    void onStarted(Exchange exchange) {
+    @Override
+    public void onStarted(Exchange exchange) {
         inFlight.add(exchange);
     }
 
-    /** Records an exchange whose response was sent or whose connection was lost. */
-    void onFinished(Exchange exchange) {
+    @Override
+    public void onFinished(Exchange exchange) {
         inFlight.remove(exchange);
         Route route = exchange.route();
-        if (route != null && route.isData() && exchange.effect() == RouteEffect.WRITES) {
+        if (route != null && route.isData() && exchange.writes()) {
             writeFailureDetector.record(exchange.response().nativeStatus());
             tallyWrite(exchange);
         }
@@ -122,8 +124,8 @@ public final class RequestRecorder {
                 : etcdMeters.computeIfAbsent(route.template(), template -> metrics.route(route.method(), template));
     }
 
-    /** Records a request that was rejected before reaching its endpoint. */
-    void onRejected(ErrorCode code) {
+    @Override
+    public void onRejected(ErrorCode code) {
         switch (code) {
             case OVERLOADED -> metrics.rejectedAsOverload();
             case TOO_LARGE -> metrics.rejectedAsTooLarge();
@@ -134,24 +136,25 @@ public final class RequestRecorder {
         }
     }
 
-    void onUnauthorized(Exchange exchange, AuthFailureReason failure) {
+    @Override
+    public void onUnauthorized(Exchange exchange, AuthFailureReason failure) {
         metrics.authFailed(failure.label());
         rejections.log(failure, exchange.connection().remoteAddress());
     }
 
-    /** Starts to write the audit line, if the request needs one. The response waits for the result. */
-    Optional<CompletableFuture<Void>> audit(Exchange exchange, int status, byte[] content) {
+    @Override
+    public Optional<CompletableFuture<Void>> audit(Exchange exchange, int status, byte[] content) {
         return audit == null ? Optional.empty() : audit.recordResponse(exchange, status, content);
     }
 
-    /** Returns the value of {@code Server-Timing}, or {@code null} for none. */
-    String serverTiming(Exchange exchange) {
+    @Override
+    public String serverTiming(Exchange exchange) {
         long nanos = System.nanoTime() - exchange.startNanos();
         return isSlow(exchange, nanos) ? slow.serverTiming(exchange.trace(), nanos) : null;
     }
 
-    /** Returns whether finishing the exchange now would write to the access log or the slow operation log. */
-    boolean isLogged(Exchange exchange) {
+    @Override
+    public boolean isLogged(Exchange exchange) {
         return accessLog || isSlow(exchange, System.nanoTime() - exchange.startNanos());
     }
 

@@ -15,7 +15,7 @@ import java.util.List;
  * @param body whether the request body is read before the endpoint is called
  * @param execution selects the endpoint's thread and whether requests are rejected under load
  * @param parameters the accepted query parameters; any other is rejected
- * @param effect determines the outcome reported on a timeout
+ * @param writes whether the route changes state, which determines the outcome reported on a timeout
  * @param timeoutMin a timeout that overrides a shorter {@code limits.request_timeout}, or zero for none
  */
 public record Route(
@@ -26,7 +26,7 @@ public record Route(
         boolean body,
         EndpointExecutionMode execution,
         List<String> parameters,
-        RouteEffect effect,
+        boolean writes,
         Duration timeoutMin,
         RouteHandler handler) {
 
@@ -52,58 +52,65 @@ public record Route(
                 false,
                 EndpointExecutionMode.IN_PLACE,
                 List.of(),
-                RouteEffect.READS,
+                false,
                 Duration.ZERO,
                 routeHandler);
     }
 
     public Route orClusterMember() {
         return new Route(
-                method, template, role, Audience.MEMBERS_TOO, body, execution, parameters, effect, timeoutMin, handler);
+                method, template, role, Audience.MEMBERS_TOO, body, execution, parameters, writes, timeoutMin, handler);
     }
 
     public Route perKey() {
         return new Route(
-                method, template, role, Audience.PER_KEY, body, execution, parameters, effect, timeoutMin, handler);
+                method, template, role, Audience.PER_KEY, body, execution, parameters, writes, timeoutMin, handler);
     }
 
     public Route withBody() {
-        return new Route(method, template, role, audience, true, execution, parameters, effect, timeoutMin, handler);
+        return new Route(method, template, role, audience, true, execution, parameters, writes, timeoutMin, handler);
     }
 
     public Route withExecution(EndpointExecutionMode mode) {
-        return new Route(method, template, role, audience, body, mode, parameters, effect, timeoutMin, handler);
+        return new Route(method, template, role, audience, body, mode, parameters, writes, timeoutMin, handler);
     }
 
     public Route withParameters(String... names) {
         return new Route(
-                method, template, role, audience, body, execution, List.of(names), effect, timeoutMin, handler);
+                method, template, role, audience, body, execution, List.of(names), writes, timeoutMin, handler);
     }
 
     public Route writing() {
-        return new Route(
-                method, template, role, audience, body, execution, parameters, RouteEffect.WRITES, timeoutMin, handler);
+        return new Route(method, template, role, audience, body, execution, parameters, true, timeoutMin, handler);
     }
 
     public Route withMinTimeout(Duration timeout) {
-        return new Route(method, template, role, audience, body, execution, parameters, effect, timeout, handler);
+        return new Route(method, template, role, audience, body, execution, parameters, writes, timeout, handler);
+    }
+
+    public boolean isPerKey() {
+        return audience == Audience.PER_KEY;
+    }
+
+    public boolean admitsMembers() {
+        return audience == Audience.MEMBERS_TOO;
     }
 
     /** Returns whether this route serves client data rather than cluster administration. */
-    boolean isData() {
+    public boolean isData() {
         return protocol().isData(this);
     }
 
     /** Returns whether this route streams a backup. */
-    boolean exportsData() {
+    public boolean exportsData() {
         return template.equals("/admin/backup");
     }
 
     /**
      * Returns whether followers may forward this route in batches.
      */
-    boolean isBatchable() {
-        return effect == RouteEffect.WRITES && isData() && protocol().isBatchable(this);
+    public boolean isBatchable() {
+        return writes && isData() && protocol().isBatchable(this);
     }
 
     public ApiProtocol protocol() {
@@ -111,16 +118,16 @@ public record Route(
     }
 
     /** Returns whether a request with this query may block for a change for as long as the client wants. */
-    boolean mayWait(String query) {
+    public boolean mayWait(String query) {
         return protocol().mayWait(this, query);
     }
 
     /** Returns whether the template ends with a variable, such as a key, that matches the rest of the path. */
-    boolean hasPathVariable() {
+    public boolean hasPathVariable() {
         return template.endsWith("}");
     }
 
-    String pathBeforeVariable() {
+    public String pathBeforeVariable() {
         return template.substring(0, template.indexOf('{'));
     }
 }

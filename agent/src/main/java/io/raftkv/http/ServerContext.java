@@ -2,6 +2,7 @@ package io.raftkv.http;
 
 import io.raftkv.node.NodeService;
 import java.util.concurrent.Executor;
+import java.util.function.BiPredicate;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.PreEncodedHttpField;
 
@@ -11,13 +12,18 @@ public final class ServerContext {
 
     private final NodeService node;
     private final Executor pool;
-    private final RequestRecorder recorder;
+    private final ExchangeObserver recorder;
     private final ServerLimits limits;
-    private final LeaderForwarder forwarder;
+    private final BiPredicate<Exchange, Throwable> forwarder;
     private volatile ClusterField clusterField = new ClusterField("", null);
 
+    /** @param forwarder takes over an exchange that failed for lack of a leader, or returns false */
     public ServerContext(
-            NodeService node, Executor pool, RequestRecorder recorder, ServerLimits limits, LeaderForwarder forwarder) {
+            NodeService node,
+            Executor pool,
+            ExchangeObserver recorder,
+            ServerLimits limits,
+            BiPredicate<Exchange, Throwable> forwarder) {
         this.node = node;
         this.pool = pool;
         this.recorder = recorder;
@@ -25,7 +31,7 @@ public final class ServerContext {
         this.forwarder = forwarder;
     }
 
-    String nodeId() {
+    public String nodeId() {
         return node.nodeId();
     }
 
@@ -33,7 +39,7 @@ public final class ServerContext {
         return pool;
     }
 
-    RequestRecorder recorder() {
+    public ExchangeObserver recorder() {
         return recorder;
     }
 
@@ -41,8 +47,8 @@ public final class ServerContext {
         return limits;
     }
 
-    LeaderForwarder forwarder() {
-        return forwarder;
+    boolean tryReroute(Exchange exchange, Throwable cause) {
+        return forwarder.test(exchange, cause);
     }
 
     /** Returns the header that identifies the cluster and epoch, or {@code null} while they are unknown. */

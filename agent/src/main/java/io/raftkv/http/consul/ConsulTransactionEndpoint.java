@@ -1,9 +1,9 @@
 package io.raftkv.http.consul;
 
-import io.raftkv.command.Command;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.Json;
+import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.KeyEntry;
 import io.raftkv.command.StepFailure;
@@ -29,14 +29,14 @@ record ConsulTransactionEndpoint(TransactionParser parser, AuthorizingConsulServ
         } else if (steps.stream().noneMatch(step -> step.type().writes())) {
             read(exchange, steps);
         } else {
-write(exchange, steps);
-}
-}
+            write(exchange, steps);
+        }
+    }
 
-/** Reserves memory for the values before the proposal, because the state machine cannot wait for it. */
-private void write(Exchange exchange, List<TransactionStep> steps) {
-exchange.memory().charge(new Command.Transaction(steps).loadedBytesMax());
-if (exchange.tryMarkSubmitted()) {
+    /** Reserves memory for the values before the proposal, because the state machine cannot wait for it. */
+    private void write(Exchange exchange, List<TransactionStep> steps) {
+        exchange.memory().charge(new Command.Transaction(steps).loadedBytesMax());
+        if (exchange.tryMarkSubmitted()) {
             exchange.respondWhen(keys.submit(exchange, steps), result -> {
                 if (result instanceof CommandResult.Committed committed) {
                     exchange.memory()

@@ -1,6 +1,5 @@
 package io.raftkv.http.etcd;
 
-import io.raftkv.http.RpcRequest;
 import com.google.protobuf.MessageLite;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
@@ -8,6 +7,7 @@ import io.raftkv.command.KeyField;
 import io.raftkv.command.RangeOperation;
 import io.raftkv.http.EtcdError;
 import io.raftkv.http.Exchange;
+import io.raftkv.http.RpcRequest;
 import io.raftkv.http.etcd.proto.Etcd;
 import io.raftkv.metrics.StorageOperation;
 import java.util.List;
@@ -93,7 +93,7 @@ record EtcdKvEndpoints(AuthorizingEtcdService keys, EtcdRequests requests, EtcdR
             Function<Etcd.TxnResponse.Builder, MessageLite.Builder> toResponse) {
         Command.RangeTransaction transaction = requests.transaction(request);
         if (transaction.writes()) {
-reserveResults(exchange, transaction);
+            reserveResults(exchange, transaction);
             write(
                     exchange,
                     transaction,
@@ -114,17 +114,20 @@ reserveResults(exchange, transaction);
     }
 
     /**
- * Reserves memory for a write's reads before the proposal, because the state machine cannot wait for it. A
- * compare-and-swap with one read is exempt, so that it stays as fast as a put.
- */
-private static void reserveResults(Exchange exchange, Command.RangeTransaction transaction) {
-long reads = transaction.operations().stream().filter(RangeOperation.Read.class::isInstance).count();
-if (reads > 1) {
-exchange.memory().charge(Math.min(reads * RpcRequest.FRAME_BYTES_MAX, Command.Transaction.RESULT_BYTES_MAX));
-}
-}
+     * Reserves memory for a write's reads before the proposal, because the state machine cannot wait for it. A
+     * compare-and-swap with one read is exempt, so that it stays as fast as a put.
+     */
+    private static void reserveResults(Exchange exchange, Command.RangeTransaction transaction) {
+        long reads = transaction.operations().stream()
+                .filter(RangeOperation.Read.class::isInstance)
+                .count();
+        if (reads > 1) {
+            exchange.memory()
+                    .charge(Math.min(reads * RpcRequest.FRAME_BYTES_MAX, Command.Transaction.RESULT_BYTES_MAX));
+        }
+    }
 
-void compact(Exchange exchange) {
+    void compact(Exchange exchange) {
         long revision = GrpcFraming.decode(exchange.body(), Etcd.CompactRequest.getDefaultInstance())
                 .getRevision();
         if (exchange.tryMarkSubmitted()) {

@@ -210,7 +210,7 @@ final class HttpServerAssembler {
                 pool,
                 recorder(table),
                 ServerLimits.of(limits.maxConnections(), streamsMax, bodyBytesMax, heapBytes, limitLog),
-                forwarder);
+                forwarder::tryReroute);
 
         ServerConnector connector = JettySetup.connector(server, config, certificates.http(), 1);
         int etcdSocketsMax = config.etcd().isPresent()

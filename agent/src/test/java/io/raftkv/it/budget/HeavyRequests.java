@@ -127,7 +127,12 @@ final class HeavyRequests {
                 .send("/v3/kv/put", "{'key':'d3JpdHRlbg==','value':'" + "x".repeat(RPC_BYTES / 3 * 4) + "'}", 200)
                 .slow();
         etcd("KV/DeleteRange").rpc(padded(deleteOf(prefixOf("absent")).setPrevKv(true)), "OK");
-        etcd("KV/Txn").rpc(txnOf(reads), "OK").slow().rpc(txnOf(reads).addSuccess(op(putOf("written", ""))), "OK").slow().rpc(txnOf(reads[0], reads[1], op(putOf("written", ""))), "OK");
+        etcd("KV/Txn")
+                .rpc(txnOf(reads), "OK")
+                .slow()
+                .rpc(txnOf(reads).addSuccess(op(putOf("written", ""))), "OK")
+                .slow()
+                .rpc(txnOf(reads[0], reads[1], op(putOf("written", ""))), "OK");
         etcd("Watch/Watch").rpc(create(watchOf("large/").setStartRevision(2).setPrevKv(true)).toBuilder(), "OK");
         etcd("Lease/LeaseGrant").rpc(padded(LeaseGrantRequest.newBuilder().setTTL(3600)), "OK");
         etcd("Lease/LeaseKeepAlive").rpc(LeaseKeepAliveRequest.newBuilder().setID(1), "OK");
