@@ -25,9 +25,9 @@ final class JraftOptionsFactory {
     /**
      * Limits the heap share of unapplied entries, which the engine keeps in memory. A follower that is catching up
      * receives entries faster than it applies them. Above the limit, it temporarily rejects entries and the leader
-     * resends them. A leader rejects writes as overload, although the limit on request bodies normally applies first.
+     * resends them. A leader rejects writes as overload, although the limit on working memory normally applies first.
      */
-    private static final int UNAPPLIED_HEAP_DIVISOR = 4;
+    private static final int UNAPPLIED_HEAP_DIVISOR = 8;
 
     /**
      * Limits the heap share of a leader's unacknowledged messages to one member. The engine counts only messages, and
