@@ -163,7 +163,7 @@ final class TlsTest {
         assertStartFails(tls("node.pem", "ec.key", null, false), "does not belong");
         assertStartFails(tls("empty", "node.key", null, false), "no PEM certificate");
         assertStartFails(tls("node.key", "node.key", null, false), "no PEM certificate");
-        assertStartFails(tls("node.pem", "empty", null, false), "openssl pkcs8");
+        assertStartFails(tls("node.pem", "empty", null, false), "contains no private key in PEM");
         assertStartFails(tls("absent", "node.key", null, false), "absent");
         assertStartFails(tls("node.pem", "node.key", null, true), "tls.ca");
         assertStartFails(tls("node.pem", "node.key", "empty", false), "no PEM certificate");

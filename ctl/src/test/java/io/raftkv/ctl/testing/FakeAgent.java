@@ -299,7 +299,7 @@ public final class FakeAgent {
                         });
             }
         } catch (FakeFailure e) {
-            fail(exchange, e.code, e.getMessage(), e.revision);
+            answer(exchange, e.code.httpStatus(), new ApiError(e.getMessage(), e.code.name(), "r-1", e.revision, e.details));
         } finally {
             exchange.close();
         }
@@ -521,7 +521,7 @@ public final class FakeAgent {
     }
 
     private static void fail(HttpExchange exchange, ErrorCode code, String message, Long revision) throws IOException {
-        // As in agents before version 1.6, the error has no details.
+        
         answer(exchange, code.httpStatus(), new ApiError(message, code.name(), "r-1", revision, null));
     }
 
@@ -529,9 +529,15 @@ public final class FakeAgent {
         private static final long serialVersionUID = 1L;
         final ErrorCode code;
         final Long revision;
+        final transient Map<String, String> details;
 
         FakeFailure(ErrorCode code, String message, Long revision) {
+            this(code, message, revision, null);
+        }
+
+        FakeFailure(ErrorCode code, String message, Long revision, Map<String, String> details) {
             super(message);
+            this.details = details;
             this.code = code;
             this.revision = revision;
         }

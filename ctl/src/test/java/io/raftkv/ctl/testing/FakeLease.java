@@ -1,5 +1,6 @@
 package io.raftkv.ctl.testing;
 
+import java.util.Map;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.cluster.LeaseRequest;
@@ -101,7 +102,6 @@ public final class FakeLease {
     private FakeFailure held() {
         return new FakeFailure(
                 ErrorCode.LEASE_HELD,
-                holder.holder() + " holds lease " + number + " for '" + holder.operation() + "'",
-                null);
+                holder.holder() + " holds lease " + number + " for '" + holder.operation() + "'", null, Map.of("holder", holder.holder(), "lease", Long.toString(number), "operation", holder.operation()));
     }
 }

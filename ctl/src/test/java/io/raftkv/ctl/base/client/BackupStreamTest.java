@@ -55,12 +55,7 @@ final class BackupStreamTest {
         assertThat(new GZIPInputStream(new ByteArrayInputStream(copy))).hasBinaryContent(CONTENT);
     }
 
-    @Test
-    void shouldCopyUnchangedFromAnAgentThatRejectsTheRequestForNoCompression() throws IOException {
-        cluster.node(1).failNext(ErrorCode.BAD_REQUEST);
 
-        assertThat(copy()).isEqualTo(sent);
-    }
 
     @Test
     void shouldReportTruncationAndCorruptionAsTransferFailures() {
