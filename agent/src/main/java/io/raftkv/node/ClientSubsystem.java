@@ -60,7 +60,12 @@ final class ClientSubsystem {
         ExpiryNodeAdapter expiryAdapter = expiryBehind.apply(gate::rejection);
         expiryScheduler = new ExpiryScheduler(expiryTracker, expiryAdapter, System::nanoTime);
         sessionService = new RaftSessionService(
-                expiryTracker, expiryAdapter, expiryScheduler, replica.resources.state(), readerPool, replica.limitLog);
+                expiryTracker,
+                expiryAdapter,
+                expiryScheduler,
+                replica.resources.state(),
+                scannerPool::forClient,
+                replica.limitLog);
         SessionService sessionsIgnoringDrain =
                 sessionService.admittedBy(expiryBehind.apply(gate::rejectionIgnoringDrain));
 

@@ -12,6 +12,7 @@ import io.raftkv.command.ExpiryPolicy;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.SessionOptions;
+import io.raftkv.limit.Client;
 import io.raftkv.limit.LimitLog;
 import io.raftkv.statemachine.ExpiryKind;
 import io.raftkv.statemachine.KeyExpiry;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -42,26 +44,26 @@ public final class RaftSessionService implements SessionService {
     private final LeaderOperations node;
     private final ExpiryScheduler expiry;
     private final KeySpaceReader state;
-    private final Executor readers;
+    private final Function<Client, Executor> scanners;
     private final LimitLog limitLog;
     private final Counters counters;
 
     private record Counters(LongAdder renewed, LongAdder lost, LongAdder closed) {}
 
-    /** @param readers runs reads that are slow or may block on disk I/O */
+    /** @param scanners runs a client's slow reads, within its share of the queue */
     public RaftSessionService(
             ExpiryTracker expiryState,
             LeaderOperations node,
             ExpiryScheduler expiry,
             KeySpaceReader state,
-            Executor readers,
+            Function<Client, Executor> scanners,
             LimitLog limitLog) {
         this(
                 expiryState,
                 node,
                 expiry,
                 state,
-                readers,
+                scanners,
                 limitLog,
                 new Counters(new LongAdder(), new LongAdder(), new LongAdder()));
     }
@@ -71,7 +73,7 @@ public final class RaftSessionService implements SessionService {
             LeaderOperations node,
             ExpiryScheduler expiry,
             KeySpaceReader state,
-            Executor readers,
+            Function<Client, Executor> scanners,
             LimitLog limitLog,
             Counters counters) {
         this.counters = counters;
@@ -79,7 +81,7 @@ public final class RaftSessionService implements SessionService {
         this.node = node;
         this.expiry = expiry;
         this.state = state;
-        this.readers = readers;
+        this.scanners = scanners;
         this.limitLog = limitLog;
     }
 
@@ -100,7 +102,7 @@ public final class RaftSessionService implements SessionService {
 
     /** Returns a service with the same sessions and statistics that admits requests by other rules. */
     public SessionService admittedBy(LeaderOperations other) {
-        return new RaftSessionService(expiryState, other, expiry, state, readers, limitLog, counters);
+        return new RaftSessionService(expiryState, other, expiry, state, scanners, limitLog, counters);
     }
 
     @Override
@@ -186,7 +188,7 @@ public final class RaftSessionService implements SessionService {
                                     });
                             return new SessionWithKeys(session, keys);
                         },
-                        readers);
+                        scannerOf(caller));
     }
 
     @Override
@@ -195,7 +197,11 @@ public final class RaftSessionService implements SessionService {
                 .thenApplyAsync(
                         term -> expiryState.sessions.list(
                                 after, limit, session -> SessionService.canAccess(caller, Role.READ, session.by())),
-                        readers);
+                        scannerOf(caller));
+    }
+
+    private Executor scannerOf(Caller caller) {
+        return scanners.apply(Client.ofToken(caller.name()));
     }
 
     /** Checks session ownership, which never changes. The state machine checks whether the session is still alive. */

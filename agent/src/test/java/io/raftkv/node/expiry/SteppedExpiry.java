@@ -25,8 +25,8 @@ public final class SteppedExpiry implements LeaderOperations {
     long term = 1;
     final ExpiryTracker expiryState = new ExpiryTracker(state, () -> nanos);
     final ExpiryScheduler expiry = new ExpiryScheduler(expiryState, this, () -> nanos);
-    public final RaftSessionService service =
-            new RaftSessionService(expiryState, this, expiry, state, Runnable::run, new LimitLog(System::nanoTime));
+    public final RaftSessionService service = new RaftSessionService(
+            expiryState, this, expiry, state, client -> Runnable::run, new LimitLog(System::nanoTime));
     final List<CommandGroup> log = new ArrayList<>();
 
     public Optional<ApiException> refusal = Optional.empty();
