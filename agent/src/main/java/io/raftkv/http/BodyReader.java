@@ -2,6 +2,7 @@ package io.raftkv.http;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.http.connection.RawTargetConnection;
 import java.io.EOFException;
 import java.util.Arrays;
 import java.util.function.Consumer;

@@ -4,6 +4,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.auth.AuthException;
 import io.raftkv.command.Bytes;
+import io.raftkv.http.codec.ResponseChunk;
 import io.raftkv.limit.MemoryShortage;
 import io.raftkv.limit.Permit;
 import io.raftkv.node.ReadConsistency;

@@ -1,5 +1,7 @@
 package io.raftkv.http;
 
+import io.raftkv.http.connection.ClientSocket;
+import io.raftkv.http.connection.RawTargetConnection;
 import java.util.Optional;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
+import io.raftkv.http.codec.ProtocolError;
+import io.raftkv.http.codec.QueryParameters;
 import io.raftkv.node.cluster.LeaderTracker;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,9 @@
 package io.raftkv.http;
 
 import io.raftkv.api.ErrorCode;
+import io.raftkv.http.codec.ProtocolError;
+import io.raftkv.http.codec.QueryParameters;
+import io.raftkv.http.codec.RawRequestTarget;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ApiError;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
+import io.raftkv.http.codec.ApiHeaders;
+import io.raftkv.http.codec.JsonBuffer;
 import io.raftkv.limit.WorkingMemory;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;

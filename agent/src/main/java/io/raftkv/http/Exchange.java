@@ -6,6 +6,11 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.auth.AuthException;
 import io.raftkv.auth.Caller;
 import io.raftkv.command.Bytes;
+import io.raftkv.http.codec.JsonBodyParser;
+import io.raftkv.http.codec.JsonBuffer;
+import io.raftkv.http.codec.PercentEncoding;
+import io.raftkv.http.codec.QueryParameters;
+import io.raftkv.http.codec.RawRequestTarget;
 import io.raftkv.limit.Client;
 import io.raftkv.limit.MemoryShortage;
 import io.raftkv.limit.Permit;
@@ -284,7 +289,7 @@ public final class Exchange {
         return fromMember;
     }
 
-    /** See {@link AccessControl#isForwarded}. */
+    /** See {@code AccessControl.isForwarded}. */
     public boolean isForwarded() {
         return forwarded;
     }

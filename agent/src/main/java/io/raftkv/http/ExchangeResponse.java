@@ -3,6 +3,7 @@ package io.raftkv.http;
 import io.raftkv.api.ApiError;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.http.codec.ProtocolError;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

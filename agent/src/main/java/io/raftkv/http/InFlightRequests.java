@@ -1,5 +1,6 @@
 package io.raftkv.http;
 
+import io.raftkv.http.connection.ClientSocket;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

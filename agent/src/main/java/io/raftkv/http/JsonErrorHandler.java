@@ -2,6 +2,7 @@ package io.raftkv.http;
 
 import io.raftkv.api.ApiError;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.http.codec.RequestIdGenerator;
 import java.nio.ByteBuffer;
 import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpHeader;

@@ -1,6 +1,10 @@
 package io.raftkv.http;
 
 import io.raftkv.api.ErrorCode;
+import io.raftkv.http.codec.ProtocolError;
+import io.raftkv.http.codec.QueryParameters;
+import io.raftkv.http.codec.RawRequestTarget;
+import io.raftkv.http.codec.RoutePaths;
 import java.util.Optional;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;

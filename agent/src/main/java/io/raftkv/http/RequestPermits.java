@@ -4,6 +4,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
 import io.raftkv.auth.AuthException;
+import io.raftkv.http.connection.ClientSocket;
 import io.raftkv.limit.MemoryShortage;
 import io.raftkv.limit.Permit;
 import io.raftkv.limit.SharedLimit;

@@ -7,7 +7,7 @@ import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
 import io.raftkv.config.ConfigSources;
 import io.raftkv.config.InvalidConfigException;
-import io.raftkv.http.JettyTls;
+import io.raftkv.http.connection.JettyTls;
 import io.raftkv.node.cluster.PeerConnectionPolicy;
 import io.raftkv.restart.CoordinatedRestart;
 import io.raftkv.restart.RestartClient;

@@ -3,6 +3,7 @@ package io.raftkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.auth.Tokens;
+import io.raftkv.http.access.AccessControl;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.ibm.etcd.api.RequestOp;
 import com.ibm.etcd.api.TxnRequest;
+import io.raftkv.http.codec.EtcdError;
 import io.raftkv.it.clients.EtcdClient;
 import io.raftkv.node.cluster.NotLeaderException;
 import java.io.IOException;

@@ -23,12 +23,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** A cluster service with fixed responses that records the last request. By default, node1 is the leader. */
-final class FakeCluster implements ClusterService {
-    volatile LeaderResponse leader = new LeaderResponse("node1", "Leader", "node1:7000", "http://127.0.0.1:1", 3);
-    volatile Supplier<CompletableFuture<?>> before = () -> CompletableFuture.completedFuture(null);
+public final class FakeCluster implements ClusterService {
+    public volatile LeaderResponse leader =
+            new LeaderResponse("node1", "Leader", "node1:7000", "http://127.0.0.1:1", 3);
+    public volatile Supplier<CompletableFuture<?>> before = () -> CompletableFuture.completedFuture(null);
     volatile Object lastRequest;
     volatile OptionalLong lastLease;
-    volatile List<NodeView> members = List.of(
+    public volatile List<NodeView> members = List.of(
             new NodeView("node1", "node1:7000", "Voter", "http://node1:8080", "leader", "up", 10L, 0L, "1.0.0"));
 
     @Override

@@ -14,9 +14,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Keeps the event log's records in a list. */
 public final class FakeEventLog implements EventLog {
-    static final UUID CLUSTER = new UUID(0, 1);
+    public static final UUID CLUSTER = new UUID(0, 1);
 
-    final List<EventRecord> records = new CopyOnWriteArrayList<>();
+    public final List<EventRecord> records = new CopyOnWriteArrayList<>();
 
     @Override
     public void record(HistoryEvent event) {

@@ -45,7 +45,7 @@ import java.util.function.Supplier;
  * requests.
  */
 public final class FakeKv implements KvService, WatchBackend {
-    final NavigableMap<Bytes, StoredValue> values = new TreeMap<>();
+    public final NavigableMap<Bytes, StoredValue> values = new TreeMap<>();
     private final LimitLog limitLog = new LimitLog(System::nanoTime);
     long revision = 0;
     public volatile Supplier<CompletableFuture<?>> before = () -> CompletableFuture.completedFuture(null);
@@ -54,7 +54,7 @@ public final class FakeKv implements KvService, WatchBackend {
     public final AtomicInteger rounds = new AtomicInteger();
 
     volatile ReadConsistency lastConsistency;
-    volatile int writes;
+    public volatile int writes;
     volatile Optional<Long> historyFloor = Optional.empty();
     /** Counts the writes that have arrived, including those that are delayed or fail. */
     public final AtomicInteger asked = new AtomicInteger();

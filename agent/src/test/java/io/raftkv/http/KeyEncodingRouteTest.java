@@ -3,6 +3,7 @@ package io.raftkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.http.codec.PercentEncoding;
 import java.io.IOException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;

@@ -47,6 +47,7 @@ import io.raftkv.api.node.SnapshotResponse;
 import io.raftkv.api.node.StatsResponse;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.api.node.WalResponse;
+import io.raftkv.http.codec.RoutePaths;
 import io.raftkv.http.endpoint.AllRoutes;
 import java.util.Arrays;
 import java.util.List;

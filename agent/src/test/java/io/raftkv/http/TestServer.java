@@ -23,6 +23,7 @@ import io.raftkv.config.WatchConfig;
 import io.raftkv.history.HistoryRecorder;
 import io.raftkv.history.MetricsSampler;
 import io.raftkv.history.ProblemSampler;
+import io.raftkv.http.connection.PortCertificateMonitor;
 import io.raftkv.http.server.EndpointServices;
 import io.raftkv.http.server.HttpServer;
 import io.raftkv.it.cluster.DirectoryTree;
@@ -48,27 +49,27 @@ import java.util.stream.Stream;
 
 /** A real HTTP server on a free loopback port, backed by fake services. Set its fields before {@link #start}. */
 public final class TestServer implements AutoCloseable {
-    final FakeEventLog eventLog = new FakeEventLog();
+    public final FakeEventLog eventLog = new FakeEventLog();
     UUID clusterId = FakeEventLog.CLUSTER;
 
     public final FakeKv kv = new FakeKv();
-    final SteppedExpiry sessions = new SteppedExpiry();
-    final FakeTransactions transactions = new FakeTransactions(kv);
-    final FakeCluster cluster = new FakeCluster();
+    public final SteppedExpiry sessions = new SteppedExpiry();
+    public final FakeTransactions transactions = new FakeTransactions(kv);
+    public final FakeCluster cluster = new FakeCluster();
     final FakeLeases leases = new FakeLeases();
     final FakeRecords records = new FakeRecords();
     public final FakeTokens tokens = new FakeTokens();
     public final FakeNode node = new FakeNode();
-    final LimitLog limitLog = kv.limitLog();
+    public final LimitLog limitLog = kv.limitLog();
     final Metrics metrics = Metrics.create();
     LimitsConfig limits = new LimitsConfig(1 << 20, 4096, 64, Duration.ofSeconds(10), 0, 256 << 20);
-    TlsConfig tls =
+    public TlsConfig tls =
             new TlsConfig(false, Optional.empty(), Optional.empty(), Optional.empty(), false, PlaintextMode.REFUSED);
-    LoggingConfig log = new LoggingConfig("info", "text", Duration.ofMillis(100), false);
-    AuditConfig audit = new AuditConfig(true, freshDirectory(), 1 << 20, 3);
+    public LoggingConfig log = new LoggingConfig("info", "text", Duration.ofMillis(100), false);
+    public AuditConfig audit = new AuditConfig(true, freshDirectory(), 1 << 20, 3);
     public Authenticator authenticator = Authenticator.disabled(List.of());
-    boolean anonymousAdmin;
-    Optional<String> clusterToken = Optional.empty();
+    public boolean anonymousAdmin;
+    public Optional<String> clusterToken = Optional.empty();
     Optional<String> secondClusterToken = Optional.empty();
     List<EffectiveSetting> settings = List.of();
     List<String> names = List.of();
@@ -191,7 +192,7 @@ public final class TestServer implements AutoCloseable {
     }
 
     /** Returns whether a write has arrived. If there is no leader, that write is now waiting for an election. */
-    boolean hasReceivedWrite() {
+    public boolean hasReceivedWrite() {
         return kv.asked.get() > 0;
     }
 

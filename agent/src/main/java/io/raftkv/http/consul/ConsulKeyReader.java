@@ -4,7 +4,7 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyRange;
 import io.raftkv.http.ConsulError;
 import io.raftkv.http.Exchange;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 import io.raftkv.http.endpoint.AuthorizingKvService;
 import io.raftkv.http.endpoint.BlockingRead;
 import io.raftkv.http.endpoint.KeySizeValidator;

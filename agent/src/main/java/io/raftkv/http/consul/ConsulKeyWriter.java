@@ -8,7 +8,7 @@ import io.raftkv.command.StepFailure;
 import io.raftkv.command.StepType;
 import io.raftkv.command.TransactionStep;
 import io.raftkv.http.Exchange;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 import java.util.List;
 import java.util.Map;
 

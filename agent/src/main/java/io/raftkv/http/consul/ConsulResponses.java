@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyEntry;
 import io.raftkv.http.Exchange;
-import io.raftkv.http.JsonBuffer;
+import io.raftkv.http.codec.JsonBuffer;
 import io.raftkv.limit.WorkingMemory;
 import io.raftkv.node.TransactionService;
 import io.raftkv.node.member.ClusterService;

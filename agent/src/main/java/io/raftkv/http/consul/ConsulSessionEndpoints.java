@@ -13,7 +13,7 @@ import io.raftkv.command.KeyRange;
 import io.raftkv.command.SessionOptions;
 import io.raftkv.http.ConsulError;
 import io.raftkv.http.Exchange;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.TransactionService;
 import io.raftkv.node.cluster.LeaderTracker;

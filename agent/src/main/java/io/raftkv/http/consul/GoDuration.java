@@ -1,6 +1,6 @@
 package io.raftkv.http.consul;
 
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.regex.Matcher;

@@ -1,6 +1,6 @@
 package io.raftkv.http.consul;
 
-import io.raftkv.http.ResponseChunk;
+import io.raftkv.http.codec.ResponseChunk;
 
 /**
  * The index and first chunk of a {@link Listing}.

@@ -1,8 +1,8 @@
 package io.raftkv.http.consul;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.http.ListEncoder;
-import io.raftkv.http.ResponseChunk;
+import io.raftkv.http.codec.ListEncoder;
+import io.raftkv.http.codec.ResponseChunk;
 import io.raftkv.limit.WorkingMemory;
 import io.raftkv.statemachine.KeySpaceReader;
 

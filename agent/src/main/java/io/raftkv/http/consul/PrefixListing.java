@@ -3,7 +3,7 @@ package io.raftkv.http.consul;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.KeyRange;
-import io.raftkv.http.ListEncoder;
+import io.raftkv.http.codec.ListEncoder;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.Tombstones;
 import java.util.List;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.SessionOptions;
 import io.raftkv.http.ConsulError;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;

@@ -6,7 +6,7 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.StepType;
 import io.raftkv.command.TransactionStep;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 import io.raftkv.http.endpoint.KeySizeValidator;
 import java.util.Base64;
 import java.util.List;

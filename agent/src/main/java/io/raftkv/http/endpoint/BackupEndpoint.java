@@ -4,7 +4,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.command.LogPosition;
 import io.raftkv.http.Exchange;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 import io.raftkv.metrics.BackupMetrics;
 import io.raftkv.metrics.RunningBackup;
 import io.raftkv.metrics.StorageMetrics;

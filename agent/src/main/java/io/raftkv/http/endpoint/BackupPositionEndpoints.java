@@ -5,7 +5,7 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.http.Exchange;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 import io.raftkv.node.BackupPositionService;
 import io.raftkv.node.cluster.RecordService;
 import java.util.Set;

@@ -3,7 +3,7 @@ package io.raftkv.http.endpoint;
 import io.raftkv.api.kv.BatchCondition;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Condition;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.statemachine.StoredValue;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.raftkv.http.endpoint;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 
 /** Decodes and validates the keys and values in a batch request. */
 final class BatchFieldDecoder {

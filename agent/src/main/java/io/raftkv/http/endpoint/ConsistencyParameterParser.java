@@ -1,7 +1,7 @@
 package io.raftkv.http.endpoint;
 
 import io.raftkv.http.Exchange;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 import io.raftkv.node.ReadConsistency;
 import java.util.Optional;
 

@@ -3,7 +3,7 @@ package io.raftkv.http.endpoint;
 import io.raftkv.api.node.DrainResponse;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.InFlightRequests;
-import io.raftkv.http.OnDemandPoller;
+import io.raftkv.http.dispatch.OnDemandPoller;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.member.ClusterService;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.raftkv.http.endpoint;
 import io.raftkv.api.kv.SessionApi;
 import io.raftkv.command.ExpiryPolicy;
 import io.raftkv.config.ValueParsers;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.raftkv.http.endpoint;
 
 import io.raftkv.api.kv.KeyFlags;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 
 /** Parses {@code flags}, which has the same syntax in a query and in a batch. */
 final class FlagsParameterParser {

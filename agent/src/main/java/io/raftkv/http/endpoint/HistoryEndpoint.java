@@ -6,7 +6,7 @@ import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.history.HistoryResponse;
 import io.raftkv.history.HistoryRecorder;
 import io.raftkv.http.Exchange;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;

@@ -5,7 +5,7 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
 import io.raftkv.command.Mutation;
-import io.raftkv.http.SlowOperationLog;
+import io.raftkv.http.recording.SlowOperationLog;
 import io.raftkv.limit.WorkingMemory;
 import io.raftkv.metrics.ProposalFailure;
 import io.raftkv.metrics.RaftMetrics;

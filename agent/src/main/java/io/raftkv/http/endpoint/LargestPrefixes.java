@@ -4,7 +4,7 @@ import io.raftkv.api.usage.PrefixUsage;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.KeyRange;
-import io.raftkv.http.PercentEncoding;
+import io.raftkv.http.codec.PercentEncoding;
 import io.raftkv.statemachine.KeySpaceReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -3,8 +3,8 @@ package io.raftkv.http.endpoint;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.cluster.LeaseRequest;
-import io.raftkv.http.ApiHeaders;
 import io.raftkv.http.Exchange;
+import io.raftkv.http.codec.ApiHeaders;
 import io.raftkv.node.cluster.LeaseService;
 import java.util.OptionalLong;
 

@@ -5,7 +5,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.cluster.RecordsResponse;
 import io.raftkv.http.Exchange;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 import io.raftkv.node.cluster.RecordService;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -4,7 +4,7 @@ import io.raftkv.api.kv.RevisionSettings;
 import io.raftkv.api.kv.RevisionsResponse;
 import io.raftkv.command.Command;
 import io.raftkv.http.Exchange;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalog;
 import io.raftkv.node.ReadConsistency;

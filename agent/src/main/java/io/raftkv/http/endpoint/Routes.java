@@ -10,7 +10,7 @@ import io.raftkv.config.AuthConfig;
 import io.raftkv.http.EndpointExecutionMode;
 import io.raftkv.http.Route;
 import io.raftkv.http.RouteHandler;
-import io.raftkv.http.RoutePaths;
+import io.raftkv.http.codec.RoutePaths;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.auth.Caller;
 import io.raftkv.auth.CallerKind;
 import io.raftkv.http.Exchange;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 import io.raftkv.node.token.TokenService;
 import java.time.Duration;
 import java.util.Locale;

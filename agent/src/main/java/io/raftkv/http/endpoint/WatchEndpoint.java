@@ -4,7 +4,7 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyRange;
 import io.raftkv.http.Exchange;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.QueryParameters;
 import io.raftkv.limit.Client;
 import io.raftkv.metrics.StreamEndReason;
 import io.raftkv.metrics.WatchMetrics;

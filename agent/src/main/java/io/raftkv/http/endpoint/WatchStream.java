@@ -1,7 +1,7 @@
 package io.raftkv.http.endpoint;
 
-import io.raftkv.http.ChunkFraming;
 import io.raftkv.http.Exchange;
+import io.raftkv.http.codec.ChunkFraming;
 import io.raftkv.limit.Client;
 import io.raftkv.metrics.StreamEndReason;
 import io.raftkv.metrics.WatchMetrics;

@@ -1,7 +1,7 @@
 package io.raftkv.http.endpoint;
 
-import io.raftkv.http.ClientSocket;
 import io.raftkv.http.Exchange;
+import io.raftkv.http.connection.ClientSocket;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;

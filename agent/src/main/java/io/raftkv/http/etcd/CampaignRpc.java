@@ -2,9 +2,9 @@ package io.raftkv.http.etcd;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.raftkv.http.EtcdError;
-import io.raftkv.http.GrpcStatus;
-import io.raftkv.http.StreamMessageDispatcher;
+import io.raftkv.http.codec.EtcdError;
+import io.raftkv.http.codec.GrpcStatus;
+import io.raftkv.http.dispatch.StreamMessageDispatcher;
 import io.raftkv.http.etcd.proto.Etcd;
 import org.eclipse.jetty.util.BufferUtil;
 

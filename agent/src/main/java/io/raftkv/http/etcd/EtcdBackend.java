@@ -1,7 +1,7 @@
 package io.raftkv.http.etcd;
 
 import io.raftkv.auth.Authenticator;
-import io.raftkv.http.StreamMessageDispatcher;
+import io.raftkv.http.dispatch.StreamMessageDispatcher;
 import io.raftkv.http.endpoint.InstrumentedKvService;
 import io.raftkv.metrics.WatchMetrics;
 import io.raftkv.node.NodeService;

@@ -1,8 +1,8 @@
 package io.raftkv.http.etcd;
 
 import com.google.protobuf.MessageLite;
-import io.raftkv.http.EtcdError;
 import io.raftkv.http.Exchange;
+import io.raftkv.http.codec.EtcdError;
 import io.raftkv.http.etcd.proto.Etcd;
 
 /** Serves the RPCs of etcd's {@code Lock} and {@code Election} services that do not wait. Each is one transaction. */

@@ -2,10 +2,10 @@ package io.raftkv.http.etcd;
 
 import io.raftkv.api.Json;
 import io.raftkv.api.access.TokenApi;
-import io.raftkv.http.ClientSocket;
 import io.raftkv.http.Exchange;
-import io.raftkv.http.GrpcCode;
-import io.raftkv.http.GrpcStatus;
+import io.raftkv.http.codec.GrpcCode;
+import io.raftkv.http.codec.GrpcStatus;
+import io.raftkv.http.connection.ClientSocket;
 import io.raftkv.node.NodeService;
 import java.io.IOException;
 import java.security.cert.X509Certificate;

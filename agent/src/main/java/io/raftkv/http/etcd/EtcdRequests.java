@@ -12,7 +12,7 @@ import io.raftkv.command.KeyRange;
 import io.raftkv.command.RangeCondition;
 import io.raftkv.command.RangeOperation;
 import io.raftkv.command.RangeStep;
-import io.raftkv.http.EtcdError;
+import io.raftkv.http.codec.EtcdError;
 import io.raftkv.http.endpoint.KeySizeValidator;
 import io.raftkv.http.etcd.proto.Etcd;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.raftkv.api.Role;
 import io.raftkv.http.EndpointExecutionMode;
 import io.raftkv.http.Route;
 import io.raftkv.http.RouteHandler;
-import io.raftkv.http.RoutePaths;
+import io.raftkv.http.codec.RoutePaths;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;

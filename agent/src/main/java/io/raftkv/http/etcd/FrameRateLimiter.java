@@ -1,6 +1,6 @@
 package io.raftkv.http.etcd;
 
-import io.raftkv.http.ClientSocket;
+import io.raftkv.http.connection.ClientSocket;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.eclipse.jetty.http2.frames.PingFrame;

@@ -2,8 +2,8 @@ package io.raftkv.http.etcd;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
-import io.raftkv.http.EtcdError;
 import io.raftkv.http.RpcRequest;
+import io.raftkv.http.codec.EtcdError;
 import io.raftkv.http.etcd.proto.Etcd;
 import java.util.Map;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.raftkv.http.etcd;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.http.ClientSocket;
-import io.raftkv.http.EtcdError;
 import io.raftkv.http.Exchange;
-import io.raftkv.http.GrpcCode;
-import io.raftkv.http.GrpcStatus;
-import io.raftkv.http.QueryParameters;
 import io.raftkv.http.StreamBacklog;
+import io.raftkv.http.codec.EtcdError;
+import io.raftkv.http.codec.GrpcCode;
+import io.raftkv.http.codec.GrpcStatus;
+import io.raftkv.http.codec.QueryParameters;
+import io.raftkv.http.connection.ClientSocket;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Objects;

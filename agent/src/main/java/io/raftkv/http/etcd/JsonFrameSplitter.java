@@ -1,6 +1,6 @@
 package io.raftkv.http.etcd;
 
-import io.raftkv.http.EtcdError;
+import io.raftkv.http.codec.EtcdError;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;

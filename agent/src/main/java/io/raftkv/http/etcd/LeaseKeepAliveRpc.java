@@ -1,10 +1,10 @@
 package io.raftkv.http.etcd;
 
-import io.raftkv.http.ClientSocket;
-import io.raftkv.http.EtcdError;
-import io.raftkv.http.GrpcStatus;
 import io.raftkv.http.StreamBacklog;
-import io.raftkv.http.StreamMessageDispatcher;
+import io.raftkv.http.codec.EtcdError;
+import io.raftkv.http.codec.GrpcStatus;
+import io.raftkv.http.connection.ClientSocket;
+import io.raftkv.http.dispatch.StreamMessageDispatcher;
 import io.raftkv.http.etcd.proto.Etcd;
 import java.util.ArrayDeque;
 import java.util.Optional;

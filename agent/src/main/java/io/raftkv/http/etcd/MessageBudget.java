@@ -2,8 +2,8 @@ package io.raftkv.http.etcd;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.command.Command;
-import io.raftkv.http.EtcdError;
-import io.raftkv.http.QueryParameters;
+import io.raftkv.http.codec.EtcdError;
+import io.raftkv.http.codec.QueryParameters;
 
 /**
  * Bounds the fields and the depth of one request before it is built in memory. Two bytes can encode a field that takes a

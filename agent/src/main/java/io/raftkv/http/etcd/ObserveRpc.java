@@ -2,7 +2,7 @@ package io.raftkv.http.etcd;
 
 import com.google.protobuf.ByteString;
 import io.raftkv.command.KeyRange;
-import io.raftkv.http.StreamMessageDispatcher;
+import io.raftkv.http.dispatch.StreamMessageDispatcher;
 import io.raftkv.http.etcd.proto.Etcd;
 import io.raftkv.limit.Permit;
 import org.eclipse.jetty.util.BufferUtil;

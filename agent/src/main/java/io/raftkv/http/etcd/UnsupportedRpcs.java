@@ -1,8 +1,8 @@
 package io.raftkv.http.etcd;
 
-import io.raftkv.http.GrpcCode;
-import io.raftkv.http.GrpcStatus;
-import io.raftkv.http.RoutePaths;
+import io.raftkv.http.codec.GrpcCode;
+import io.raftkv.http.codec.GrpcStatus;
+import io.raftkv.http.codec.RoutePaths;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -3,7 +3,7 @@ package io.raftkv.http.server;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.auth.Authenticator;
 import io.raftkv.config.LoadedConfig;
-import io.raftkv.http.PortCertificateMonitor;
+import io.raftkv.http.connection.PortCertificateMonitor;
 import io.raftkv.metrics.Metrics;
 import java.io.IOException;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.raftkv.http.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.http.ClientSocket;
+import io.raftkv.http.connection.ClientSocket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

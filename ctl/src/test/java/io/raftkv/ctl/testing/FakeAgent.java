@@ -299,7 +299,10 @@ public final class FakeAgent {
                         });
             }
         } catch (FakeFailure e) {
-            answer(exchange, e.code.httpStatus(), new ApiError(e.getMessage(), e.code.name(), "r-1", e.revision, e.details));
+            answer(
+                    exchange,
+                    e.code.httpStatus(),
+                    new ApiError(e.getMessage(), e.code.name(), "r-1", e.revision, e.details));
         } finally {
             exchange.close();
         }
@@ -521,7 +524,7 @@ public final class FakeAgent {
     }
 
     private static void fail(HttpExchange exchange, ErrorCode code, String message, Long revision) throws IOException {
-        
+
         answer(exchange, code.httpStatus(), new ApiError(message, code.name(), "r-1", revision, null));
     }
 

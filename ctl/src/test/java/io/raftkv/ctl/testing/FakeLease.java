@@ -1,12 +1,12 @@
 package io.raftkv.ctl.testing;
 
-import java.util.Map;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.cluster.LeaseRequest;
 import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.ctl.testing.FakeAgent.FakeFailure;
 import java.io.IOException;
+import java.util.Map;
 
 /** The operation lease of a {@link FakeCluster}. The lease expires only when a test calls {@link #expire}. */
 public final class FakeLease {
@@ -102,6 +102,8 @@ public final class FakeLease {
     private FakeFailure held() {
         return new FakeFailure(
                 ErrorCode.LEASE_HELD,
-                holder.holder() + " holds lease " + number + " for '" + holder.operation() + "'", null, Map.of("holder", holder.holder(), "lease", Long.toString(number), "operation", holder.operation()));
+                holder.holder() + " holds lease " + number + " for '" + holder.operation() + "'",
+                null,
+                Map.of("holder", holder.holder(), "lease", Long.toString(number), "operation", holder.operation()));
     }
 }

@@ -3,7 +3,6 @@ package io.raftkv.ctl.base.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.api.ErrorCode;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.command.LogPosition;
 import io.raftkv.ctl.base.context.Context;
@@ -54,8 +53,6 @@ final class BackupStreamTest {
         assertThat(copy.length).isLessThan(sent.length / 10);
         assertThat(new GZIPInputStream(new ByteArrayInputStream(copy))).hasBinaryContent(CONTENT);
     }
-
-
 
     @Test
     void shouldReportTruncationAndCorruptionAsTransferFailures() {

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.ctl.base.context.RepositoryAddress;
-import io.raftkv.http.PercentEncoding;
+import io.raftkv.http.codec.PercentEncoding;
 import java.net.URI;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

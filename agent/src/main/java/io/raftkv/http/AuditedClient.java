@@ -1,4 +1,0 @@
-package io.raftkv.http;
-
-/** The credential name and address by which the audit log groups requests. */
-record AuditedClient(String principal, String address) {}
