@@ -45,7 +45,8 @@ record HeavyClient(int httpPort, int etcdPort, String token, EtcdClient etcd) im
                 .build();
         var call = etcd.channel().newCall(method, CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES));
         try {
-            ClientCalls.blockingServerStreamingCall(call, request).hasNext();
+            boolean unused =
+                    ClientCalls.blockingServerStreamingCall(call, request).hasNext(); // awaits a response
             return "OK";
         } catch (StatusRuntimeException e) {
             return e.getStatus().getCode().name();
