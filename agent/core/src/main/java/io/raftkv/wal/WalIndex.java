@@ -268,7 +268,7 @@ final class WalIndex {
      * lock of {@link WalIndex}.
      */
     static final class RecentEntries {
-        static final long BYTES_MAX = 8L << 20;
+        static final long BYTES_MAX = Math.min(8L << 20, Runtime.getRuntime().maxMemory() / 32);
 
         /** Memory per entry in addition to its payload: two object headers, five fields and a ring slot. */
         private static final int OVERHEAD_BYTES = 80;

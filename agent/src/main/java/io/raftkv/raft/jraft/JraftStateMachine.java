@@ -39,8 +39,8 @@ final class JraftStateMachine extends StateMachineAdapter {
      * Maximum entries per key space commit: large enough to amortize the commit, and small enough to keep latency low.
      */
     static final int BATCH_ENTRIES_MAX = 256;
-    /** Maximum bytes per key space commit. */
-    static final long BATCH_BYTES_MAX = 8L << 20;
+    /** Maximum bytes per key space commit. A batch holds several copies of each entry, so a small heap lowers it. */
+    static final long BATCH_BYTES_MAX = Math.min(8L << 20, Runtime.getRuntime().maxMemory() / 64);
 
     /**
      * Up to this many results are completed on the apply thread, which is faster than waking another thread. More would
