@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** Lists and rotates the tokens of a {@link FakeCluster}. The route is unknown until a token is added. */
+/** Lists and rotates the tokens of a {@link FakeCluster}.  */
 public final class FakeTokenStore {
     /** The leader's clock is behind the workstation's by this much. */
     private static final long CLOCK_OFFSET_MILLIS = 20_000;
@@ -39,7 +39,7 @@ public final class FakeTokenStore {
     }
 
     boolean serves(String path) {
-        return !tokens.isEmpty() && path.equals("/admin/tokens");
+        return path.equals("/admin/tokens");
     }
 
     Object respond(HttpExchange exchange, byte[] body) throws IOException {

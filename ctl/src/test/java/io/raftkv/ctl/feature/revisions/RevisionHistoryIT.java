@@ -49,7 +49,7 @@ final class RevisionHistoryIT {
         for (String command : List.of("kv get a --revision 1", "kv list --consistent", "kv watch a --previous")) {
             assertThat(runRefused(command)).contains("raftkvctl revisions enable");
         }
-        assertThat(run("revisions enable --dry-run").out()).contains("downgrade", "secrets", "CreateIndex");
+        assertThat(run("revisions enable --dry-run").out()).contains("NO ROLLBACK", "secrets", "CreateIndex");
         assertThat(run("revisions enable --dry-run --max-size 1024GiB").out())
                 .contains("more disk space on each node", "LOW DISK SPACE: node1");
         assertThat(run("compact --dry-run").out()).doesNotContain("revision history");
