@@ -269,7 +269,7 @@ public final class Exchange {
         memory().reuse();
         try {
             memory().charge((long) BODY_COPIES * body().length);
-            body.decode();
+            body.decode(memory());
             route.handler().serve(this);
         } catch (RuntimeException e) {
             rerouteOrFail(e);

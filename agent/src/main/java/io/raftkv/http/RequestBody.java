@@ -1,10 +1,14 @@
 package io.raftkv.http;
 
+import io.raftkv.limit.WorkingMemory;
 import java.util.function.Consumer;
 import org.eclipse.jetty.server.Request;
 
 /** A request's body, which is read within a memory budget, or discarded if the response was sent first. */
 final class RequestBody {
+    /** A string in JSON is buffered as UTF-16 and copied, before its Base64 is decoded. */
+    private static final int JSON_COPIES = 3;
+
     private final Request request;
     private final Exchange exchange;
     private byte[] content = Exchange.EMPTY;
@@ -32,8 +36,9 @@ final class RequestBody {
     }
 
     /** Converts a unary RPC's body to a gRPC frame, unless an earlier call has done so. */
-    void decode() {
+    void decode(WorkingMemory memory) {
         if (complete && !decoded && request instanceof RpcRequest rpc) {
+            memory.charge(rpc.isJson() ? (long) JSON_COPIES * content.length : 0);
             content = rpc.toFrame(content);
             decoded = true;
         }

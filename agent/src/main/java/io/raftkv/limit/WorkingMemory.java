@@ -34,6 +34,11 @@ public final class WorkingMemory implements AutoCloseable {
         return permit.client;
     }
 
+    /** Returns whether the request has ever needed more than the exempt amount. */
+    public boolean isLarge() {
+        return used;
+    }
+
     public long chargedBytes() {
         return chargedBytes;
     }

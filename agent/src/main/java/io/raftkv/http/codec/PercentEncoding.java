@@ -39,7 +39,9 @@ public final class PercentEncoding {
                     throw new IllegalArgumentException("bytes that are not UTF-8 must be percent-encoded");
                 }
                 byte[] encoded = Bytes.utf8(Character.toString(codePoint)).unsafeArray();
-                bytes = bytes.length > end - start ? bytes : Arrays.copyOf(bytes, 3 * bytes.length); // at most 3 per char
+                bytes = bytes.length > end - start
+                        ? bytes
+                        : Arrays.copyOf(bytes, 3 * bytes.length); // at most 3 per char
                 System.arraycopy(encoded, 0, bytes, length, encoded.length);
                 length += encoded.length;
                 i += Character.charCount(codePoint);

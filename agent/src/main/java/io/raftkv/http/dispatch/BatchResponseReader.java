@@ -6,6 +6,7 @@ import java.util.List;
 import org.eclipse.jetty.client.Response;
 import org.eclipse.jetty.client.Result;
 import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.util.BufferUtil;
 
 /** Relays each response of a forwarded batch as soon as it has arrived. Jetty calls the methods sequentially. */
@@ -23,28 +24,54 @@ final class BatchResponseReader implements Response.Listener {
     }
 
     @Override
-    public void onContent(Response response, ByteBuffer content) {
-        append(content);
+    public void onContent(Response response, Content.Chunk chunk, Runnable demander) {
+        append(chunk.getByteBuffer());
         try {
-            if (response.getStatus() != HttpStatus.OK_200) {
+            if (response.getStatus() == HttpStatus.OK_200) {
+                relayCompleteParts();
+                awaitNextPart(response, demander);
+            } else {
                 Check.argument(unread.remaining() <= ERROR_BYTES_MAX, "the error response is too large");
-                return;
-            }
-            for (ForwardedResponse part : ForwardBatchCodec.decodeResponses(unread)) {
-                Check.argument(part.position() < batch.size(), "a response has no request");
-                batch.get(part.position()).relay(part.status(), part.headers(), part.body());
+                demander.run();
             }
         } catch (IllegalArgumentException malformed) {
             response.abort(malformed);
         }
     }
 
-    /** Grows the buffer geometrically, because one response may arrive in hundreds of parts. */
+    private void relayCompleteParts() {
+        for (ForwardedResponse part : ForwardBatchCodec.decodeResponses(unread)) {
+            forwardAt(part.position()).relay(part.status(), part.headers(), part.body());
+        }
+        if (unread.position() > 0) {
+            resize(unread.remaining());
+        }
+    }
+
+    /** Reads on once the request whose response has begun has the memory for all of it. */
+    private void awaitNextPart(Response response, Runnable demander) {
+        ForwardBatchCodec.peekResponse(unread)
+                .filter(next -> next.bytes() > unread.capacity())
+                .ifPresentOrElse(
+                        next -> forwardAt(next.position()).whenBufferable(response, next.bytes(), () -> {
+                            resize(next.bytes());
+                            demander.run();
+                        }),
+                        demander);
+    }
+
+    private PendingForward forwardAt(int position) {
+        Check.argument(position < batch.size(), "a response has no request");
+        return batch.get(position);
+    }
+
+    private void resize(int capacity) {
+        unread = ByteBuffer.allocate(capacity).put(unread).flip();
+    }
+
     private void append(ByteBuffer content) {
         if (BufferUtil.space(unread) < content.remaining()) {
-            unread = ByteBuffer.allocate(2 * unread.remaining() + content.remaining())
-                    .put(unread)
-                    .flip();
+            resize(unread.remaining() + content.remaining());
         }
         int start = unread.position();
         int end = unread.limit();

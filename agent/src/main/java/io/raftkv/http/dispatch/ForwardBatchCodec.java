@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpStatus;
@@ -64,7 +65,9 @@ final class ForwardBatchCodec {
         List<ForwardedResponse> responses = new ArrayList<>();
         while (in.remaining() >= Integer.BYTES
                 && getInt(in.duplicate(), RESPONSE_BYTES_MAX) <= in.remaining() - Integer.BYTES) {
-            ByteBuffer frame = ByteBuffer.wrap(getBytes(in));
+            int length = in.getInt();
+            ByteBuffer frame = in.slice(in.position(), length);
+            in.position(in.position() + length);
             responses.add(new ForwardedResponse(
                     getInt(frame, REQUESTS_MAX - 1),
                     getInt(frame, HttpStatus.MAX_CODE),
@@ -72,6 +75,19 @@ final class ForwardBatchCodec {
                     getBytes(frame)));
         }
         return responses;
+    }
+
+    /** The start of a response, with its whole encoded length. */
+    record ResponseStart(int bytes, int position) {}
+
+    /** Describes a partial response without consuming it, unless too little of it has arrived. */
+    static Optional<ResponseStart> peekResponse(ByteBuffer in) {
+        if (in.remaining() < 2 * Integer.BYTES) {
+            return Optional.empty();
+        }
+        ByteBuffer start = in.duplicate();
+        return Optional.of(
+                new ResponseStart(Integer.BYTES + getInt(start, RESPONSE_BYTES_MAX), getInt(start, REQUESTS_MAX - 1)));
     }
 
     private void putHeaders(HttpFields headers) {

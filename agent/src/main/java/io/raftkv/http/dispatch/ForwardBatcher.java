@@ -34,11 +34,15 @@ final class ForwardBatcher {
         this.sender = sender;
     }
 
-    /** Returns whether a request may join a batch. A parked request may not, because it has no timeout of its own. */
+    /**
+     * Returns whether a request may join a batch. A parked request has no timeout of its own, and a large response would
+     * delay the responses behind it while it waits for memory.
+     */
     boolean accepts(PendingForward forward) {
         return System.nanoTime() - resumesNanos >= 0
                 && forward.exchange().route().isBatchable()
                 && !forward.exchange().isParked()
+                && !forward.exchange().memory().isLarge()
                 && forward.request().headers().size() <= ForwardBatchCodec.HEADERS_MAX
                 && sizeBytes(forward) <= REQUEST_BYTES_MAX;
     }

@@ -158,7 +158,8 @@ public final class LeaderClient implements AutoCloseable {
                     return;
                 }
                 charged = true;
-                forward.whenBufferable(response, () -> super.onContentSource(response, content));
+                long bytes = Math.max(0, response.getHeaders().getLongField(HttpHeader.CONTENT_LENGTH));
+                forward.whenBufferable(response, bytes, () -> super.onContentSource(response, content));
             }
 
             @Override
@@ -221,7 +222,8 @@ public final class LeaderClient implements AutoCloseable {
                     // sent just as its pooled connection's idle timeout expired.
                     .idleTimeout(timeoutMillis + IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .headers(headers -> headers.add(message.headers()))
-                    .body(message.body().length == 0 ? null : new BytesRequestContent(message.body()))
+                    // An idle connection keeps its last chunk reachable, so that chunk is empty.
+                    .body(message.body().length == 0 ? null : new BytesRequestContent(message.body(), Exchange.EMPTY))
                     .onRequestBegin(request -> begin(request, forwards))
                     .onRequestCommit(request -> forwards.forEach(PendingForward::onHeadersWritten))
                     .send(listener);

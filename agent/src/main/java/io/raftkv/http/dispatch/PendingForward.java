@@ -114,9 +114,9 @@ final class PendingForward {
     }
 
     /** Leaves the leader's response unread until there is memory to collect and copy it. */
-    void whenBufferable(Response response, Runnable read) {
+    void whenBufferable(Response response, long bytes, Runnable read) {
         try {
-            exchange.memory().charge(2 * Math.max(0, response.getHeaders().getLongField(HttpHeader.CONTENT_LENGTH)));
+            exchange.memory().charge(2 * bytes);
             read.run();
         } catch (MemoryShortage e) {
             exchange.awaitWorkingMemory(0, e, read);

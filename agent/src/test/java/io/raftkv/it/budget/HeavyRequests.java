@@ -84,6 +84,10 @@ final class HeavyRequests {
                 .open("/watch?initial=true&prefix=small/", 200);
         route("POST /batch")
                 .send("/batch", array("{'operations':[%s]}", 33_000, "{'op':'delete','key':'absent'}"), 200)
+                .send(
+                        "/batch",
+                        "{'operations':[{'op':'put','key':'written','value':'" + LARGE_VALUE.substring(64) + "'}]}",
+                        200)
                 .send("/batch", array("{'operations':[%s]}", BODY_BYTES / 3 - 10, "{}"), 413)
                 .send("/batch", "{'conditions':[{'key':'escaped','exists':false}],'show_current':true}", 412);
         route("POST /batch/get")
@@ -132,7 +136,9 @@ final class HeavyRequests {
                 .slow()
                 .rpc(txnOf(reads).addSuccess(op(putOf("written", ""))), "OK")
                 .slow()
-                .rpc(txnOf(reads[0], reads[1], op(putOf("written", ""))), "OK");
+                .rpc(txnOf(reads[0], reads[1], op(putOf("written", ""))), "OK")
+                .rpc(txnOf(reads[0], op(putOf("written", ""))), "OK")
+                .slow();
         etcd("Watch/Watch").rpc(create(watchOf("large/").setStartRevision(2).setPrevKv(true)).toBuilder(), "OK");
         etcd("Lease/LeaseGrant").rpc(padded(LeaseGrantRequest.newBuilder().setTTL(3600)), "OK");
         etcd("Lease/LeaseKeepAlive").rpc(LeaseKeepAliveRequest.newBuilder().setID(1), "OK");
