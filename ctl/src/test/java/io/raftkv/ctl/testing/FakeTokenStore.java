@@ -21,6 +21,7 @@ public final class FakeTokenStore {
     private static final long CLOCK_OFFSET_MILLIS = 20_000;
 
     private final Map<String, StoredToken> tokens = new ConcurrentSkipListMap<>();
+    private volatile boolean available = true;
 
     /** @param expiresMillis {@code null} if the token never expires */
     public void add(String name, long sinceMillis, Long expiresMillis) {
@@ -38,8 +39,13 @@ public final class FakeTokenStore {
         return Duration.ofMillis(tokens.get(name).expiresMs() - System.currentTimeMillis());
     }
 
+    /** Makes every request for the tokens fail. */
+    public void makeUnavailable() {
+        available = false;
+    }
+
     boolean serves(String path) {
-        return path.equals("/admin/tokens");
+        return available && path.equals("/admin/tokens");
     }
 
     Object respond(HttpExchange exchange, byte[] body) throws IOException {

@@ -126,6 +126,7 @@ final class IncompleteResultTest {
     private void startCluster(int size) throws IOException {
         cluster = FakeCluster.of(size);
         cluster.records().caller("alice", Role.ADMIN);
+        cluster.tokens().makeUnavailable();
         String url = "http://127.0.0.1:" + node1.getAddress().getPort();
         cluster.node(1).advertise(url);
         run("context add prod --endpoints " + url + " --node id=node1,ssh=host1,sudo=false,http=" + url);
