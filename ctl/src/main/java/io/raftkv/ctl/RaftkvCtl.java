@@ -39,6 +39,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The entry point of {@code raftkvctl}. This is the only place where exceptions are mapped to exit codes. */
 public final class RaftkvCtl {
+    private static final String BUG = "this is a bug in raftkvctl: ";
+    private static final String BUG_REMEDY = "run it again with RAFTKVCTL_DEBUG=1, and report the stack trace";
+
     private final Map<String, String> environment;
     private final Console console;
     private final ErrorPrinter errors;
@@ -148,7 +151,8 @@ public final class RaftkvCtl {
                 System.err.println("error: " + HeapLimit.exceeded(e).getMessage());
                 Runtime.getRuntime().halt(ExitCode.FAILURE.value()); // exit would block in a shutdown hook
             }
-            problem.printStackTrace();
+            System.err.println("error: " + BUG + problem + "; " + BUG_REMEDY);
+            printStackTraceIfRequested(problem, System.getenv(), System.err);
         }
     }
 
@@ -216,15 +220,16 @@ public final class RaftkvCtl {
             errors.print(code.value(), code == ExitCode.FAILURE ? "IO" : code.name(), ErrorMessages.of(io), remedy(io));
             return code.value();
         }
-        errors.print(
-                ExitCode.FAILURE.value(),
-                "INTERNAL",
-                "this is a bug in raftkvctl: " + problem,
-                Optional.of("run it again with RAFTKVCTL_DEBUG=1, and report the stack trace"));
-        if (!environment.getOrDefault("RAFTKVCTL_DEBUG", "").isEmpty()) {
-            problem.printStackTrace(console.err());
-        }
+        errors.print(ExitCode.FAILURE.value(), "INTERNAL", BUG + problem, Optional.of(BUG_REMEDY));
+        printStackTraceIfRequested(problem, environment, console.err());
         return ExitCode.FAILURE.value();
+    }
+
+    private static void printStackTraceIfRequested(
+            Throwable problem, Map<String, String> environment, PrintStream err) {
+        if (!environment.getOrDefault("RAFTKVCTL_DEBUG", "").isEmpty()) {
+            problem.printStackTrace(err);
+        }
     }
 
     private static Optional<String> remedy(IOException problem) {
