@@ -73,7 +73,8 @@ public final class UnresponsiveAgents {
             return false;
         }
         try {
-            int status = Http.send(RESPONSE_TIMEOUT, "GET", "http://" + address.group(1) + "/keys/silent", null)
+            String authority = address.group(1).replaceFirst("^:", "127.0.0.1:");
+            int status = Http.send(RESPONSE_TIMEOUT, "GET", "http://" + authority + "/keys/silent", null)
                     .status();
             return status == 200 || status == 404;
         } catch (IOException silent) {

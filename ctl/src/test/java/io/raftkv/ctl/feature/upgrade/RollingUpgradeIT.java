@@ -86,8 +86,8 @@ final class RollingUpgradeIT {
         assertThat(refused.err())
                 .contains("raftkvctl access enable --context playground")
                 .containsPattern("config apply --node node1 --set \\S*http_addr=0.0.0.0:\\d+\\S* --context playground")
-                .contains("--node node2")
-                .doesNotContain("node3");
+                .contains("--node node2", "the clients or peers of node1, node2, because")
+                .doesNotContain("--node node3");
     }
 
     private void upgradeAndRollBack() throws Exception {
