@@ -1494,7 +1494,7 @@ paths:
     post:
       operationId: createToken
       tags: [security]
-      summary: Create a token
+      summary: Create a token, or update its grants
       description: >-
         The caller generates the secret and sends only its SHA-256 (see security.md). Creation is idempotent. It fails
         with 409 if a different token has the same name, authentication is disabled, or a member does not support
@@ -1511,6 +1511,7 @@ paths:
             schema: {$ref: '#/components/schemas/CreateTokenRequest'}
       responses:
         '200': {$ref: '#/components/responses/TokenChange'}
+        '404': {$ref: '#/components/responses/TokenNotFound'}
         '409': {$ref: '#/components/responses/Conflict'}
         default: {$ref: '#/components/responses/Error'}
     put:
@@ -3698,6 +3699,11 @@ components:
           type: integer
           format: int64
           description: The expiry time in Unix milliseconds. By default, the token never expires.
+        update:
+          type: boolean
+          description: >-
+            Replace only the grants of an existing token. It fails with 404 if the token does not exist, and with 409
+            unless `sha256` is the hash of its current secret.
 
     RotateTokenRequest:
       type: object

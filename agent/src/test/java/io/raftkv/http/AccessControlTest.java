@@ -152,6 +152,25 @@ final class AccessControlTest {
     }
 
     @Test
+    void shouldRejectAWaitingReadOnlyIfItsTokenLosesAGrant() throws IOException {
+        Grant used = new Grant(Role.READ, "k");
+        Grant other = new Grant(Role.READ, "other/");
+        try (TestServer behind = new TestServer()) {
+            behind.authenticator = Tokens.authenticator(behind.tokens);
+            behind.kv.set("k", "v");
+            behind.start();
+            String header = behind.tokens.issue(used);
+            try (RawClient client = behind.client()) {
+                behind.kv.before = () -> CompletableFuture.runAsync(() -> behind.tokens.setAllGrants(used, other));
+                assertThat(client.get("/keys/k", header).status()).isEqualTo(200);
+
+                behind.kv.before = () -> CompletableFuture.runAsync(() -> behind.tokens.setAllGrants(other));
+                assertThat(client.get("/keys/k", header).status()).isEqualTo(401);
+            }
+        }
+    }
+
+    @Test
     void shouldThrottleJwtGuessingWithoutLockingOutValidClients() throws IOException {
         try (TestServer guessedAt = new TestServer()) {
             guessedAt.authenticator = Tokens.authenticator(guessedAt.tokens);

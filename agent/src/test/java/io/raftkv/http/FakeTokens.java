@@ -38,6 +38,11 @@ public final class FakeTokens implements TokenService, TokenLookup {
         return "Authorization: Bearer " + secret;
     }
 
+    void setAllGrants(Grant... grants) {
+        byHash.replaceAll((hash, token) -> token.withGrants(List.of(grants)));
+        changes.incrementAndGet();
+    }
+
     void revokeAll() {
         byHash.clear();
         changes.incrementAndGet();

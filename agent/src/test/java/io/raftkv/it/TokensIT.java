@@ -4,7 +4,9 @@ import static io.raftkv.it.cluster.TokenAdministrator.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.raftkv.api.Json;
 import io.raftkv.api.Role;
+import io.raftkv.api.access.CreateTokenRequest;
 import io.raftkv.api.access.Grant;
 import io.raftkv.api.access.RotateTokenRequest;
 import io.raftkv.api.access.TokenSecretFormat;
@@ -95,6 +97,30 @@ final class TokensIT {
 
         TOKENS.change("DELETE /admin/tokens?name=app", null);
         assertThat(statuses(fourth)).containsExactly(401);
+    }
+
+    @Test
+    void shouldUpdateGrantsOnlyOfAnExistingTokenWithTheExpectedSecret() throws IOException {
+        String previous = TOKENS.create("updated", new Grant(Role.READ, "other/"));
+        String current = TOKENS.rotate("updated", 3_600_000);
+
+        assertThat(updateStatus(previous)).isEqualTo(409);
+        TOKENS.change("POST /admin/tokens", update(current));
+        assertThat(statuses(current)).containsExactly(200);
+        assertThat(statuses(previous)).as("the overlap continues").containsExactly(200);
+
+        TOKENS.change("DELETE /admin/tokens?name=updated", null);
+        assertThat(updateStatus(current)).isEqualTo(404);
+    }
+
+    private static CreateTokenRequest update(String secret) {
+        return new CreateTokenRequest(
+                "updated", TokenSecretFormat.hash(secret), List.of(new Grant(Role.WRITE, "app/")), null, true);
+    }
+
+    private static int updateStatus(String secret) throws IOException {
+        String body = Json.mapper().writeValueAsString(update(secret));
+        return send(CLUSTER.awaitLeader(), ADMIN, "POST /admin/tokens", body).status();
     }
 
     @Test

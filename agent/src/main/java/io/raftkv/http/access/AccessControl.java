@@ -98,7 +98,7 @@ public final class AccessControl {
     }
 
     /**
-     * Rechecks that credentials still have the same grants. A lagging node may apply a revocation while catching up for
+     * Rechecks that credentials have lost no grant. A lagging node may apply a revocation while catching up for
      * a read, and a watch can outlive many token changes.
      */
     private final class AuthRecheck implements BooleanSupplier {
@@ -120,7 +120,7 @@ public final class AccessControl {
             }
             try {
                 Caller currentCaller = credentials.authenticate(authenticator);
-                if (!currentCaller.grants().equals(caller.grants())) {
+                if (!currentCaller.grants().containsAll(caller.grants())) {
                     return false;
                 }
                 caller = currentCaller;

@@ -82,6 +82,9 @@ public final class RaftTokenService implements TokenService {
         String name = name(request.name());
         SecretHash secret = secret(request.sha256());
         List<Grant> grants = grants(request.grants());
+        if (Boolean.TRUE.equals(request.update())) {
+            return change("updated", name, () -> replaceGrants(requireToken(name), secret, grants));
+        }
         requireFuture(request.expiresMs());
         return change("made", name, () -> {
             Optional<StoredToken> current = tokenStore.findByName(name);
@@ -110,6 +113,13 @@ public final class RaftTokenService implements TokenService {
                             List.of(secret),
                             null)));
         });
+    }
+
+    private static List<Mutation> replaceGrants(StoredToken token, SecretHash secret, List<Grant> grants) {
+        if (!isCurrentSecret(token, secret)) {
+            throw conflict("the token '" + token.name() + "' has another secret now: repeat the command");
+        }
+        return List.of(ReplicatedTokenStore.put(token.withGrants(grants)));
     }
 
     @Override

@@ -221,6 +221,10 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenLooku
             if (replaced || !token.cluster().equals(clusterId)) {
                 mutations.add(delete(name));
             }
+            if (!token.cluster().equals(clusterId)) { // its secrets stay valid there, so they must not appear revoked
+                token.secrets()
+                        .forEach(secret -> origin(secret.sha256()).ifPresent(origin -> mutations.add(delete(origin))));
+            }
         });
         carried.ifPresent(live -> {
             live.tokens().forEach(token -> mutations.add(put(token.withCluster(clusterId))));

@@ -16,7 +16,7 @@ public interface TokenService {
     /** Lists the tokens from local state, without blocking. */
     TokensResponse list(boolean withHashes);
 
-    /** Creates a token. Idempotent; fails with CONFLICT if another token has the same name. */
+    /** Creates a token, or updates its grants. Idempotent; fails with CONFLICT if another token has the same name. */
     CompletableFuture<TokenChangeResponse> create(CreateTokenRequest request, Caller caller);
 
     /** Gives a token a new secret. Idempotent. Passing the current secret with no overlap ends a running overlap. */

@@ -117,6 +117,22 @@ final class SecretOriginRecorderTest {
         assertThat(restored.origin("bob")).contains(origin(bob));
     }
 
+    /** Otherwise, {@code token create} in the clone would overwrite a file whose secret the original still accepts. */
+    @Test
+    void shouldDropTheOriginsOfTheOriginalsValidSecretsInAClone() {
+        Caller bob = create("bob", jwt("bob"));
+        ReplicatedTokenStore clone = new ReplicatedTokenStore("node1", "clone", Optional::empty);
+        apply(
+                clone,
+                List.of(
+                        ReplicatedTokenStore.put(store.findByName("bob").orElseThrow()),
+                        ReplicatedTokenStore.put(origin(bob))));
+
+        apply(clone, clone.forNewEpoch(Optional.empty()));
+
+        assertThat(clone.origins()).isEmpty();
+    }
+
     /** A store that is in use prevents a downgrade to version 1.1, but origins alone must not count as use. */
     @Test
     void shouldNotPreventADowngradeOrRevealHashesByDefault() {

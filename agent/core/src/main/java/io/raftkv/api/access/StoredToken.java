@@ -29,6 +29,10 @@ public record StoredToken(
         return new StoredToken(name, cluster, grants, createdMs, createdBy, newExpiresMs, newSecrets, null);
     }
 
+    public StoredToken withGrants(List<Grant> newGrants) {
+        return new StoredToken(name, cluster, newGrants, createdMs, createdBy, expiresMs, secrets, null);
+    }
+
     public StoredToken forResponse(boolean withHashes, Long usedMs) {
         return new StoredToken(
                 name, cluster, grants, createdMs, createdBy, expiresMs, withHashes ? secrets : null, usedMs);

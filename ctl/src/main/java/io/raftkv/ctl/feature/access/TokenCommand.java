@@ -189,6 +189,12 @@ public final class TokenCommand extends GroupCommand {
                         "Succeed without a change if an unexpired token has this name and these permissions, and any --out file contains its secret. The TTL is compared only if you specify --expires.")
         private boolean ifNotExists;
 
+        @Option(
+                names = "--update",
+                description =
+                        "Like --if-not-exists, but change an existing token's permissions. The token keeps its secret, even if the --out file is missing or outdated.")
+        private boolean update;
+
         @Mixin
         private SecretIssuer secret;
 
@@ -196,14 +202,22 @@ public final class TokenCommand extends GroupCommand {
         protected Change prepare(Invocation invocation) throws IOException {
             requireNotSecret(name);
             List<Grant> grants = grants();
-            if (reinstate && ifNotExists) { // a script would reinstate the certificate after every revocation
+            boolean repeatable = ifNotExists || update;
+            if (reinstate && repeatable) { // a script would reinstate the certificate after every revocation
                 throw CtlException.usage(
-                        "--reinstate cannot be used with --if-not-exists",
-                        "run the command once without --if-not-exists");
+                        "--reinstate cannot be used with --if-not-exists or --update",
+                        "run the command once without that option");
+            }
+            if (certificate
+                    && (secret.destination != null
+                            || (isGiven("--expires") && secret.lifetime.expiryMillis() != null))) {
+                throw CtlException.usage(
+                        "with --certificate, there is no secret, and the certificate's own expiry applies",
+                        "omit --out and --expires");
             }
             readable.forEach(prefix -> KeyPrefixResolver.warnIfPattern(invocation, prefix));
             writable.forEach(prefix -> KeyPrefixResolver.warnIfPattern(invocation, prefix));
-            for (StoredToken token : ifNotExists ? currentTokens(invocation).tokens() : List.<StoredToken>of()) {
+            for (StoredToken token : repeatable ? currentTokens(invocation).tokens() : List.<StoredToken>of()) {
                 if (token.name().equals(name)) {
                     return keep(invocation, token, grants);
                 }
@@ -212,8 +226,10 @@ public final class TokenCommand extends GroupCommand {
                 return createForCertificate(invocation, grants);
             }
             Long expiryMillis = secret.lifetime.expiryMillis();
-            if (secret.file() != null && Files.exists(secret.file())) {
-                throw CtlException.refused(secret.file() + " already exists", "specify another file");
+            if (isFileForeign(invocation)) {
+                throw CtlException.refused(
+                        secret.file() + " already exists, and has no revoked secret of " + name,
+                        "move the file away, or specify another file");
             }
             String permissions = GrantFormat.describe(grants) + ", " + TokenExpiryOption.describeValidity(expiryMillis);
             String summary = "token " + name + ": " + permissions;
@@ -234,10 +250,16 @@ public final class TokenCommand extends GroupCommand {
                     () -> action.run().warnAboutLaggingNodes(invocation.output(), false));
         }
 
-        private Change keep(Invocation invocation, StoredToken token, List<Grant> grants) throws IOException {
+        /** Keeps an existing token's secret, and changes at most its permissions. */
+        private Change keep(Invocation invocation, StoredToken token, List<Grant> grants) {
             String exists = "the token " + name + " already exists";
-            if (!Set.copyOf(token.grants()).equals(Set.copyOf(grants)) || token.usesCertificate() != certificate) {
-                throw CtlException.refused(exists + " with other settings", "raftkvctl token list");
+            if (token.usesCertificate() != certificate) {
+                throw CtlException.refused(
+                        exists + (certificate ? " with a secret" : " for a certificate"), "choose another name");
+            }
+            boolean sameGrants = Set.copyOf(token.grants()).equals(Set.copyOf(grants));
+            if (!sameGrants && !update) {
+                throw CtlException.refused(exists + " with other permissions", "to change them, add --update");
             }
             Path file = secret.file();
             String rotate =
@@ -248,33 +270,77 @@ public final class TokenCommand extends GroupCommand {
             if (isGiven("--expires") && !secret.lifetime.matches(token)) {
                 throw CtlException.refused(exists + " with another TTL", rotate + " --expires TIME");
             }
-            String hash = token.secrets().get(0).sha256();
-            if (file != null
-                    && !(Files.isRegularFile(file)
-                            && hash.equals(TokenSecretFormat.hash(GlobalOptions.readToken(file))))) {
-                throw CtlException.refused(
-                        exists + ", but its secret is not in " + file,
-                        "copy the secret that its clients use into that file\n"
-                                + "if the secret is lost, replace it, and update the clients within seven days: "
-                                + rotate);
+            if (file != null && !isInFile(token)) {
+                String problem = exists + ", but its secret is not in " + file;
+                String remedy = "copy the secret that its clients use into that file\n"
+                        + "if the secret is lost, replace it, and update the clients within seven days: " + rotate;
+                if (!update || isFileForeign(invocation)) {
+                    throw CtlException.refused(problem, remedy);
+                }
+                invocation.warn(problem + ": " + remedy.replace("\n", "; "));
+            }
+            if (!sameGrants) {
+                return replaceGrants(invocation, token, grants);
             }
             invocation.info(exists); // scripts read a secret from standard output
-            Object result = new SecretIssuer.Issued(name, null, file, token.expiresMs(), List.of(), List.of());
-            return Change.none(invocation, CommandReport.of("Token", result));
+            return Change.none(invocation, report(token, List.of(), List.of()));
+        }
+
+        private Change replaceGrants(Invocation invocation, StoredToken token, List<Grant> grants) {
+            String permissions = GrantFormat.describe(grants);
+            Plan plan = new Plan(
+                    "Change the permissions of the token " + name + " in "
+                            + invocation.context().name(),
+                    List.of("grant " + permissions + " instead of " + GrantFormat.describe(token.grants())),
+                    List.of("its clients keep their credentials"));
+            CreateTokenRequest request =
+                    new CreateTokenRequest(name, token.secrets().get(0).sha256(), grants, null, true);
+            return Change.printing(invocation, plan, Consent.IF_PROTECTED, () -> {
+                TokenPropagationStatus propagation = apply(invocation, agents -> agents.createToken(request));
+                invocation.success("token " + name + ": " + permissions + "; " + propagation.description());
+                invocation.print(report(token, propagation.inForce(), propagation.behind()));
+                return propagation.warnAboutLaggingNodes(invocation.output(), !grants.containsAll(token.grants()));
+            });
+        }
+
+        /** The report names the --out file only if the file has the token's current secret. */
+        private CommandReport report(StoredToken token, List<String> inForce, List<String> behind) {
+            Path file = isInFile(token) ? secret.file() : null;
+            return CommandReport.of(
+                    "Token", new SecretIssuer.Issued(name, null, file, token.expiresMs(), inForce, behind));
+        }
+
+        private boolean isInFile(StoredToken token) {
+            return hashInFile().equals(Optional.of(token.secrets().get(0).sha256()));
+        }
+
+        /** Returns whether the --out file exists and has anything but a current or former secret of this token. */
+        private boolean isFileForeign(Invocation invocation) {
+            return secret.file() != null
+                    && Files.exists(secret.file())
+                    && hashInFile()
+                            .filter(hash -> new TokenOrigins(currentTokens(invocation)).wasIssuedTo(name, hash))
+                            .isEmpty();
+        }
+
+        private Optional<String> hashInFile() {
+            try {
+                return Optional.ofNullable(secret.file())
+                        .filter(Files::isRegularFile)
+                        .map(GlobalOptions::readToken)
+                        .map(TokenSecretFormat::hash);
+            } catch (CtlException notASecret) {
+                return Optional.empty();
+            }
         }
 
         /** The token has no expiry, because only a rotation could extend it. */
         private Change createForCertificate(Invocation invocation, List<Grant> grants) throws IOException {
-            if (secret.destination != null || (isGiven("--expires") && secret.lifetime.expiryMillis() != null)) {
-                throw CtlException.usage(
-                        "with --certificate, there is no secret, and the certificate's own expiry applies",
-                        "omit --out and --expires");
-            }
             if (!reinstate && new TokenOrigins(currentTokens(invocation)).isCertificateRevoked(name)) {
                 throw Hazard.REVOKED_CERTIFICATE.refusal(
                         "the token " + name
                                 + " was revoked, and every certificate with that common name would be valid again",
-                        "issue a certificate with another common name, and create its token");
+                        "issue a certificate with another common name, and create that token instead");
             }
             String permissions = GrantFormat.describe(grants) + ", for etcd client certificates with CN=" + name;
             CreateTokenRequest request =

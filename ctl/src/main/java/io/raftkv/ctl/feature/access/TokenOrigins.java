@@ -40,6 +40,11 @@ final class TokenOrigins {
         return origins.containsKey(TokenSecretFormat.certificateHash(name)) && !tokens.containsKey(name);
     }
 
+    /** Returns whether this cluster issued the secret to the named token, even if the secret is no longer valid. */
+    boolean wasIssuedTo(String name, String sha256) {
+        return origins.containsKey(sha256) && origins.get(sha256).token().equals(name);
+    }
+
     /** Returns whether all of a secret's direct and indirect issuers are recorded. */
     boolean isTraced(SecretHash secret) {
         return origins.containsKey(secret.sha256())

@@ -101,17 +101,17 @@ public record TokenPropagationStatus(List<String> inForce, List<String> behind) 
     /**
      * Warns about the nodes that have not applied the change, and returns the exit code.
      *
-     * @param invalidatesSecret whether the change invalidates a secret, which those nodes still accept
+     * @param withdrawsAccess whether the change withdraws a secret or permission, which those nodes still accept
      */
-    public ExitCode warnAboutLaggingNodes(Output output, boolean invalidatesSecret) {
+    public ExitCode warnAboutLaggingNodes(Output output, boolean withdrawsAccess) {
         for (String node : behind) {
             output.warn(node + " is unreachable or has not applied the change yet. "
-                    + (invalidatesSecret
-                            ? "Until it has caught up, it may accept the old secret for stale reads. To"
+                    + (withdrawsAccess
+                            ? "Until it has caught up, it may allow stale reads with the old secret or permissions. To"
                                     + command(" prevent that: raftkvctl node stop %s", node)
-                            : "It accepts the new secret once it has caught up"));
+                            : "It applies the change once it has caught up"));
         }
-        return invalidatesSecret && !behind.isEmpty() ? ExitCode.PARTIAL : ExitCode.OK;
+        return withdrawsAccess && !behind.isEmpty() ? ExitCode.PARTIAL : ExitCode.OK;
     }
 
     public String description() {
