@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.config;
 
+import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.config.EffectiveSetting;
@@ -8,6 +9,7 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
@@ -54,7 +56,7 @@ final class ConfigApplyCommand extends SetupCommand {
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "Change a setting, for example" + " 'cache.max_size=100000'.")
+            description = "Change a setting, for example 'cache.max_size=100000' or 'server.names=[a, b]'.")
     private List<String> set = List.of();
 
     @Option(names = "--unset", paramLabel = "KEY", description = "Remove this setting, so that its default applies.")
@@ -62,6 +64,11 @@ final class ConfigApplyCommand extends SetupCommand {
 
     @Option(names = "--node", paramLabel = "ID", description = "Change only this node (default: all members).")
     private List<String> nodes = List.of();
+
+    @Option(
+            names = "--accept-incomplete",
+            description = "Succeed while a member is down if no other member needs a change.")
+    private boolean acceptIncomplete;
 
     @Override
     protected Change prepare(Invocation invocation) throws IOException {
@@ -74,11 +81,16 @@ final class ConfigApplyCommand extends SetupCommand {
     private Change newChange(Invocation invocation, ConfigApplyOperation kind, ClusterStatus status)
             throws IOException {
         List<String> selected = RollingUpdatePlan.selectNodes(invocation.output(), status, nodes);
-        requireUp(status, selected);
+        List<String> up =
+                selected.stream().filter(id -> status.require(id).isUp()).toList();
+        List<String> down = selected.stream().filter(id -> !up.contains(id)).toList();
         List<ConfigEdit> edits = edits(invocation, status, selected);
-        List<String> ids = ConfigEditCheck.outdatedNodes(invocation, status, selected, edits);
+        List<String> ids = ConfigEditCheck.outdatedNodes(invocation, status, up, edits);
+        if (!down.isEmpty()) {
+            skipDownMembers(invocation, down, ids);
+        }
         if (ids.isEmpty()) {
-            return Change.none(invocation, kind.unchanged(selected, edits));
+            return Change.none(invocation, kind.unchanged(up, down, edits));
         }
         RollingUpdatePlan rolling = RollingUpdatePlan.plan(invocation.cluster(), status, ids);
 
@@ -111,14 +123,22 @@ final class ConfigApplyCommand extends SetupCommand {
         }
     }
 
-    private static void requireUp(ClusterStatus status, List<String> ids) {
-        for (NodeStatus node : status.nodes()) {
-            if (ids.contains(node.id()) && !node.isUp()) {
-                throw CtlException.refused(
-                        node.id() + " is down, so its configuration file cannot be located",
-                        "raftkvctl doctor shows how to bring the node back or replace it");
-            }
+    /** Refuses a change, because a member that is down would return with other settings than the rest. */
+    private void skipDownMembers(Invocation invocation, List<String> down, List<String> outdated) {
+        String problem = "cannot check or change the settings of members that are down: " + String.join(", ", down);
+        String remedy = "raftkvctl doctor shows how to bring a node back or replace it";
+        if (!outdated.isEmpty()) {
+            throw new CtlException(ExitCode.REFUSED, "the settings differ, and this command " + problem, remedy) {
+                @Override
+                public String code() {
+                    return "MEMBER_DOWN";
+                }
+            };
         }
+        if (!acceptIncomplete) {
+            throw Hazard.INCOMPLETE.refusal(problem, remedy);
+        }
+        invocation.warn(problem);
     }
 
     private List<ConfigEdit> edits(Invocation invocation, ClusterStatus status, List<String> ids) throws IOException {

@@ -32,7 +32,7 @@ public final class ConfigApplyOperation extends RollingOperation<ConfigApplyPara
         this.invocation = invocation;
     }
 
-    private record Applied(String cluster, List<String> nodes, List<ConfigEdit> changes) {}
+    private record Applied(String cluster, List<String> nodes, List<String> unchecked, List<ConfigEdit> changes) {}
 
     /**
      * Returns the parameters after each node's own agent has validated the edited file.
@@ -95,14 +95,15 @@ public final class ConfigApplyOperation extends RollingOperation<ConfigApplyPara
     public CommandReport report(Operation done) {
         ConfigApplyParameters parameters = parameters(done);
         RollingUpdatePlan rolling = parameters.rolling();
-        return CommandReport.of("ConfigApplied", new Applied(rolling.cluster(), rolling.ids(), parameters.edits()))
+        return CommandReport.of(
+                        "ConfigApplied", new Applied(rolling.cluster(), rolling.ids(), List.of(), parameters.edits()))
                 .line(String.join(", ", rolling.ids()), " of ", rolling.cluster(), " run with: ", parameters.describe())
                 .names(rolling.ids());
     }
 
-    CommandReport unchanged(List<String> nodes, List<ConfigEdit> edits) {
+    CommandReport unchanged(List<String> nodes, List<String> unchecked, List<ConfigEdit> edits) {
         return CommandReport.of(
-                        "ConfigApplied", new Applied(invocation.context().name(), nodes, edits))
+                        "ConfigApplied", new Applied(invocation.context().name(), nodes, unchecked, edits))
                 .line("there is nothing to change")
                 .names(nodes);
     }

@@ -171,12 +171,12 @@ public record ConfigEdit(String key, String value) {
             lines.set(
                     first,
                     line.substring(0, old.getStartMark().getColumn())
-                            + scalar()
+                            + yamlValue()
                             + line.substring(old.getEndMark().getColumn()));
             return;
         }
         lines.subList(first + 1, Math.max(first, lastLine(old)) + 1).clear();
-        lines.set(first, " ".repeat(column(entry)) + key.substring(key.lastIndexOf('.') + 1) + ": " + scalar());
+        lines.set(first, " ".repeat(column(entry)) + key.substring(key.lastIndexOf('.') + 1) + ": " + yamlValue());
     }
 
     private void insert(List<String> lines, int at, int column, List<String> path) {
@@ -186,18 +186,21 @@ public record ConfigEdit(String key, String value) {
             lines.add(line++, " ".repeat(indent) + name + ":");
             indent += INDENT;
         }
-        lines.add(line, " ".repeat(indent) + path.get(path.size() - 1) + ": " + scalar());
+        lines.add(line, " ".repeat(indent) + path.get(path.size() - 1) + ": " + yamlValue());
     }
 
-    /** Formats the value as a plain scalar if it would be parsed back unchanged, and in quotes otherwise. */
-    private String scalar() {
+    /** Returns the value itself if it is a list such as {@code [a, b]} or parses back unchanged, and quotes it otherwise. */
+    private String yamlValue() {
         try {
             Node plain = new Yaml().compose(new StringReader("key: " + value));
-            if (plain instanceof MappingNode mapping
-                    && mapping.getValue().size() == 1
-                    && mapping.getValue().get(0).getValueNode() instanceof ScalarNode scalar
-                    && scalar.getValue().equals(value)) {
-                return value;
+            if (plain instanceof MappingNode mapping && mapping.getValue().size() == 1) {
+                Node parsed = mapping.getValue().get(0).getValueNode();
+                boolean isList = parsed instanceof SequenceNode list && list.getFlowStyle() == FlowStyle.FLOW;
+                if (isList
+                        || (parsed instanceof ScalarNode scalar
+                                && scalar.getValue().equals(value))) {
+                    return value;
+                }
             }
         } catch (YAMLException notPlain) {
             // Fall through and quote the value.

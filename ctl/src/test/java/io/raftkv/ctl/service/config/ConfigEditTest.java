@@ -42,6 +42,15 @@ final class ConfigEditTest {
     }
 
     @Test
+    void shouldWriteAListAsAListAndAnIpv6AddressAsText() {
+        String listed = apply(FILE, set("server.names", "[\"a\",\"b\"]"));
+
+        assertThat(listed).contains("  names: [\"a\",\"b\"]\n");
+        assertThat(apply(listed, set("server.names", "[c]"))).isEqualTo(listed.replace("[\"a\",\"b\"]", "[c]"));
+        assertThat(apply(FILE, set("server.http_addr", "[::1]:8080"))).contains("http_addr: '[::1]:8080'");
+    }
+
+    @Test
     void shouldAddAKeyToItsSection() {
         assertThat(apply(FILE, set("cache.max_bytes", "128MiB")))
                 .isEqualTo(FILE.replace("  ttl: 0\n", "  ttl: 0\n  max_bytes: 128MiB\n"));
