@@ -135,14 +135,25 @@ public final class GlobalOptions implements Cloneable {
 
     /** Returns the given options that select the cluster and the credentials, for use in a suggested command. */
     public List<String> connectionArguments() {
+        return arguments(true);
+    }
+
+    /** Returns the given options that select the cluster, for a command that another user will run. */
+    public List<String> clusterArguments() {
+        return arguments(false);
+    }
+
+    private List<String> arguments(boolean withCredentials) {
         Map<String, Object> options = new LinkedHashMap<>();
         options.put("--context", contextName);
         options.put("--config", configFile);
         options.put("--endpoints", endpoints == null ? null : String.join(",", explicitEndpoints()));
-        options.put("--token-file", tokenFile);
-        options.put("--ca", caFile);
-        options.put("--cert", certificateFile);
-        options.put("--key", keyFile);
+        if (withCredentials) {
+            options.put("--token-file", tokenFile);
+            options.put("--ca", caFile);
+            options.put("--cert", certificateFile);
+            options.put("--key", keyFile);
+        }
         return options.entrySet().stream()
                 .filter(option -> option.getValue() != null)
                 .flatMap(option -> Stream.of(option.getKey(), option.getValue().toString()))

@@ -22,11 +22,11 @@ public final class UndoRecorder {
         this.before = index.flatMap(probe -> attempt(probe::read));
     }
 
-    /** Returns the command that reverts the writes so far, or empty if an index is unknown. */
+    /** Returns the command that reverts the writes so far, without credentials, or empty if an index is unknown. */
     public Optional<String> undoCommand() {
         SuggestedCommands commands = new SuggestedCommands(
                 new KeySelection(List.of(), List.of(prefix)),
-                invocation.globalOptions().connectionArguments());
+                invocation.globalOptions().clusterArguments());
         return before.flatMap(start ->
                 attempt(() -> commands.undo(start + 1, index.orElseThrow().read())));
     }

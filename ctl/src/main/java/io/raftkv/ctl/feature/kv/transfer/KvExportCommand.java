@@ -32,7 +32,6 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -64,7 +63,8 @@ public final class KvExportCommand extends CtlCommand {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Write one file per key into this empty directory, using the key as the path.")
+            description = "Write one file per key into this empty directory or new Git repository, using the key as the"
+                    + " path. A Consul folder key becomes a directory.")
     private Path directory;
 
     @Option(
@@ -192,6 +192,7 @@ public final class KvExportCommand extends CtlCommand {
      * with another key.
      */
     public static final class DirectoryTarget {
+        private static final String GIT = ".git";
         private static final int NAME_BYTES_MAX = 255;
         private static final int PATH_BYTES_MAX = 4095;
         private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
@@ -206,7 +207,7 @@ public final class KvExportCommand extends CtlCommand {
             this.prefix = prefix;
             Files.createDirectories(root);
             try (Stream<Path> content = Files.list(root)) {
-                if (content.findAny().isPresent()) {
+                if (content.anyMatch(each -> !each.endsWith(GIT))) {
                     throw CtlException.refused(root + " is not empty", "specify a new or empty directory");
                 }
             }
@@ -219,8 +220,15 @@ public final class KvExportCommand extends CtlCommand {
                 return Optional.of("the key is not UTF-8");
             }
             String name = text.get().startsWith(prefix) ? text.get().substring(prefix.length()) : text.get();
-            List<String> segments = Arrays.asList(name.split("/", -1));
-            for (String segment : segments) {
+            boolean folder = text.get().endsWith("/") && value.length == 0;
+            if (folder && name.isEmpty()) {
+                return Optional.empty();
+            }
+            for (String segment :
+                    name.substring(0, name.length() - (folder ? 1 : 0)).split("/", -1)) {
+                if (segment.equalsIgnoreCase(GIT)) {
+                    return Optional.of("the key would change Git's own files");
+                }
                 if (segment.isEmpty() || segment.equals(".") || segment.equals("..") || segment.indexOf('\0') >= 0) {
                     return Optional.of("the key is not a relative path");
                 }
@@ -229,31 +237,34 @@ public final class KvExportCommand extends CtlCommand {
                 }
             }
             try {
-                return writeBelow(root.resolve(name), value);
+                return writeBelow(root.resolve(name), value, folder);
             } catch (InvalidPathException e) {
                 return Optional.of("the key is not a valid path on this system: " + e.getReason());
             }
         }
 
-        private Optional<String> writeBelow(Path file, byte[] value) throws IOException {
+        private Optional<String> writeBelow(Path file, byte[] value, boolean folder) throws IOException {
             if (file.toAbsolutePath().toString().getBytes(StandardCharsets.UTF_8).length > PATH_BYTES_MAX) {
                 return Optional.of("the key is too long for a path");
             }
             if (!file.normalize().startsWith(root.normalize())) {
                 return Optional.of("the key resolves to a path outside the directory");
             }
-            for (Path parent = file.getParent(); !parent.equals(root); parent = parent.getParent()) {
+            Path directory = folder ? file : file.getParent();
+            for (Path parent = directory; !parent.equals(root); parent = parent.getParent()) {
                 if (Files.isRegularFile(parent)) {
                     return Optional.of(
                             "it collides with the key that was written to the file " + root.relativize(parent));
                 }
             }
-            if (Files.isDirectory(file)) {
+            if (!folder && Files.isDirectory(file)) {
                 return Optional.of("it collides with longer keys that needed a directory of this name");
             }
             try {
-                Files.createDirectories(file.getParent());
-                Files.write(Files.createFile(file, OWNER_ONLY), value);
+                Files.createDirectories(directory);
+                if (!folder) {
+                    Files.write(Files.createFile(file, OWNER_ONLY), value);
+                }
                 return Optional.empty();
             } catch (FileSystemException e) {
                 throw new IOException("cannot write " + file + ": " + ErrorMessages.reason(e), e);
