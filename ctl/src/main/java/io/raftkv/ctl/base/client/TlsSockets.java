@@ -1,9 +1,7 @@
 package io.raftkv.ctl.base.client;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
-import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.tls.CertificateChain;
 import io.raftkv.tls.KeyStores;
 import io.raftkv.tls.PemFiles;
@@ -63,11 +61,7 @@ public final class TlsSockets {
                 created.init(keyManagers(), trustManagers(), null);
                 context = created;
             } catch (IOException | GeneralSecurityException e) {
-                throw new CtlException(
-                        ExitCode.USAGE,
-                        "TLS cannot be set up: " + ErrorMessages.of(e),
-                        "check --ca, --cert and --key; they must be PEM files",
-                        e);
+                throw new TlsSetupException(ErrorMessages.of(e), e);
             }
         }
         return context;

@@ -8,6 +8,7 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
 import io.raftkv.api.cluster.Placement;
 import io.raftkv.ctl.base.client.OtherClusterException;
+import io.raftkv.ctl.base.client.TlsSetupException;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.remedy.ActionKind;
 import io.raftkv.ctl.base.remedy.Remedy;
@@ -248,11 +249,11 @@ public record ClusterStatus(
                                 && (node.id().equals(leader) || (node.lag() != null && node.lag() <= lagMax)));
     }
 
-    /** @throws OtherClusterException if agents respond, but none belongs to the context's cluster */
+    /** Throws if agents respond, but none belongs to the context's cluster, or if a local TLS file is unusable. */
     public void requireOwnCluster() {
         for (NodeStatus node : nodes) {
-            if (node.refusal() instanceof OtherClusterException otherCluster) {
-                throw otherCluster;
+            if (node.refusal() instanceof OtherClusterException || node.refusal() instanceof TlsSetupException) {
+                throw node.refusal();
             }
         }
     }

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests connections to an agent whose certificate is not signed by a public CA. Each run generates its keys with the
@@ -186,6 +188,27 @@ final class PrivateCaTest {
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
         assertThat(run.err()).contains(file("missing.pem")).contains("--ca");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "kv undo k --since 1h",
+                "kv history k",
+                "config diff",
+                "node list",
+                "leader show",
+                "wait --for leader",
+                "status",
+                "health",
+                "doctor",
+                "report"
+            })
+    void shouldNameAnUnreadableCaFileInsteadOfBlamingTheNodes(String command) {
+        CtlRun run = CtlRun.with(home).endpoints(url()).run((command + " --ca " + file("missing.pem")).split(" "));
+
+        assertThat(run.code()).isNotEqualTo(ExitCode.OK);
+        assertThat(run.out() + run.err()).contains(file("missing.pem"));
     }
 
     private SSLContext context(String keyStore) throws Exception {
