@@ -6,6 +6,7 @@ import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import sun.misc.Signal;
@@ -13,13 +14,15 @@ import sun.misc.SignalHandler;
 
 /** A value in a private temporary directory, which also receives the editor's swap and backup files. */
 record EditedFile(Path path, boolean hadFinalNewline) {
+    private static final FileTime NEVER_SAVED = FileTime.fromMillis(0);
+
     /** The file gets the key's extension, so that the editor recognizes its format. */
     static EditedFile create(String key, byte[] value) throws IOException {
         String name = "value" + key.replaceFirst("(?s).*?(\\.\\w{1,16})?\\z", "$1");
         Path path = Files.createFile(
                 Files.createTempDirectory("raftkvctl-edit-").resolve(name),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        return new EditedFile(Files.write(path, value), hasFinalNewline(value));
+        return new EditedFile(Files.setLastModifiedTime(Files.write(path, value), NEVER_SAVED), hasFinalNewline(value));
     }
 
     /** Runs the editor in a shell and returns its exit status. Ctrl-C is ignored, because some editors handle it. */
@@ -33,6 +36,10 @@ record EditedFile(Path path, boolean hadFinalNewline) {
         } finally {
             SignalHandler unused = Signal.handle(interrupt, previous);
         }
+    }
+
+    boolean wasSaved() throws IOException {
+        return !Files.getLastModifiedTime(path).equals(NEVER_SAVED);
     }
 
     /** Returns the edited value. Most editors add a final newline, which is removed unless the value had one. */

@@ -4,6 +4,7 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
+import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.base.client.StoredEntry;
 import io.raftkv.ctl.base.client.WriteCondition;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "edit",
         description = {
-            "Edit a key's value in $VISUAL or $EDITOR (default: vi).",
+            "Edit a key's value in $VISUAL or $EDITOR (default: vi). The editor must not detach: use 'code --wait'.",
             "The value is written only if the key has not changed meanwhile, and keeps its flags and remaining TTL."
                     + " If the value had no final newline, a final newline that the editor adds is removed.",
             "The editor opens a private temporary file, which is kept if the edited text is not written.",
@@ -40,6 +41,9 @@ import picocli.CommandLine.Mixin;
         },
         footer = "raftkvctl kv edit config/app.yaml")
 final class KvEditCommand extends ChangeCommand {
+    /** An editor that returns within this time without saving may have left the file to a background process. */
+    private static final Duration LAUNCH_TIME_MAX = Duration.ofSeconds(5);
+
     @Mixin
     private KeyArgument key;
 
@@ -59,16 +63,18 @@ final class KvEditCommand extends ChangeCommand {
         }
         EditedFile file = EditedFile.create(key.text(), original.value());
         hold(reportIfKept(invocation, file));
+        Deadline launch = Deadline.in(LAUNCH_TIME_MAX);
         int status = file.edit(editor);
-        byte[] value = file.read();
-        boolean changed = !Arrays.equals(value, original.value());
-        if (!changed) {
-            file.delete();
-        }
-        if (status != 0) {
+        if (status != 0) { // the file is kept, because a killed editor recovers unsaved text from its swap file
             throw new CtlException(ExitCode.FAILURE, "nothing was written: the editor exited with code " + status);
         }
-        if (!changed) {
+        byte[] value = file.read();
+        if (Arrays.equals(value, original.value())) {
+            if (file.wasSaved() || launch.isExpired()) {
+                file.delete();
+            } else {
+                invocation.warn("the editor returned at once; if it is still open, add its --wait option to VISUAL");
+            }
             return Change.readOnly(invocation, report(false, original.revision(), "unchanged"));
         }
         if (value.length == 0) {

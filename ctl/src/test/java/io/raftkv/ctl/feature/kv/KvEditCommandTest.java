@@ -81,11 +81,29 @@ final class KvEditCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"true", "echo >>\"$1\"", "printf '\\r\\n' >>\"$1\""})
+    @ValueSource(strings = {"touch \"$1\"", "echo >>\"$1\"", "printf '\\r\\n' >>\"$1\""})
     void shouldNotWriteAnUnchangedValue(String script) throws IOException {
         assertThat(edit(script, "-o json").out()).contains("\"changed\" : false");
         assertThat(cluster.writes()).isEmpty();
         assertThat(opened()).doesNotExist();
+    }
+
+    @Test
+    void shouldKeepTheFileForAnEditorThatDetaches() throws IOException {
+        CtlRun run = edit("true", "");
+
+        assertThat(run.err()).contains("--wait", opened().toString());
+        assertThat(opened()).hasContent("old");
+        assertThat(cluster.writes()).isEmpty();
+    }
+
+    @Test
+    void shouldKeepTheSwapFileOfAKilledEditor() throws IOException {
+        CtlRun run = edit("echo mine >\"$1.swp\"; kill -KILL $$", "");
+
+        assertThat(run.code()).isEqualTo(ExitCode.FAILURE);
+        assertThat(run.err()).contains(opened().toString());
+        assertThat(Path.of(opened() + ".swp")).hasContent("mine");
     }
 
     @Test
