@@ -49,6 +49,7 @@ final class CliTrainingRun {
             "health",
             "--version",
             "--help",
+            ShellCompleter.COMMAND_NAME + " --at 2 -- kv get  key",
             ShellCompleter.COMMAND_NAME + " kv g");
 
     private static final String CONTEXTS = """

@@ -6,7 +6,7 @@ import java.util.Locale;
 /**
  * The shell completion scripts, shipped in {@code completions/}. Each gets all candidates for a position from
  * {@code raftkvctl __complete} and caches them for a few seconds, so that only the first Tab waits for a process to
- * start. If no candidate matches, the shell completes file names.
+ * start. If no candidate matches, the shell completes file names. Keys are never cached, or replaced by file names.
  */
 enum CompletionScript {
     BASH("raftkvctl.bash"),

@@ -101,8 +101,7 @@ public final class RaftkvCtl {
             return ExitCode.OK.value();
         }
         if (!arguments.isEmpty() && arguments.get(0).equals(ShellCompleter.COMMAND_NAME)) {
-            List<String> words = ShellCompleter.words(arguments);
-            ShellCompleter.candidates(words, environment, console).forEach(console.out()::println);
+            ShellCompleter.run(arguments.subList(1, arguments.size()), environment, console);
             console.out().flush();
             return ExitCode.OK.value();
         }

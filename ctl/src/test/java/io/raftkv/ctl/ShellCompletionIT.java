@@ -2,8 +2,10 @@ package io.raftkv.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.command.Bytes;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.FakeCluster;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -48,6 +50,39 @@ final class ShellCompletionIT {
             status --token-file=tok                      | status --token-file=token.txt
             status --context=unknown                     | status --context=unknown
             """.lines().map(row -> List.of(row.split(" *\\| "))).toList();
+
+    private static final List<String> KEYS = List.of(
+            "app/db/host",
+            "app/name",
+            "locks/job",
+            "two words/it's \"so\"",
+            "run$(touch pwned)`touch pwned`;!x*",
+            "urn:a=b/c:d",
+            "line\nfeed/\033[2J",
+            "fork a",
+            "fork$b",
+            "~root",
+            "$HOME",
+            "été/à");
+
+    /** Each row has the keystrokes, and the resulting arguments. A final Z shows whether Tab has added a space. */
+    private static final List<List<String>> KEY_CASES = List.of(
+            List.of("kv get ap\tZ", "kv|get|app/Z"),
+            List.of("kv get ap\td\t\tZ", "kv|get|app/db/host|Z"),
+            List.of("kv list --prefix=ap\tZ", "kv|list|--prefix=app/Z"),
+            List.of("lock \tZ", "lock|job|Z"),
+            List.of("kv get tw\t\tZ", "kv|get|two words/it's \"so\"|Z"),
+            List.of("kv get 'two words/i\t", "kv|get|two words/it's \"so\""),
+            List.of("kv get ru\t", "kv|get|run$(touch pwned)`touch pwned`;!x*"),
+            List.of("kv get \"ru\t", "kv|get|run$(touch pwned)`touch pwned`;!x*"),
+            List.of("kv get ur\t\t", "kv|get|urn:a=b/c:d"),
+            List.of("kv get li\t\t", "kv|get|line\nfeed/\033[2J"),
+            List.of("kv get fo\tZ", "kv|get|forkZ"),
+            List.of("kv get \\~\t", "kv|get|~root"),
+            List.of("kv get \\$\t", "kv|get|$HOME"),
+            List.of("kv get é\t\t", "kv|get|été/à"),
+            List.of("kv get tok\t", "kv|get|tok"),
+            List.of("kv get ap --context prod" + "\002".repeat(15) + "\t", "kv|get|ap|--context|prod"));
 
     /** The setup loads the script as the packages install it, and defines a command that records its arguments. */
     private enum Shell {
@@ -102,6 +137,30 @@ final class ShellCompletionIT {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void shouldCompleteAndQuoteKeys(Shell shell) throws Exception {
+        Process terminal = start(shell);
+        try (FakeCluster cluster = FakeCluster.of(1);
+                Writer keyboard = terminal.outputWriter(StandardCharsets.UTF_8)) {
+            KEYS.forEach(key -> cluster.put(Bytes.utf8(key), new byte[0]));
+            CtlRun.with(home).run("context", "add", "keys", "--endpoints", cluster.endpoints());
+            CtlRun.with(home).run("context", "use", "keys");
+            Files.writeString(home.resolve("join"), "IFS='|'; printf %s \"$*\" >\"$HOME/recorded\"");
+            type(keyboard, shell.setup + "; record ready");
+
+            assertThat(KEY_CASES.stream()
+                            .map(row -> type(keyboard, "raftkvctl " + row.get(0) + "\001sh join "))
+                            .toList())
+                    .containsExactlyElementsOf(KEY_CASES.stream()
+                            .map(row -> "raftkvctl|" + row.get(1))
+                            .toList());
+            assertThat(home.resolve("pwned")).doesNotExist();
+        } finally {
+            stop(terminal);
+        }
+    }
+
     @Test
     void shouldReuseCachedCandidatesForTheSameWordPosition() throws Exception {
         Process terminal = start(Shell.BASH);
@@ -135,6 +194,10 @@ final class ShellCompletionIT {
                         SCRIPTS.toString(),
                         "SHELL",
                         "/bin/sh",
+                        "LC_ALL",
+                        "C.UTF-8",
+                        "_RAFTKVCTL_COMPLETION_MILLIS",
+                        "30000",
                         "TERM",
                         "vt100"));
         return script.start();

@@ -29,6 +29,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -189,7 +190,11 @@ final class FakeKeys {
         Bytes cursor = Bytes.utf8(parameters.getOrDefault("cursor", ""));
         List<JsonNode> keys = new ArrayList<>();
         List<Integer> percentEncoded = new ArrayList<>();
-        for (Map.Entry<Bytes, StoredEntry> each : cluster.data.entrySet()) {
+        List<Map.Entry<Bytes, StoredEntry>> entries = new ArrayList<>(cluster.data.entrySet());
+        if (parameters.containsKey("reverse")) { // correct only for the first page
+            Collections.reverse(entries);
+        }
+        for (Map.Entry<Bytes, StoredEntry> each : entries) {
             if (!each.getKey().startsWith(prefix)
                     || each.getKey().compareTo(start) < 0
                     || each.getKey().compareTo(cursor) <= 0) {

@@ -19,7 +19,11 @@ public final class FakeRecords {
             new WhoAmIResponse("anonymous", "none", List.of(Grant.of(Role.ADMIN)), null, false);
 
     public void caller(String name, Role role) {
-        caller = new WhoAmIResponse(name, "token", List.of(Grant.of(role)), null, false);
+        caller(name, Grant.of(role));
+    }
+
+    public void caller(String name, Grant... grants) {
+        caller = new WhoAmIResponse(name, "token", List.of(grants), null, false);
     }
 
     public void put(String name, Object value) {

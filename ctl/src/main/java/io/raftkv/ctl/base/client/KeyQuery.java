@@ -41,6 +41,10 @@ public record KeyQuery(
         return new KeyQuery(prefix, key, end, reverse, values, stale, limit, cursor, revision);
     }
 
+    public KeyQuery reversed() {
+        return new KeyQuery(prefix, start, end, !reverse, values, stale, limit, cursor, revision);
+    }
+
     public KeyQuery atRevision(long exact) {
         return new KeyQuery(prefix, start, end, reverse, values, stale, limit, cursor, new ReadRevision.Exact(exact));
     }

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
             "raftkvctl lock nightly --no-wait --conflict-exit-code 0 -- ./nightly-job.sh"
         })
 public final class LockCommand extends LeafCommand {
-    private static final String PREFIX = "locks/";
+    public static final String PREFIX = "locks/";
     private static final Duration FOREVER = Duration.ofDays(36_500);
     private static final int STATUS_MAX = 255;
 
