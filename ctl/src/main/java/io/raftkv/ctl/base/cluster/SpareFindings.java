@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reports the leader's swaps of voters with spares, and what they are waiting for. */
+/**
+ * Reports the leader's swaps of voters with spares, and what they are waiting for. These findings give no advice about a
+ * failed member. The member's own finding does, and its remedy is the same before and after the swap.
+ */
 record SpareFindings(ClusterStatus status) {
     static List<ClusterFinding> of(ClusterStatus status) {
         Placement placement = status.placementOrDefault();
@@ -30,7 +33,7 @@ record SpareFindings(ClusterStatus status) {
                         Optional.ofNullable(placement.swap()).flatMap(findings::latest),
                         Optional.ofNullable(placement.next())
                                 .filter(step -> step.action() == PlacementAction.RESTORE_SPREAD)
-                                .map(SpareFindings::notSpread),
+                                .map(findings::notSpread),
                         findings.soleVoter(placement))
                 .flatMap(Optional::stream)
                 .toList();
@@ -67,31 +70,37 @@ record SpareFindings(ClusterStatus status) {
                         status.placementOrDefault().next()));
     }
 
-    private static ClusterFinding notSpread(PlacementStep step) {
+    private ClusterFinding notSpread(PlacementStep step) {
         return warning(
                 FindingCode.VOTERS_NOT_SPREAD,
                 null,
                 "one zone has too many voters; " + PlacementStepText.of(step),
-                remedy(step.reason(), step.members(), step));
+                step.reason() == PlacementReason.WAITING_PERIOD
+                        ? WAIT.instruct("wait for the swap")
+                                .or(command(
+                                        "or swap now: raftkvctl promote %s --instead-of %s", step.to(), step.from()))
+                        : remedy(step.reason(), step.members(), step));
     }
 
-    /** @param step {@code null} if the leader has not reported its next step */
-    private static Remedy remedy(PlacementReason reason, List<String> members, PlacementStep step) {
+    /**
+     * Returns the remedy for the obstacle to a swap, or {@code null} if there is nothing to do but repair a failed member.
+     *
+     * @param step {@code null} if the leader has not reported its next step
+     */
+    private Remedy remedy(PlacementReason reason, List<String> members, PlacementStep step) {
         if (reason == null) {
             return INSPECT.run("raftkvctl cluster placement");
         }
         return switch (reason) {
-            case WAITING_PERIOD ->
-                step == null
-                        ? awaitSwap()
-                        : WAIT.instruct("wait for the swap")
-                                .or(command(
-                                        "or swap now: raftkvctl promote %s --instead-of %s", step.to(), step.from()));
+            case WAITING_PERIOD -> null;
             case LEASE -> INSPECT.run("raftkvctl lease show");
             case OPERATION -> INSPECT.run("raftkvctl op list");
             case BROKEN_LINK ->
                 CHECK_NETWORK.instruct("check the network between " + step.to() + " and " + String.join(", ", members));
-            default -> INSPECT.instruct("check " + String.join(", ", members));
+            default ->
+                status.members().stream().anyMatch(node -> members.contains(node.id()) && node.isUp())
+                        ? INSPECT.instruct("check " + String.join(", ", members))
+                        : null;
         };
     }
 
@@ -112,10 +121,7 @@ record SpareFindings(ClusterStatus status) {
                         voter,
                         swap.spare() + " took over this node's vote at "
                                 + Instant.ofEpochMilli(swap.finishedMs()).truncatedTo(ChronoUnit.SECONDS),
-                        node.isUp() && !node.isOut()
-                                ? ClusterHealthEvaluator.checkLink(node)
-                                : INSPECT.instruct("repair " + voter + ", which then returns as a spare")
-                                        .orIfLost(List.of(voter), status.replacement(voter))));
+                        node.isUp() && !node.isOut() ? ClusterHealthEvaluator.checkLink(node) : null));
     }
 
     static Remedy awaitSwap() {

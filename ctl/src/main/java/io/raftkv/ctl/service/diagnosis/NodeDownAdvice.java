@@ -109,12 +109,16 @@ record NodeDownAdvice(Situation situation, DataLoss loss) {
             return SYNC_CONTEXT.run(command("raftkvctl context set %s --remove-node %s", status.name(), node.id()));
         }
         Remedy remove = REMOVE.on(node.id());
-        // With an even number of voters, the node's replacement has usually joined already.
-        if (node.isVoter() ? status.voters() % 2 == 0 : !status.isSpare(node.id())) {
+        // With an even number of voters, the node's replacement has usually joined already, unless a swap is in
+        // progress.
+        boolean surplus = status.voters() % 2 == 0
+                && status.placementOrDefault().unfinishedSwap().isEmpty();
+        if (node.isVoter() ? surplus : !status.isSpare(node.id())) {
             return remove;
         }
+        // The leader promotes a spare automatically, so the advice does not depend on whether it has done so yet.
         return status.standby()
-                .filter(any -> node.isVoter())
+                .filter(nonvoter -> node.isVoter() && !status.isSpare(nonvoter.id()))
                 .map(nonvoter -> remove.then(PROMOTE.on(nonvoter.id())))
                 .orElse(
                         situation.access(status.leader()) == HostAccess.NOT_CONFIGURED

@@ -111,6 +111,30 @@ final class AdviceModelTest {
         assertProven("two spares");
     }
 
+    @ParameterizedTest
+    @CsvSource({"SSH,LOST", "SSH,POWERED_OFF", "SSH,STOPPED", "CONTAINERS,LOST"})
+    void shouldGiveOneRemedyForADeadVoterBeforeAndAfterItsSwap(Access access, Condition condition) {
+        ModelCluster cluster = new ModelCluster(
+                List.of(Condition.HEALTHY, Condition.HEALTHY, condition, Condition.HEALTHY), Work.NONE);
+        ModelObserver observer = new ModelObserver(cluster, access, Unknown.NOTHING, "");
+        List<ClusterFinding> findings = new ArrayList<>();
+        for (int swaps = 0; swaps < 2; swaps++) {
+            findings.addAll(observer.diagnose(observer.status()));
+            findings.addAll(observer.diagnoseWithoutHosts(observer.status()));
+            cluster.swap();
+        }
+
+        assertThat(findings).extracting(ClusterFinding::code).contains("SWAP_WAITING", "VOTER_SWAPPED");
+        assertThat(findings.stream()
+                        .map(ClusterFinding::advice)
+                        .filter(remedy -> remedy != null && !remedy.equals(Remedy.DOCTOR))
+                        .map(Remedy::text)
+                        .distinct())
+                .singleElement()
+                .asString()
+                .doesNotContain("promote");
+    }
+
     @Test
     void shouldPromoteTheSpareInTheZoneThatHasNoVoter() {
         ModelCluster cluster = new ModelCluster(
