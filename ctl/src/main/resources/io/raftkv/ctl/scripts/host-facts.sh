@@ -1,16 +1,25 @@
 # shellcheck shell=sh
-# Prints one fact per line. Arguments: DATA_DIRECTORY UNIT [PORT...]
+# Prints one fact per line. Arguments: DATA_DIRECTORY UNIT HOST_NAMES [PORT...]
 # Omits anything that is unavailable or that this user cannot read. Ownership is checked only for the agent's own files.
 # I/O errors count only for the data directory's disk, because even an empty floppy drive reports some.
 . ./default-config.sh
 . ./unmounted-volume.sh
-data=$1 unit=$2
-shift 2
+data=$1 unit=$2 names=$3
+shift 3
 uptime=$(cut -d . -f 1 /proc/uptime)
 echo "uptime=$uptime"
 awk -v processors="$(nproc)" '{ printf "load=%d\nload15=%d\n", $1 / processors, $3 / processors }' /proc/loadavg
 properties=Id,User,LoadState,UnitFileState,MemoryMax,LimitNOFILE,TasksMax,NRestarts,ActiveEnterTimestampMonotonic
 systemctl show --property="$properties" "$unit" 2>/dev/null
+agent=$(systemctl show --property=MainPID --value "$unit" 2>/dev/null)
+! grep -qs '/libjvm\.so.* (deleted)$' "/proc/$agent/maps" || echo java_updated=yes
+# The lookups run in parallel. Their timeout allows for one unresponsive name server, which the resolver skips after 5 s.
+for name in $names; do
+    {
+        timeout 7 getent ahosts "$name" >/dev/null 2>&1
+        case $? in 2 | 124) echo "$name" ;; esac
+    } &
+done | sort | paste -sd ' ' | sed -n 's/^./unresolved=&/p'
 for port in "$@"; do
     ss -Hltnp "sport = :$port" 2>/dev/null |
         sed -n "s/.*users:((\"\([^\"]*\)\",pid=\([0-9]*\).*/listener=$port \2 \1/p"

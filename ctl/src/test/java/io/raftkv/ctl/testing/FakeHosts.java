@@ -35,6 +35,12 @@ public final class FakeHosts {
             esac
             """;
 
+    /** Resolves every host name without asking a name server. */
+    private static final String GETENT = """
+            #!/bin/sh
+            [ "$1" = ahosts ] || exec /usr/bin/getent "$@"
+            """;
+
     private final Path home;
 
     private FakeHosts(Path home) {
@@ -47,6 +53,7 @@ public final class FakeHosts {
         hosts.program("ssh", SSH);
         hosts.program("bin/systemctl", SYSTEMCTL);
         hosts.program("bin/journalctl", "#!/bin/sh\n");
+        hosts.program("bin/getent", GETENT);
         return hosts;
     }
 

@@ -4,6 +4,7 @@ import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.client.MetricsSample;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.FormerMember;
@@ -99,18 +100,29 @@ record FactCollector(Invocation invocation, TimedCollector collector, Optional<S
         for (NodeStatus node : nodes) {
             Optional<NodeEntry> entry = invocation.context().node(node.id());
             if (usesHosts && entry.isPresent() && !status.drift().hasMoved(node.id())) {
-                inspections.put(node.id(), TimedCollector.start(by, () -> LATE_HOST, () -> inspect(entry.get(), node)));
+                inspections.put(
+                        node.id(), TimedCollector.start(by, () -> LATE_HOST, () -> inspect(entry.get(), node, status)));
             }
         }
         return inspections;
     }
 
-    private HostResult inspect(NodeEntry entry, NodeStatus node) {
-        HostInspection host = HostInspection.of(invocation, entry, node);
+    private HostResult inspect(NodeEntry entry, NodeStatus node, ClusterStatus status) {
+        HostInspection host = HostInspection.of(invocation, entry, node, raftHostNames(status));
         if (host.access() != HostAccess.AVAILABLE) {
             return new HostResult(host, SharedOperations.NONE);
         }
         return new HostResult(host, new OperationCatalog(invocation).readHosts(List.of(entry)));
+    }
+
+    /** Omits the members that are down, because a lost host's name may have been deleted with the host. */
+    private static List<String> raftHostNames(ClusterStatus status) {
+        return status.members().stream()
+                .filter(member -> member.isUp() && member.address() != null)
+                .map(member -> Endpoint.parse(member.address()).host())
+                .filter(host -> !host.startsWith("[")) // an IPv6 address
+                .distinct()
+                .toList();
     }
 
     /** Adds the inspections' results to {@code hosts}, and returns the operation records that those hosts keep. */

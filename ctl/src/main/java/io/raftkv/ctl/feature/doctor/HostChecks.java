@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.doctor;
 import static io.raftkv.ctl.base.remedy.ActionKind.FREE_SPACE;
 import static io.raftkv.ctl.base.remedy.ActionKind.INSPECT;
 import static io.raftkv.ctl.base.remedy.ActionKind.LOGS;
+import static io.raftkv.ctl.base.remedy.ActionKind.REPAIR_HOST;
 import static io.raftkv.ctl.base.remedy.ActionKind.RESTART;
 import static io.raftkv.ctl.base.remedy.ActionKind.ROLLING;
 import static io.raftkv.util.ShellCommand.command;
@@ -86,10 +87,30 @@ final class HostChecks {
                         null,
                         LOGS.on(id, " --since 1h")
                                 .comment("the lines around each 'Main process exited' show the cause")))));
+        host.fact("unresolved").ifPresent(names -> findings.add(unresolved(host, names)));
+        if (node.has("java_updated")) {
+            findings.add(DoctorFinding.warning(
+                    FindingCode.JAVA_UPDATED,
+                    id,
+                    "Java was updated or removed after the agent started",
+                    "the agent still runs the old version, and may fail when it loads a file of the new one",
+                    ROLLING.run(command("raftkvctl node restart %s", id))));
+        }
         checkOwner(host);
         checkMemory(host);
         checkLimit(host, "LimitNOFILE", OPEN_FILES_MIN, "open files");
         checkLimit(host, "TasksMax", THREADS_MIN, "threads");
+    }
+
+    private DoctorFinding unresolved(HostFacts host, String names) {
+        return DoctorFinding.failure(
+                FindingCode.NAME_RESOLUTION,
+                id,
+                "the host cannot resolve " + names.replace(" ", ", "),
+                "the agent cannot open new connections to these members, so restart no node until this is repaired",
+                REPAIR_HOST
+                        .instruct("repair DNS on the node's host, or add the names to its /etc/hosts")
+                        .then(INSPECT.run(host.command("getent ahosts %s", names.split(" ")[0]))));
     }
 
     /** Reads the limit from systemd, because an agent that has reached it cannot serve its metrics. */

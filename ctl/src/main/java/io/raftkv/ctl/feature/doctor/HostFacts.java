@@ -29,12 +29,20 @@ record HostFacts(
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
     private static final int OVERLOAD_PER_CPU = 4;
 
-    static HostFacts collect(HostConnector hosts, NodeEntry node, Path dataDirectory, List<Integer> ports) {
+    /** @param names the host names that the host must be able to resolve */
+    static HostFacts collect(
+            HostConnector hosts, NodeEntry node, Path dataDirectory, List<String> names, List<Integer> ports) {
         Host host = hosts.host(node);
         ClockOffset clock = host.clock();
         String script = ShellScript.load("host-facts.sh");
         HostCommand inspection = host.privileged(
-                        "sh", "-c", script, "inspect the host", dataDirectory.toString(), node.serviceName())
+                        "sh",
+                        "-c",
+                        script,
+                        "inspect the host",
+                        dataDirectory.toString(),
+                        node.serviceName(),
+                        String.join(" ", names))
                 .append(ports.stream().map(String::valueOf).toList())
                 .withTimeout(TIMEOUT);
         return new HostFacts(

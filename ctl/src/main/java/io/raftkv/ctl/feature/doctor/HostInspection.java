@@ -50,7 +50,8 @@ record HostInspection(
             Optional.empty(),
             Optional.of(new CtlException(ExitCode.TIMEOUT, "the host did not respond in time")));
 
-    static HostInspection of(Invocation invocation, NodeEntry entry, NodeStatus node) {
+    /** @param names the host names that the host must be able to resolve */
+    static HostInspection of(Invocation invocation, NodeEntry entry, NodeStatus node, List<String> names) {
         Optional<StartGuard> guard = Optional.empty();
         Optional<ServiceStatus> status = Optional.empty();
         Optional<ExitReason> exitReason = Optional.empty();
@@ -65,7 +66,7 @@ record HostInspection(
                     guard,
                     status,
                     exitReason,
-                    Optional.of(facts(invocation, entry, node, status.get())),
+                    Optional.of(facts(invocation, entry, node, status.get(), names)),
                     Optional.empty());
         } catch (CtlException e) {
             Optional<HostFacts> facts = BestEffort.find(() -> withoutAgent(invocation, entry, e));
@@ -83,9 +84,10 @@ record HostInspection(
         }
     }
 
-    private static HostFacts facts(Invocation invocation, NodeEntry entry, NodeStatus node, ServiceStatus service) {
+    private static HostFacts facts(
+            Invocation invocation, NodeEntry entry, NodeStatus node, ServiceStatus service, List<String> names) {
         HostConnector hosts = invocation.hosts();
-        HostFacts facts = HostFacts.collect(hosts, entry, entry.dataDirectory(), ports(entry, node));
+        HostFacts facts = HostFacts.collect(hosts, entry, entry.dataDirectory(), names, ports(entry, node));
         if (node.hasTimedOut() && service.state() == ServiceState.RUNNING) {
             Endpoint own = Endpoint.parse(entry.http());
             HostCommand request = HostCommand.of(
@@ -112,7 +114,7 @@ record HostInspection(
                 .filter(directory -> directory.isAbsolute() && !directory.equals(entry.dataDirectory()));
         DataIdentity data = DataIdentity.read(hosts.host(entry), configured.orElse(entry.dataDirectory()));
         return configured
-                .map(directory -> HostFacts.collect(hosts, entry, directory, ports(entry, node)))
+                .map(directory -> HostFacts.collect(hosts, entry, directory, names, ports(entry, node)))
                 .orElse(facts)
                 .with(
                         "other_store",
@@ -132,7 +134,7 @@ record HostInspection(
                 || hosts.service(entry).software().installed().isPresent()) {
             return Optional.empty();
         }
-        return Optional.of(HostFacts.collect(hosts, entry, entry.dataDirectory(), List.of())
+        return Optional.of(HostFacts.collect(hosts, entry, entry.dataDirectory(), List.of(), List.of())
                 .with("no_agent", true));
     }
 

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.StopCause;
@@ -20,6 +21,7 @@ import io.raftkv.ctl.base.cluster.FindingSeverity;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.host.ShellScript;
 import io.raftkv.ctl.base.remedy.ActionKind;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
@@ -29,9 +31,14 @@ import io.raftkv.ctl.service.diagnosis.HostAccess;
 import io.raftkv.ctl.service.diagnosis.Situation;
 import io.raftkv.ctl.service.diagnosis.UnfinishedOperation;
 import io.raftkv.ctl.service.history.NodeHistory;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.lang.ref.Reference;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -40,6 +47,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -369,6 +377,59 @@ final class DoctorChecksTest {
                 "blk_update_request: I/O error, dev sda");
         assertThat(codes(HostChecks.of(null, node(true, HEALTHY, faulty, ServiceState.RUNNING))))
                 .containsExactly("OLD_DATA", "DISK_ERRORS", "INODES", "RESTARTS", "MEMORY_LIMIT");
+    }
+
+    @Test
+    void shouldReportTheNamesThatAHostCannotResolve(@TempDir Path host) throws Exception {
+        install(host, "getent", "[ \"$2\" = node1 ] || exit 2");
+
+        assertThat(inspect(host, "node1")).isEmpty();
+        assertThat(inspect(host, "node3 node1 node2")).singleElement().satisfies(finding -> {
+            assertThat(finding.code()).isEqualTo("NAME_RESOLUTION");
+            assertThat(finding.evidence()).endsWith("cannot resolve node2, node3");
+            assertThat(finding.remedy()).contains("/etc/hosts", "ssh node1 getent ahosts node2");
+        });
+    }
+
+    /** This process plays the agent, and a mapped file its JVM. */
+    @Test
+    void shouldAdviseARestartOnceTheRunningJvmHasBeenReplaced(@TempDir Path host) throws Exception {
+        install(
+                host,
+                "systemctl",
+                "[ \"$2\" != --property=MainPID ] || echo "
+                        + ProcessHandle.current().pid());
+        Path library = Files.writeString(host.resolve("libjvm.so"), "old");
+        try (FileChannel file = FileChannel.open(library)) {
+            ByteBuffer mapping = file.map(FileChannel.MapMode.READ_ONLY, 0, 1);
+            assertThat(inspect(host, "")).isEmpty();
+
+            Files.delete(library);
+            Files.writeString(library, "new");
+
+            assertThat(inspect(host, ""))
+                    .extracting(DoctorFinding::code, DoctorFinding::remedy)
+                    .containsExactly(tuple("JAVA_UPDATED", "raftkvctl node restart node1"));
+            Reference.reachabilityFence(mapping);
+        }
+    }
+
+    private static void install(Path directory, String program, String script) throws IOException {
+        Path file = Files.writeString(directory.resolve(program), "#!/bin/sh\n" + script + "\n");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    /** Runs the real script with the programs in the directory, and checks the facts that it prints. */
+    private static List<DoctorFinding> inspect(Path programs, String names) throws IOException {
+        ProcessBuilder script = new ProcessBuilder(
+                "sh", "-c", ShellScript.load("host-facts.sh"), "inspect", programs + "/data", "raftkv-absent", names);
+        script.environment().merge("PATH", programs.toString(), (path, first) -> first + ":" + path);
+        try (BufferedReader output = script.start().inputReader()) {
+            Map<String, String> facts = output.lines()
+                    .map(line -> line.split("=", 2))
+                    .collect(Collectors.toMap(fact -> fact[0], fact -> fact[1]));
+            return HostChecks.of(null, node(true, HEALTHY, facts, ServiceState.RUNNING));
+        }
     }
 
     @Test
