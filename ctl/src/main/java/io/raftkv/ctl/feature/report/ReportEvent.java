@@ -113,7 +113,7 @@ record ReportEvent(Instant time, String node, ReportEventKind kind, String words
                 case HistoryEvent.DATA_DIFFERS -> add.accept(ReportEventKind.FAULT, " detected replica divergence");
                 case HistoryEvent.FENCED -> {
                     if (!problem.isRemoval()) {
-                        add.accept(ReportEventKind.FAULT, " was fenced");
+                        add.accept(ReportEventKind.FAULT, " was fenced" + problem.describeHigherEpoch());
                     }
                 }
                 case HistoryEvent.PROBLEM_BEGAN ->

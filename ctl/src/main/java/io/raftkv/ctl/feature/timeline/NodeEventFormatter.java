@@ -151,7 +151,8 @@ record NodeEventFormatter(NodeEvent event) {
             case HistoryEvent.FSYNC_SLOW -> formatDetail(": most WAL fsyncs took over %s ms", "threshold_ms");
             case HistoryEvent.DISK_SPACE_LOW, HistoryEvent.DISK_SPACE_RECOVERED ->
                 formatSize(": %s free", "free_bytes") + formatSize(", below the reserve of %s", "reserve_bytes");
-            case HistoryEvent.FENCED -> formatDetail(": %s", "problem");
+            case HistoryEvent.FENCED ->
+                formatDetail(": %s", "problem") + event.problem().describeHigherEpoch();
             default -> event.details().isEmpty() ? "" : " " + new TreeMap<>(event.details());
         };
     }

@@ -93,8 +93,12 @@ public record LeaderlessPeriod(String node, Instant since, Instant until, List<S
             } else if (open != null
                     && List.of(HistoryEvent.LEADER_FOUND, HistoryEvent.STARTED, HistoryEvent.FENCED)
                             .contains(event.code())) {
-                boolean quorumLost =
-                        history.epochStart(event).filter(open.since::isBefore).isPresent() && open.hasFailedMember(all);
+                // The epoch in which a node was fenced is not that node's, and may be a stray copy's.
+                boolean quorumLost = event.code().equals(HistoryEvent.STARTED)
+                        && history.epochStart(event)
+                                .filter(open.since::isBefore)
+                                .isPresent()
+                        && open.hasFailedMember(all);
                 periods.add(new LeaderlessPeriod(open.node, open.since, time, open.silent, quorumLost));
                 restarted = event.code().equals(HistoryEvent.STARTED) && !quorumLost ? time : Instant.MIN;
                 open = null;

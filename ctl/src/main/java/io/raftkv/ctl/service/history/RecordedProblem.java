@@ -5,6 +5,7 @@ import io.raftkv.api.history.HistoryEvent;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Interprets the details of an event that marks the start or the end of a node's problem. */
 public record RecordedProblem(Map<String, String> details) {
@@ -34,6 +35,15 @@ public record RecordedProblem(Map<String, String> details) {
         return code().equals(HealthProblem.REMOVED);
     }
 
+    /** Returns a clause that says where the node found a higher epoch, or an empty string for any other problem. */
+    public String describeHigherEpoch() {
+        return Set.of(HealthProblem.SUPERSEDED, HealthProblem.SUSPENDED).contains(code())
+                ? " because a restore, a recovery or a stray copy served epoch "
+                        + details.getOrDefault("epoch", "unknown") + " at the address of "
+                        + details.getOrDefault("witness", "a member")
+                : "";
+    }
+
     public String describe(String node) {
         return switch (code()) {
             case HistoryEvent.BACKUP_BEHIND ->
@@ -46,7 +56,7 @@ public record RecordedProblem(Map<String, String> details) {
             case HealthProblem.READS_FAILING -> node + " could not serve linearizable reads";
             case HealthProblem.AUDIT -> node + " could not write its audit log";
             case HealthProblem.CERTIFICATE -> node + " could not load its new TLS files";
-            case HealthProblem.SUSPENDED -> node + " suspended service because a member was in a higher epoch";
+            case HealthProblem.SUSPENDED -> node + " suspended service" + describeHigherEpoch();
             default -> node + " reported " + code();
         };
     }
